@@ -357,7 +357,7 @@ record ArchitectureRules(String root) {
                         // starts a JVM that plants bugs, and lists test classes
                         .and(not(resideIn(List.of("sim.planted"))))
                         // the JDK's HTTPS client takes its TLS settings as a socket factory
-                        .and(not(exactly("broker.security.tls.ClientSockets")))
+                        .and(not(exactly("broker.security.tls.ExternalTlsSocketFactory")))
                         .should()
                         .dependOnClassesThat(reaches)
                         .because("files are reached through dev.odradek.base.disk.Disk"),

@@ -7,7 +7,7 @@ import dev.odradek.broker.coordinator.cluster.CoordinatorsPart;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.metadata.BrokerLifecycle;
 import dev.odradek.broker.metadata.ClusterMetadata;
-import dev.odradek.broker.metadata.FencedBrokers;
+import dev.odradek.broker.metadata.FencedBrokerDisconnector;
 import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.broker.node.ControllerClient;
 import dev.odradek.broker.node.MembershipPart;
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 final class BrokerServer {
     private static final Logger log = LoggerFactory.getLogger(BrokerServer.class);
 
-    private static final long CONTROLLED_SHUTDOWN_MS_MAX = 30_000;
+    private static final long CONTROLLED_SHUTDOWN_TIMEOUT_MS = 30_000;
 
     /// How long clients wait in the backlog of a starting broker before they are disconnected.
     /// Without a controller quorum, startup never completes, and clients can try other brokers.
@@ -72,7 +72,8 @@ final class BrokerServer {
         this.authorizer = authorizer;
         this.deadlines = new StepDeadlines(node.lifecycleQueue(), node.clock());
         node.lifecycleQueue()
-                .schedule(BACKLOG_MS, () -> node.listeners().turnAway(ListenerRole.BROKER));
+                .schedule(
+                        BACKLOG_MS, () -> node.listeners().rejectConnections(ListenerRole.BROKER));
         Authorization authorization = authorizer.authorization();
         var policies =
                 new CoordinatorsPart.GroupPolicies(
@@ -101,7 +102,7 @@ final class BrokerServer {
                         io,
                         telemetry,
                         NodePart.subscribing(
-                                new FencedBrokers(
+                                new FencedBrokerDisconnector(
                                         node.interBrokerListener(),
                                         node.metadata().publisher(),
                                         node.peers())),
@@ -119,8 +120,8 @@ final class BrokerServer {
         return parts;
     }
 
-    void showIn(ConsolePart console) {
-        console.showBroker(replication, coordinators, telemetry);
+    void registerWith(ConsolePart console) {
+        console.addBroker(replication, coordinators, telemetry);
     }
 
     /// Joins the cluster: registers, catches up with the metadata, waits to be unfenced, and then
@@ -137,11 +138,11 @@ final class BrokerServer {
         ClusterMetadata metadata = node.metadata();
         MetadataPublisher publisher = metadata.publisher();
         // With very many partitions, some leaderships arrive in a later image than the unfencing.
-        CompletableFuture<Void> inPlace =
-                publisher.shows(
+        CompletableFuture<Void> isLeading =
+                publisher.whenImageMatches(
                         image -> membership.isUnfenced(image) && replication.allHaveLeaders());
         CompletableFuture<Void> open =
-                inPlace.thenCompose(_ -> authorizer.open(ListenerRole.BROKER));
+                isLeading.thenCompose(_ -> authorizer.open(ListenerRole.BROKER));
         return deadlines
                 .orFail("register with the controller", lifecycle.register(), registration)
                 .thenCompose(epoch -> catchUp(epoch, start))
@@ -151,13 +152,15 @@ final class BrokerServer {
                 .thenCompose(_ ->
                         deadlines.orFail(
                                 "become the leader of its partitions",
-                                publisher.shows(membership::isUnfenced),
+                                publisher.whenImageMatches(membership::isUnfenced),
                                 start))
                 .thenCompose(_ ->
                         deadlines.orFail(
-                                "become the leader of its partitions", metadata.appliedAllCommitted(), start))
+                                "become the leader of its partitions",
+                                metadata.appliedAllCommitted(),
+                                start))
                 .thenCompose(_ -> {
-                    inPlace.complete(null);
+                    isLeading.complete(null);
                     return open.isDone()
                             ? open
                             : deadlines.orFail(
@@ -167,7 +170,7 @@ final class BrokerServer {
 
     /// Applies the cluster metadata up to this broker's registration.
     private CompletableFuture<Void> catchUp(long brokerEpoch, StepDeadlines.Deadline deadline) {
-        logs.directories().registered(brokerEpoch);
+        logs.directories().recordBrokerEpoch(brokerEpoch);
         MetadataPublisher publisher = node.metadata().publisher();
         return deadlines
                 .orFail("load the cluster metadata", publisher.first(), deadline)
@@ -175,7 +178,7 @@ final class BrokerServer {
                     replication.onFirstImage(first);
                     return deadlines.orFail(
                             "catch up with the cluster metadata up to its own registration",
-                            publisher.reached(brokerEpoch),
+                            publisher.whenApplied(brokerEpoch),
                             deadline);
                 });
     }
@@ -192,16 +195,17 @@ final class BrokerServer {
 
     /// Hands over this broker's leaderships if controlled shutdown is enabled. Completes when the
     /// node may stop.
-    CompletableFuture<Void> leave() {
+    CompletableFuture<Void> controlledShutdown() {
         if (!node.config().get(NodeSettings.CONTROLLED_SHUTDOWN_ENABLE)) {
             return CompletableFuture.completedFuture(null);
         }
-        return deadlines.orGoOn(
+        return deadlines.orContinue(
                 membership.lifecycle().shutDown(),
-                CONTROLLED_SHUTDOWN_MS_MAX,
+                CONTROLLED_SHUTDOWN_TIMEOUT_MS,
                 () ->
                         log.warn(
-                                "Controlled shutdown timed out waiting for the controller;" + " shutting down anyway"));
+                                "Controlled shutdown timed out waiting for the controller;"
+                                        + " shutting down anyway"));
     }
 
     /// Closes the parts, and then the logs, so that all that the parts wrote is flushed.

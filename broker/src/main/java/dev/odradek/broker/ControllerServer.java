@@ -15,7 +15,7 @@ import dev.odradek.broker.config.table.ReplicationSettings;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.forward.ControllerChannel;
 import dev.odradek.broker.forward.LocalController;
-import dev.odradek.broker.liveness.GoneBrokers;
+import dev.odradek.broker.liveness.BrokerExitDetector;
 import dev.odradek.broker.metadata.ControllerRegistrar;
 import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.broker.metadata.metrics.ControllerMetrics;
@@ -69,7 +69,7 @@ final class ControllerServer implements NodePart {
                         bootstrap,
                         mutations,
                         environment.random());
-        node.metadata().host(controller);
+        node.metadata().attachController(controller);
         this.elections = new LeaderElections(environment.clock());
     }
 
@@ -119,21 +119,21 @@ final class ControllerServer implements NodePart {
     /// Wraps the handlers so that this controller immediately detects brokers whose process has
     /// exited.
     List<RequestHandler<?, ?>> watchBrokers(List<RequestHandler<?, ?>> handlers, Peers peers) {
-        var gone =
-                new GoneBrokers(
+        var exitedBrokers =
+                new BrokerExitDetector(
                         peers,
                         node.clock(),
                         controller::committedImage,
                         node.interBrokerListener(),
-                        controller::brokerIsGone);
+                        controller::onBrokerUnreachable);
         MetadataPublisher publisher = node.metadata().publisher();
-        publisher.subscribe((delta, _) -> gone.onBrokers(delta));
+        publisher.subscribe((delta, _) -> exitedBrokers.onBrokers(delta));
         publisher.onLeader(leader -> {
             if (leader.isLeader(node.nodeId())) {
-                gone.lookAtAll();
+                exitedBrokers.probeAll();
             }
         });
-        return gone.watch(handlers);
+        return exitedBrokers.watch(handlers);
     }
 
     /// Registers with the active controller as soon as the cluster metadata is available.

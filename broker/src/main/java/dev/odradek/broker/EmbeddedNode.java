@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// production, but on the host's clock, threads, files and network. Logging, MBeans, system
 /// properties and process exit are left to the host.
 public final class EmbeddedNode {
-    private static final int OPEN_FILES_MAX = 200;
+    private static final int MAX_OPEN_FILES = 200;
 
     private final Server server;
 
@@ -54,7 +54,7 @@ public final class EmbeddedNode {
                 new NodeEnvironment(
                         clock,
                         tasks,
-                        new HandleCache(DirectoryStalls.watched(disk, config), OPEN_FILES_MAX),
+                        new HandleCache(DirectoryStalls.watched(disk, config), MAX_OPEN_FILES),
                         random);
         NodeDirectories directories = NodeDirectories.open(disk, config, "format");
         var server =
@@ -70,9 +70,9 @@ public final class EmbeddedNode {
         return server.start();
     }
 
-    /// See [Server#leave].
-    public CompletableFuture<Void> leave() {
-        return server.leave();
+    /// See [Server#controlledShutdown].
+    public CompletableFuture<Void> controlledShutdown() {
+        return server.controlledShutdown();
     }
 
     /// Returns the port that a listener is bound to.
@@ -87,8 +87,8 @@ public final class EmbeddedNode {
 
     /// Completes when the node has applied a metadata image that satisfies `condition`, or
     /// exceptionally if the node stops first.
-    public CompletableFuture<Void> shows(Predicate<ClusterImage> condition) {
-        return server.shows(condition);
+    public CompletableFuture<Void> awaitImage(Predicate<ClusterImage> condition) {
+        return server.awaitImage(condition);
     }
 
     /// Returns the node's current metadata image.

@@ -47,14 +47,14 @@ import org.slf4j.LoggerFactory;
 /// or the last log directory fails; 143 after SIGTERM.
 public final class Main {
     static {
-        NodeLog.claim();
+        NodeLog.install();
         NettySettings.apply();
     }
 
     private static final Logger log = LoggerFactory.getLogger(Main.class);
     private static final BugLog bugs = new BugLog(log);
     private static final String VERSION = "0.1.0 (Apache Kafka 4.3.2)";
-    private static final long CLOSE_MS_MAX = 30_000;
+    private static final long CLOSE_TIMEOUT_MS = 30_000;
 
     /// The open file limit to assume if the system does not report one. This is the limit of a JVM
     /// on macOS.
@@ -62,7 +62,7 @@ public final class Main {
 
     /// Bounds the time for the final log message, because the failed disk may also hold the server
     /// log.
-    private static final long LAST_WORDS_MS_MAX = 500;
+    private static final long FINAL_LOG_TIMEOUT_MS = 500;
 
     /// The system property with the directory that contains `bin/`. The start script sets it.
     private static final String HOME_PROPERTY = "odradek.home";
@@ -97,7 +97,7 @@ public final class Main {
                             StorageFormat::quickStart);
             case StartCommand.Version _ -> System.out.println("4.3.2");
             case StartCommand.Help _ -> System.out.println(StartCommand.USAGE);
-            case StartCommand.Wrong(var line) -> {
+            case StartCommand.Invalid(var line) -> {
                 NodeLog.toStandardOutput();
                 fail(line);
             }
@@ -105,27 +105,28 @@ public final class Main {
     }
 
     /// Supplies the raw settings.
-    interface Properties {
+    interface PropertiesSource {
         Map<String, String> read(Plugins plugins);
     }
 
     /// Formats the directories, if necessary, before they are opened.
-    interface FirstFormat {
+    interface InitialFormat {
         void run(StorageFormat format, BrokerConfig config) throws IOException;
     }
 
-    private static void start(Path file, List<String> overrides, FirstFormat firstFormat) {
+    private static void start(Path file, List<String> overrides, InitialFormat initialFormat) {
         start(
                 plugins ->
                         ServerProperties.read(
                                 file, overrides, System.getenv(), plugins::valueSource),
                 storageScript() + " format -c " + file,
-                firstFormat);
+                initialFormat);
     }
 
     /// Starts the node. Any startup failure exits the process, so that no partly started node is
     /// left running.
-    static void start(Properties properties, String formatCommand, FirstFormat firstFormat) {
+    static void start(
+            PropertiesSource properties, String formatCommand, InitialFormat initialFormat) {
         var plugins = new Plugins();
         try {
             List<String> warnings = NodeLog.open(plugins::log, Clock.system());
@@ -133,7 +134,7 @@ public final class Main {
                     BrokerConfig.of(properties.read(plugins)),
                     plugins,
                     formatCommand,
-                    firstFormat,
+                    initialFormat,
                     warnings);
         } catch (InvalidSettingException e) {
             fail(e.line());
@@ -148,7 +149,10 @@ public final class Main {
             fail("Fatal error during startup: " + e);
         } catch (OutOfMemoryError e) {
             fail(
-                    "Fatal error during startup: " + e.getMessage() + "; allow this process more threads (ulimit -u, or the limit of" + " its service or container) or more memory (KAFKA_HEAP_OPTS)");
+                    "Fatal error during startup: "
+                            + e.getMessage()
+                            + "; allow this process more threads (ulimit -u, or the limit of"
+                            + " its service or container) or more memory (KAFKA_HEAP_OPTS)");
         } catch (RuntimeException | Error bug) {
             fail("Fatal error during startup. " + BugLog.PLEASE_REPORT, bug);
         }
@@ -158,13 +162,13 @@ public final class Main {
             BrokerConfig config,
             Plugins plugins,
             String formatCommand,
-            FirstFormat firstFormat,
+            InitialFormat initialFormat,
             List<String> logWarnings)
             throws IOException, BindFailedException {
         var disk = new RealDisk();
         var clock = Clock.system();
         var quiet = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-        firstFormat.run(new StorageFormat(disk, clock, quiet), config);
+        initialFormat.run(new StorageFormat(disk, clock, quiet), config);
         NodeDirectories directories = NodeDirectories.open(disk, config, formatCommand);
         var environment =
                 new NodeEnvironment(
@@ -184,7 +188,7 @@ public final class Main {
         NodeMBeans.publish(server.metrics());
         // Warnings are logged only now, so that a failed startup prints a single line.
         logWarnings.forEach(log::warn);
-        config.startWarnings().forEach(log::warn);
+        config.startupWarnings().forEach(log::warn);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server), "shutdown"));
         releaseStartScript(disk);
         closesOnExit = true;
@@ -195,7 +199,7 @@ public final class Main {
                 server.clientAddress(),
                 VERSION,
                 clock.wallMs() - ManagementFactory.getRuntimeMXBean().getStartTime(),
-                tryThis(config, server.clientAddress()),
+                exampleCommand(config, server.clientAddress()),
                 consoleLink(config));
     }
 
@@ -211,7 +215,9 @@ public final class Main {
             disk.delete(Path.of(marker));
         } catch (IOException e) {
             log.warn(
-                    "Failed to delete {}, so the start script will return later: {}", marker, e.toString());
+                    "Failed to delete {}, so the start script will return later: {}",
+                    marker,
+                    e.toString());
         }
     }
 
@@ -230,9 +236,9 @@ public final class Main {
     /// Returns the configured limit of open segment files. The default leaves enough file
     /// descriptors for sockets.
     private static int openFilesMax(BrokerConfig config) {
-        int set = config.get(OwnSettings.OPEN_FILES_MAX);
-        if (set > 0) {
-            return set;
+        int configured = config.get(OwnSettings.OPEN_FILES_MAX);
+        if (configured > 0) {
+            return configured;
         }
         return OpenFileLimit.cachedFilesMax(
                 OpenFileLimit.ofThisProcess().orElse(ASSUMED_FILE_LIMIT),
@@ -247,7 +253,7 @@ public final class Main {
                 : "";
     }
 
-    private static String tryThis(BrokerConfig config, String address) {
+    private static String exampleCommand(BrokerConfig config, String address) {
         return config.isBroker()
                 ? "bin/kafka-topics.sh --bootstrap-server " + address + " --create --topic first"
                 : "bin/kafka-metadata-quorum.sh --bootstrap-controller "
@@ -259,7 +265,7 @@ public final class Main {
         stopping = true;
         try {
             log.info("Stopping");
-            server.leave().join();
+            server.controlledShutdown().join();
             server.close();
             log.info("Stopped");
         } finally {
@@ -277,9 +283,11 @@ public final class Main {
     /// directory the node can neither vote nor persist state, and without a log directory it cannot
     /// serve clients.
     private static void onStorageLost(Throwable failure) {
-        haltIn(LAST_WORDS_MS_MAX);
+        haltAfter(FINAL_LOG_TIMEOUT_MS);
         try {
-            log.error("Shutting down immediately after a fatal storage error: {}", failure.getMessage());
+            log.error(
+                    "Shutting down immediately after a fatal storage error: {}",
+                    failure.getMessage());
             NodeLog.close();
         } finally {
             Runtime.getRuntime().halt(1);
@@ -299,13 +307,13 @@ public final class Main {
 
     /// Exits through [#stop], which closes the logs so that the next startup does not have to
     /// recover them.
-    private static void exitInGoodOrder() {
-        haltIn(CLOSE_MS_MAX);
+    private static void exitCleanly() {
+        haltAfter(CLOSE_TIMEOUT_MS);
         System.exit(1);
     }
 
     /// Halts the JVM after `ms`, in case something prevents the process from exiting normally.
-    private static void haltIn(long ms) {
+    private static void haltAfter(long ms) {
         new ThreadTasks(Clock.system(), Main::onBug)
                 .queue("exit", 1)
                 .schedule(ms, () -> Runtime.getRuntime().halt(1));
@@ -324,7 +332,7 @@ public final class Main {
         try {
             log.error(line, bug);
             if (closesOnExit) {
-                exitInGoodOrder();
+                exitCleanly();
             }
             NodeLog.close();
         } finally {

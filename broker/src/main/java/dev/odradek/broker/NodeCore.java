@@ -132,9 +132,9 @@ final class NodeCore {
         var live =
                 new LiveConfig(
                         config.withProviders(System.getenv(), plugins::valueSource)
-                                .judgedBy(wanted -> {
-                                    connections.tls().check(wanted);
-                                    plugins.check(wanted);
+                                .withUpdateValidator(proposed -> {
+                                    connections.tls().check(proposed);
+                                    plugins.check(proposed);
                                 }));
         connections.settingListeners().forEach(live::onChange);
         live.onChange(plugins::settings);

@@ -11,7 +11,7 @@ import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.forward.ControllerChannel;
 import dev.odradek.broker.logging.JdkLoggerLevels;
-import dev.odradek.broker.metadata.ClusterChanges;
+import dev.odradek.broker.metadata.MetadataChangeLogger;
 import dev.odradek.broker.net.NodeConnections;
 import dev.odradek.broker.net.NodeNetwork;
 import dev.odradek.broker.net.listener.BindFailedException;
@@ -119,7 +119,7 @@ final class Server {
                                 node, controllerClient, authorizer, plugins, directories.failed())
                         : null;
         if (broker != null) {
-            broker.showIn(console);
+            broker.registerWith(console);
         }
         var dispatch = new DispatchPart(node, channels);
 
@@ -140,7 +140,7 @@ final class Server {
                         controller == null ? NodeParts.of() : controller,
                         broker == null ? NodeParts.of() : broker.parts(),
                         NodePart.subscribing(
-                                new ClusterChanges(node.nodeId(), node.lifecycleQueue())));
+                                new MetadataChangeLogger(node.nodeId(), node.lifecycleQueue())));
         connect(dispatch, quotas);
     }
 
@@ -169,13 +169,13 @@ final class Server {
         if (controller != null) {
             controller.start(controllerClient);
         }
-        BrokerServer own = broker;
-        if (own == null) {
+        BrokerServer localBroker = broker;
+        if (localBroker == null) {
             return controllers;
         }
         // Requests to the broker may reach the controller's authorizer.
         if (controllers.state() == Future.State.SUCCESS) {
-            return own.start();
+            return localBroker.start();
         }
         var deadlines = new StepDeadlines(node.lifecycleQueue(), node.clock());
         long startMs = node.config().get(NodeSettings.SERVER_MAX_STARTUP_TIME_MS);
@@ -185,7 +185,7 @@ final class Server {
                         AuthorizerPart.NEEDS,
                         controllers,
                         deadlines.within(startMs))
-                .thenComposeAsync(_ -> own.start(), node.lifecycleQueue()::execute);
+                .thenComposeAsync(_ -> localBroker.start(), node.lifecycleQueue()::execute);
     }
 
     /// Creates the node's metrics, and passes them to the HTTP port and to custom reporters.
@@ -218,8 +218,8 @@ final class Server {
 
     /// Completes when this node has applied a metadata image that satisfies `condition`, or
     /// exceptionally if the node stops first.
-    CompletableFuture<Void> shows(Predicate<ClusterImage> condition) {
-        return node.metadata().publisher().shows(condition);
+    CompletableFuture<Void> awaitImage(Predicate<ClusterImage> condition) {
+        return node.metadata().publisher().whenImageMatches(condition);
     }
 
     /// Sends a request to the active controller; completes with its response.
@@ -258,10 +258,12 @@ final class Server {
     /// Performs a controlled shutdown: hands over the partition leaderships, which requires a
     /// controller, and then resigns if this node leads the quorum. Completes when the node may be
     /// closed. It may be closed sooner, but other nodes then have to detect its absence.
-    CompletableFuture<Void> leave() {
+    CompletableFuture<Void> controlledShutdown() {
         console.onLeaving();
         CompletableFuture<Void> partitions =
-                broker == null ? CompletableFuture.completedFuture(null) : broker.leave();
+                broker == null
+                        ? CompletableFuture.completedFuture(null)
+                        : broker.controlledShutdown();
         return node.stalls()
                 .unlessMetadataStalls(
                         partitions.thenCompose(_ -> node.metadata().quorum().resignGracefully()));

@@ -37,7 +37,7 @@ public sealed interface StartCommand {
     /// The command line is invalid.
     ///
     /// @param line the error message
-    record Wrong(String line) implements StartCommand {}
+    record Invalid(String line) implements StartCommand {}
 
     /// The one-line usage message.
     String USAGE =
@@ -63,13 +63,13 @@ public sealed interface StartCommand {
             clusterId = rest.removeFirst();
         }
         if (rest.isEmpty() || rest.getFirst().startsWith("--")) {
-            return new Wrong(USAGE);
+            return new Invalid(USAGE);
         }
         Path path;
         try {
             path = LocalPath.of(rest.removeFirst(), "the first argument");
         } catch (InvalidSettingException e) {
-            return new Wrong(e.line());
+            return new Invalid(e.line());
         }
         List<String> overrides = new ArrayList<>();
         while (!rest.isEmpty()) {
@@ -79,7 +79,7 @@ public sealed interface StartCommand {
             } else if (option.equals("--override") && !rest.isEmpty()) {
                 overrides.add(rest.removeFirst());
             } else {
-                return new Wrong(
+                return new Invalid(
                         "Unexpected argument " + option + ": expected --override property=value");
             }
         }

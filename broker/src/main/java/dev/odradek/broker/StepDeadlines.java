@@ -3,7 +3,7 @@ package dev.odradek.broker;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.metadata.RegistrationRefusedException;
+import dev.odradek.broker.metadata.RegistrationRejectedException;
 import dev.odradek.broker.node.StartFailedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -17,7 +17,7 @@ final class StepDeadlines {
 
     /// The delay before a warning names the step that startup is waiting for, because the wait may
     /// be unbounded.
-    private static final long SILENT_MS = 10_000;
+    private static final long WARN_AFTER_MS = 10_000;
 
     private final TaskQueue timers;
     private final Clock clock;
@@ -30,7 +30,7 @@ final class StepDeadlines {
     /// A deadline shared by one or more steps.
     ///
     /// @param limitMs the time allowed from `startNanos`; [Long#MAX_VALUE] for no limit
-    record Deadline(long limitMs, long begunNanos) {}
+    record Deadline(long limitMs, long startNanos) {}
 
     /// @param limitMs the time allowed from now
     Deadline within(long limitMs) {
@@ -40,52 +40,57 @@ final class StepDeadlines {
     /// Returns a future with the result of `step`. It fails with a [StartFailedException] if the
     /// step fails or does not complete by `deadline`.
     ///
-    /// @param what a verb phrase that completes "Could not ..."
-    <T> CompletableFuture<T> orFail(String what, CompletableFuture<T> step, Deadline deadline) {
-        return orFail(what, "a majority of the controllers", step, deadline);
+    /// @param action a verb phrase that completes "Could not ..."
+    <T> CompletableFuture<T> orFail(String action, CompletableFuture<T> step, Deadline deadline) {
+        return orFail(action, "a majority of the controllers", step, deadline);
     }
 
     /// Like the overload without `requirement`.
     ///
-    /// @param needs what the step requires, for the log
+    /// @param requirement what the step requires, for the log
     <T> CompletableFuture<T> orFail(
-            String what, String needs, CompletableFuture<T> step, Deadline deadline) {
+            String action, String requirement, CompletableFuture<T> step, Deadline deadline) {
         var bounded = new CompletableFuture<T>();
-        long goneMs = (clock.nanoTime() - deadline.begunNanos) / NANOS_PER_MS;
+        long elapsedMs = (clock.nanoTime() - deadline.startNanos) / NANOS_PER_MS;
         ScheduledTask timeout =
                 timers.schedule(
-                        Math.max(0, deadline.limitMs - goneMs),
+                        Math.max(0, deadline.limitMs - elapsedMs),
                         () -> {
-                            String late =
-                                    "Could not %s within %d ms".formatted(what, deadline.limitMs);
-                            bounded.completeExceptionally(new StartFailedException(late));
+                            String message =
+                                    "Could not %s within %d ms".formatted(action, deadline.limitMs);
+                            bounded.completeExceptionally(new StartFailedException(message));
                         });
-        ScheduledTask word =
+        ScheduledTask warning =
                 timers.schedule(
-                        SILENT_MS,
-                        () -> log.warn("Still waiting to {}; this requires {}", what, needs));
+                        WARN_AFTER_MS,
+                        () ->
+                                log.warn(
+                                        "Still waiting to {}; this requires {}",
+                                        action,
+                                        requirement));
         var _ =
                 step.handle((value, failure) -> {
                     timeout.cancel();
-                    word.cancel();
+                    warning.cancel();
                     return failure == null
                             ? bounded.complete(value)
-                            : bounded.completeExceptionally(failed(what, failure));
+                            : bounded.completeExceptionally(failed(action, failure));
                 });
         return bounded;
     }
 
     /// Returns a future that completes when `step` succeeds or fails, or after `timeoutMs`.
     ///
-    /// @param onLate called if the timeout expires first
-    CompletableFuture<Void> orGoOn(CompletableFuture<Void> step, long timeoutMs, Runnable onLate) {
+    /// @param onTimeout called if the timeout expires first
+    CompletableFuture<Void> orContinue(
+            CompletableFuture<Void> step, long timeoutMs, Runnable onTimeout) {
         var bounded = new CompletableFuture<Void>();
         ScheduledTask timeout =
                 timers.schedule(
                         timeoutMs,
                         () -> {
                             if (bounded.complete(null)) {
-                                onLate.run();
+                                onTimeout.run();
                             }
                         });
         var _ =
@@ -96,17 +101,17 @@ final class StepDeadlines {
         return bounded;
     }
 
-    private static StartFailedException failed(String what, Throwable failure) {
+    private static StartFailedException failed(String action, Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException wrapped && wrapped.getCause() != null
                         ? wrapped.getCause()
                         : failure;
         return switch (cause) {
             case StartFailedException known -> known;
-            case RegistrationRefusedException refused ->
+            case RegistrationRejectedException rejected ->
                     new StartFailedException(
-                            "Could not " + what + ": " + refused.getMessage(), refused);
-            default -> new StartFailedException("Could not " + what + ": " + cause, cause);
+                            "Could not " + action + ": " + rejected.getMessage(), rejected);
+            default -> new StartFailedException("Could not " + action + ": " + cause, cause);
         };
     }
 }

@@ -201,7 +201,7 @@ class AuthorizationRaceTest {
     }
 
     private static List<ErrorCode> rejections(ResourceType type, boolean existedThroughout) {
-        ErrorCode denied = dev.odradek.metadata.ResourceType.of(type.code()).refusal();
+        ErrorCode denied = dev.odradek.metadata.ResourceType.of(type.code()).authorizationError();
         return type == ResourceType.TOPIC && !existedThroughout
                 ? List.of(denied, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.UNKNOWN_TOPIC_ID)
                 : List.of(denied);

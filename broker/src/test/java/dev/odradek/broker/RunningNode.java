@@ -211,7 +211,7 @@ final class RunningNode implements AutoCloseable {
     /// Has the node hand over what it leads; [#stop] waits for that.
     void leave() {
         if (server != null) {
-            left = server.leave();
+            left = server.controlledShutdown();
         }
     }
 

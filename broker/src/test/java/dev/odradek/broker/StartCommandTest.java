@@ -26,21 +26,21 @@ class StartCommandTest {
         assertThat(parse("--format", "id", "s.properties", "--override", "a=b"))
                 .isEqualTo(
                         new StartCommand.Formatting("id", Path.of("s.properties"), List.of("a=b")));
-        assertThat(parse("--format", "id")).isInstanceOf(StartCommand.Wrong.class);
+        assertThat(parse("--format", "id")).isInstanceOf(StartCommand.Invalid.class);
     }
 
     @Test
     void whatIsNoOverrideIsWrong() {
-        assertThat(parse("s.properties", "x")).isInstanceOf(StartCommand.Wrong.class);
-        assertThat(parse("s.properties", "--override")).isInstanceOf(StartCommand.Wrong.class);
-        assertThat(parse("--override", "a=b")).isInstanceOf(StartCommand.Wrong.class);
+        assertThat(parse("s.properties", "x")).isInstanceOf(StartCommand.Invalid.class);
+        assertThat(parse("s.properties", "--override")).isInstanceOf(StartCommand.Invalid.class);
+        assertThat(parse("--override", "a=b")).isInstanceOf(StartCommand.Invalid.class);
     }
 
     @Test
     void aFileThatCannotBeIsWrong() {
         assertThat(parse("\uD800.properties"))
                 .isInstanceOfSatisfying(
-                        StartCommand.Wrong.class,
+                        StartCommand.Invalid.class,
                         wrong -> assertThat(wrong.line()).contains("LC_ALL=C.UTF-8"));
     }
 

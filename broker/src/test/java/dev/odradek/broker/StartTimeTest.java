@@ -66,7 +66,7 @@ class StartTimeTest {
                 assertThat(metrics.read("kafka.server:type=app-info", "start-time-ms"))
                         .isEqualTo(START_MS);
             } finally {
-                server.leave().join();
+                server.controlledShutdown().join();
                 server.close();
             }
         }

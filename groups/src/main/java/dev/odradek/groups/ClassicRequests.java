@@ -50,9 +50,9 @@ final class ClassicRequests {
             }
             boolean canJoin = !q.protocolType().isEmpty() && !q.protocols().isEmpty();
             if (canJoin && isEmptyStreams) {
-                streams.giveWay(q.groupId(), result);
+                streams.deleteForConversion(q.groupId(), result);
             } else if (canJoin) {
-                consumer.giveWay(q.groupId(), result);
+                consumer.deleteForConversion(q.groupId(), result);
             }
         }
         classic.joinGroup().join(client, q, future, result);

@@ -72,7 +72,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
     public GroupCoordinatorShard(
             GroupCoordinatorSettings settings,
             ShardContext context,
-            ConsumerGroups.Surroundings surroundings,
+            ConsumerGroups.Dependencies dependencies,
             ShareStates shareStates,
             InternalTopics internalTopics,
             Supplier<String> memberIdSuffix,
@@ -92,8 +92,8 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
                         settings.consumer(),
                         settings.classic().maxSize(),
                         classic,
-                        surroundings,
-                        context.reentry(),
+                        dependencies,
+                        context.executor(),
                         memberIdSuffix,
                         () -> events.accept(GroupEvent.CONSUMER_REBALANCE, 1));
         share =
@@ -101,7 +101,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
                         directory,
                         context,
                         settings.share(),
-                        surroundings.topics(),
+                        dependencies.topics(),
                         shareStates,
                         () -> events.accept(GroupEvent.SHARE_REBALANCE, 1));
         streams =
@@ -109,7 +109,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
                         directory,
                         undo,
                         settings.streams(),
-                        surroundings.topics(),
+                        dependencies.topics(),
                         internalTopics,
                         () -> events.accept(GroupEvent.STREAMS_REBALANCE, 1));
         classicRequests = new ClassicRequests(classic, consumer, streams);
@@ -117,8 +117,8 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
                 new GroupOffsets(
                         directory,
                         groupId -> new ClassicGroup(groupId, ClassicGroup.NO_TIMESTAMP),
-                        name -> surroundings.topics().get().idOf(name),
-                        () -> surroundings.topics().get().offsetsCarryTopicIds(),
+                        name -> dependencies.topics().get().idOf(name),
+                        () -> dependencies.topics().get().offsetsCarryTopicIds(),
                         settings.offsets(),
                         undo,
                         events);
@@ -126,7 +126,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
 
     @Override
     public void replay(long offset, long producerId, CoordinatorRecord record) {
-        conversions.note(record);
+        conversions.observe(record);
         switch (record.key()) {
             case OffsetCommitKey key ->
                     offsets.replay(
@@ -141,7 +141,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
                             producerId,
                             key.group(),
                             new TopicPartition(key.topic(), key.partition()),
-                            modern((LegacyOffsetCommitValue) record.value()));
+                            fromLegacy((LegacyOffsetCommitValue) record.value()));
             case GroupMetadataKey key ->
                     classic.replay(key.group(), (GroupMetadataValue) record.value());
             default ->
@@ -203,13 +203,13 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
     }
 
     /// Returns the current group and offset counts.
-    public GroupCensus census() {
+    public GroupCounts counts() {
         var groups = new EnumMap<GroupType, Map<String, Integer>>(GroupType.class);
         for (Group group : directory.all()) {
             groups.computeIfAbsent(group.type(), _ -> new HashMap<>())
                     .merge(group.stateName(), 1, Integer::sum);
         }
-        return new GroupCensus(groups, offsets.size());
+        return new GroupCounts(groups, offsets.size());
     }
 
     ClassicProtocol classic() {
@@ -282,7 +282,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
             ResponseFuture<DeleteGroupsResponse> future,
             CoordinatorResult result) {
         result.allowSplit();
-        share.forget(
+        share.deleteShareState(
                 request.groupsNames(),
                 future,
                 (errors, next) -> next.complete(future, delete(request, errors, next)),
@@ -310,7 +310,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard {
         return response;
     }
 
-    private static @Nullable OffsetCommitValue modern(@Nullable LegacyOffsetCommitValue value) {
+    private static @Nullable OffsetCommitValue fromLegacy(@Nullable LegacyOffsetCommitValue value) {
         return value == null
                 ? null
                 : new OffsetCommitValue()

@@ -73,7 +73,8 @@ public final class GroupOperations {
                         ConsumerGroupHeartbeatRequest::groupId,
                         (shard, client, q, result) ->
                                 shard.consumer().heartbeat().heartbeat(client, q, result))
-                .shortenedBy((shard, client, q) -> shard.consumer().resting().answer(client, q));
+                .withFastPath(
+                        (shard, client, q) -> shard.consumer().fastPath().tryRespond(client, q));
         table.on(
                 Apis.CONSUMER_GROUP_DESCRIBE,
                 q -> q.groupIds().getFirst(),
@@ -159,11 +160,13 @@ public final class GroupOperations {
     }
 
     private static ErrorCode checkJoin(JoinGroupRequest request, ClassicGroupSettings settings) {
-        boolean isWithin =
+        boolean isTimeoutInRange =
                 request.sessionTimeoutMs() >= settings.sessionTimeoutMinMs()
                         && request.sessionTimeoutMs() <= settings.sessionTimeoutMaxMs();
         ErrorCode error = checkGroupId(request.groupId());
-        return error != ErrorCode.NONE || isWithin ? error : ErrorCode.INVALID_SESSION_TIMEOUT;
+        return error != ErrorCode.NONE || isTimeoutInRange
+                ? error
+                : ErrorCode.INVALID_SESSION_TIMEOUT;
     }
 
     /// Builds an error response. Validation errors echo the member ID of the request.
@@ -185,7 +188,8 @@ public final class GroupOperations {
     /// Builds an error response. While the coordinator is loading, heartbeats succeed so that
     /// members keep consuming.
     private static HeartbeatResponse heartbeatError(ErrorCode error) {
-        ErrorCode told = error == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ? ErrorCode.NONE : error;
-        return new HeartbeatResponse().errorCode(told.code());
+        ErrorCode reported =
+                error == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ? ErrorCode.NONE : error;
+        return new HeartbeatResponse().errorCode(reported.code());
     }
 }

@@ -16,22 +16,22 @@ final class UnfinishedConversions {
 
     /// The ID of the consumer group that the previous record deleted, or empty if it was any other
     /// record.
-    private String ended = "";
+    private String lastDeletedGroupId = "";
 
     private boolean isLoaded;
 
     /// Inspects the next record of the log. Does nothing after [#take].
-    void note(CoordinatorRecord record) {
+    void observe(CoordinatorRecord record) {
         if (isLoaded) {
             return;
         }
-        String endedBefore = ended;
-        ended = "";
+        String previouslyDeleted = lastDeletedGroupId;
+        lastDeletedGroupId = "";
         switch (record.key()) {
             case ConsumerGroupMetadataKey key ->
-                    ended = record.value() == null ? key.groupId() : "";
+                    lastDeletedGroupId = record.value() == null ? key.groupId() : "";
             case GroupMetadataKey key -> {
-                if (key.group().equals(endedBefore)) {
+                if (key.group().equals(previouslyDeleted)) {
                     groupIds.add(key.group());
                 } else {
                     groupIds.remove(key.group());

@@ -359,7 +359,7 @@ class CommittedOffsetsTest {
                                             0,
                                             (waiting, _) ->
                                                     waiting.fail(ErrorCode.NOT_COORDINATOR)),
-                                    new ConsumerGroups.Surroundings(topics::view, topics),
+                                    new ConsumerGroups.Dependencies(topics::view, topics),
                                     new ScenarioShareStates(),
                                     (_, _, _, _) -> {},
                                     () -> "x",
@@ -393,7 +393,7 @@ class CommittedOffsetsTest {
                     List.of(new OffsetFetchRequestTopics().name("t").partitionIndexes(List.of(0))));
             var request = new OffsetFetchRequest().requireStable(stable).groups(List.of(group));
             var fetched = new ArrayList<OffsetFetchResponse>();
-            shard.decide(0, (groups, _) -> fetched.add(groups.offsets().fetch(request)));
+            shard.execute(0, (groups, _) -> fetched.add(groups.offsets().fetch(request)));
             var topic = fetched.getFirst().groups().getFirst().topics().getFirst();
             var partition = topic.partitions().getFirst();
             return partition.errorCode() == 0

@@ -116,8 +116,8 @@ public final class GroupScenario {
     public static final HeartbeatTimes CONSUMER_TIMES = new HeartbeatTimes(45_000, 5_000, 0);
 
     /// Of streams groups.
-    public static final StreamsSettings.OfGroup STREAMS =
-            new StreamsSettings.OfGroup(45_000, 5_000, 1_000, 3_000, 0);
+    public static final StreamsSettings.PerGroup STREAMS =
+            new StreamsSettings.PerGroup(45_000, 5_000, 1_000, 3_000, 0);
 
     private static final long BEGINNING_MS = 1_000_000;
 
@@ -129,7 +129,7 @@ public final class GroupScenario {
     private final ShardCore<GroupCoordinatorShard> shard;
     private final List<String> news = new ArrayList<>();
     private final Map<GroupEvent, Integer> counts = new EnumMap<>(GroupEvent.class);
-    private StreamsSettings.OfGroup streams = STREAMS;
+    private StreamsSettings.PerGroup streams = STREAMS;
     private List<CreatableTopic> missingTopics = List.of();
     private int membersMade;
     private boolean commits = true;
@@ -174,7 +174,7 @@ public final class GroupScenario {
                 new GroupCoordinatorShard(
                         settings,
                         new ShardContext(undo, 0, this::reenter),
-                        new ConsumerGroups.Surroundings(topics::view, topics),
+                        new ConsumerGroups.Dependencies(topics::view, topics),
                         shareStates,
                         (_, missing, _, onBegun) -> {
                             missingTopics = List.copyOf(missing);
@@ -205,7 +205,7 @@ public final class GroupScenario {
     }
 
     /// From now on this holds for streams groups.
-    public void streams(StreamsSettings.OfGroup value) {
+    public void streams(StreamsSettings.PerGroup value) {
         streams = value;
     }
 
@@ -284,7 +284,7 @@ public final class GroupScenario {
     }
 
     public void decide(BiConsumer<GroupCoordinatorShard, CoordinatorResult> decision) {
-        shard.decide(nowMs(), decision);
+        shard.execute(nowMs(), decision);
         flush();
     }
 
@@ -294,9 +294,9 @@ public final class GroupScenario {
         var reply = new Reply<R>();
         var operation = operations.of(api);
         var client = new Client(version);
-        R atOnce = shard.answerAtOnce(operation, client, request);
+        R atOnce = shard.tryFastPath(operation, client, request);
         if (atOnce == null) {
-            decide((groups, result) -> operation.decide(groups, client, request, reply, result));
+            decide((groups, result) -> operation.handle(groups, client, request, reply, result));
         } else {
             reply.complete(atOnce);
         }
@@ -308,11 +308,11 @@ public final class GroupScenario {
             Api<Q, R> api, int version, long producerId, Q request) {
         var reply = new Reply<R>();
         var operation = operations.of(api);
-        shard.decideInTransaction(
+        shard.executeInTransaction(
                 nowMs(),
                 producerId,
                 (groups, result) ->
-                        operation.decide(groups, new Client(version), request, reply, result));
+                        operation.handle(groups, new Client(version), request, reply, result));
         flush();
         return reply;
     }

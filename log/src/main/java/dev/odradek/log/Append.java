@@ -27,44 +27,49 @@ final class Append {
     }
 
     /// Assigns offsets starting at `nextOffset`, and the leader epoch, to the batches in place.
-    void assign(long nextOffset, int leaderEpoch) {
+    void assignOffsets(long nextOffset, int leaderEpoch) {
         long offset = nextOffset;
         scanner.over(records);
         while (scanner.next()) {
             RecordBatchView batch = scanner.batch();
             batch.baseOffset(offset);
             batch.partitionLeaderEpoch(leaderEpoch);
-            note(batch);
+            track(batch);
             offset = batch.nextOffset();
         }
         if (scanner.end() != BatchScanner.End.COMPLETE) {
-            reject(ErrorCode.CORRUPT_MESSAGE, "incomplete or malformed batch at byte " + scanner.position());
+            reject(
+                    ErrorCode.CORRUPT_MESSAGE,
+                    "incomplete or malformed batch at byte " + scanner.position());
         }
     }
 
     /// Accepts the batches with their existing offsets.
     ///
     /// @param nextOffset the lowest offset at which the first batch may start
-    void take(long nextOffset) {
+    void acceptOffsets(long nextOffset) {
         scanner.over(records);
         while (scanner.next()) {
             RecordBatchView batch = scanner.batch();
             long previous = Math.max(nextOffset - 1, lastOffset);
-            boolean follows =
+            boolean inOrder =
                     batch.magic() == BatchLayout.MAGIC
                             ? batch.baseOffset() > previous
                             : batch.lastOffset() > previous;
-            if (!follows) {
+            if (!inOrder) {
                 reject(
                         ErrorCode.OFFSET_OUT_OF_RANGE,
-                        "out-of-order batch at offset " + batch.baseOffset() + ", expected at least " + (previous + 1));
+                        "out-of-order batch at offset "
+                                + batch.baseOffset()
+                                + ", expected at least "
+                                + (previous + 1));
                 return;
             }
-            note(batch);
+            track(batch);
         }
         if (scanner.end() == BatchScanner.End.MALFORMED) {
             reject(ErrorCode.CORRUPT_MESSAGE, "malformed batch at byte " + scanner.position());
-        } else if (scanner.end() == BatchScanner.End.CUT_OFF) {
+        } else if (scanner.end() == BatchScanner.End.TRUNCATED) {
             records =
                     records.slice(
                             records.readerIndex(), scanner.position() - records.readerIndex());
@@ -74,7 +79,7 @@ final class Append {
     /// Verifies the CRC of each batch.
     ///
     /// @return the rejection, or null if all CRCs match
-    AppendOutcome.@Nullable Rejected checkSound() {
+    AppendOutcome.@Nullable Rejected checkCrcs() {
         scanner.over(records);
         while (scanner.next()) {
             if (!scanner.batch().isCrcValid()) {
@@ -86,7 +91,7 @@ final class Append {
         return null;
     }
 
-    private void note(RecordBatchView batch) {
+    private void track(RecordBatchView batch) {
         if (firstOffset < 0) {
             firstOffset =
                     batch.magic() == BatchLayout.MAGIC
@@ -115,7 +120,10 @@ final class Append {
                 && records.readableBytes() > segmentBytes) {
             reject(
                     ErrorCode.RECORD_LIST_TOO_LARGE,
-                    "append of " + records.readableBytes() + " bytes exceeds segment.bytes of " + segmentBytes);
+                    "append of "
+                            + records.readableBytes()
+                            + " bytes exceeds segment.bytes of "
+                            + segmentBytes);
         }
         return rejection;
     }

@@ -31,12 +31,12 @@ public final class DirectoryHealth {
     private static final Logger log = LoggerFactory.getLogger(DirectoryHealth.class);
     private static final long RETRY_MS = 100;
     private static final long WARNING_INTERVAL_MS = 60_000;
-    private static final int FREE_SHARE = 100;
+    private static final int MIN_FREE_DIVISOR = 100;
 
     private final Clock clock;
     private final Disk disk;
     private final Path path;
-    private final Path marked;
+    private final Path markDirectory;
     private final DiskActivity activity;
     // Guards the page cache mark file. Leaf lock.
     private final Object markLock = new Object();
@@ -53,13 +53,13 @@ public final class DirectoryHealth {
         this(clock, disk, path, path);
     }
 
-    /// @param marked the directory of the page cache mark, which the next startup reads
-    DirectoryHealth(Clock clock, Disk disk, Path path, Path marked) {
+    /// @param markDirectory the directory of the page cache mark, which the next startup reads
+    DirectoryHealth(Clock clock, Disk disk, Path path, Path markDirectory) {
         this.clock = clock;
         this.fullWarnings = RateLimitedLog.perInterval(log, clock, 1, WARNING_INTERVAL_MS);
         this.disk = disk;
         this.path = path;
-        this.marked = marked;
+        this.markDirectory = markDirectory;
         this.activity = disk.activity(path);
     }
 
@@ -114,7 +114,10 @@ public final class DirectoryHealth {
             failure = reason;
         }
         log.error(
-                "Log directory {} failed and accepts no more writes until the node is" + " restarted: {}", path, reason);
+                "Log directory {} failed and accepts no more writes until the node is"
+                        + " restarted: {}",
+                path,
+                reason);
         return true;
     }
 
@@ -142,9 +145,12 @@ public final class DirectoryHealth {
             }
             distrusted = true;
             try {
-                PageCacheMark.writesFailed(disk, marked);
+                PageCacheMark.writesFailed(disk, markDirectory);
             } catch (IOException e) {
-                log.warn("Could not record the write failure in {} for the next startup: {}", marked, e.toString());
+                log.warn(
+                        "Could not record the write failure in {} for the next startup: {}",
+                        markDirectory,
+                        e.toString());
             }
         }
     }
@@ -161,18 +167,22 @@ public final class DirectoryHealth {
             }
             try {
                 if (allFlushed) {
-                    PageCacheMark.allFlushed(disk, marked);
+                    PageCacheMark.allFlushed(disk, markDirectory);
                 } else {
-                    PageCacheMark.write(disk, marked);
+                    PageCacheMark.write(disk, markDirectory);
                 }
             } catch (IOException e) {
-                log.warn("Could not write the page cache mark of {}; all unflushed data will be" + " verified after a crash: {}", path, e.toString());
+                log.warn(
+                        "Could not write the page cache mark of {}; all unflushed data will be"
+                                + " verified after a crash: {}",
+                        path,
+                        e.toString());
             }
         }
     }
 
     /// Whether an append may be attempted.
-    boolean mayHaveRoom() {
+    boolean mayHaveSpace() {
         if (!full) {
             return true;
         }
@@ -182,14 +192,15 @@ public final class DirectoryHealth {
     }
 
     /// Records that an operation failed because the disk is full.
-    synchronized void isFull(String what) {
+    synchronized void markFull(String operation) {
         long nowMs = clock.monotonicMs();
         retryAtMs.set(nowMs + RETRY_MS);
         full = true;
         lacksSpace = true;
         fullWarnings.warn(() ->
-                ("Log directory %s is full (%s). Appends are rejected until space is" + " freed; no restart is needed, and reads continue")
-                        .formatted(path, what));
+                ("Log directory %s is full (%s). Appends are rejected until space is"
+                                + " freed; no restart is needed, and reads continue")
+                        .formatted(path, operation));
     }
 
     /// Whether the disk has been full and less than 1% of the file system has become free since.
@@ -199,13 +210,13 @@ public final class DirectoryHealth {
     public boolean lacksSpace(Supplier<DiskSpace> space) {
         if (lacksSpace) {
             DiskSpace now = space.get();
-            lacksSpace = !now.isKnown() || now.usableBytes() < now.totalBytes() / FREE_SHARE;
+            lacksSpace = !now.isKnown() || now.usableBytes() < now.totalBytes() / MIN_FREE_DIVISOR;
         }
         return lacksSpace;
     }
 
     /// Records that an append succeeded.
-    void hasRoom() {
+    void markNotFull() {
         if (full) {
             full = false;
             log.info("Log directory {} has free space and accepts appends again", path);

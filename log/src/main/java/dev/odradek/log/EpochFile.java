@@ -25,7 +25,7 @@ final class EpochFile {
         this.written = state.epochs.entries();
     }
 
-    private List<EpochEntry> worthKeeping() {
+    private List<EpochEntry> epochsWithRecords() {
         // Read the epochs first: an epoch starts before the log end offset passes its first record.
         var epochs = state.epochs;
         return epochs.truncateFromEnd(state.end.offset()).entries();
@@ -33,13 +33,13 @@ final class EpochFile {
 
     /// Whether the file differs from the epochs of the records in the log.
     boolean isDue() {
-        return !worthKeeping().equals(written);
+        return !epochsWithRecords().equals(written);
     }
 
     /// Durably writes the epochs of the records in the log, if [#isDue].
     synchronized void write() throws IOException {
         if (!closed && isDue()) {
-            List<EpochEntry> entries = worthKeeping();
+            List<EpochEntry> entries = epochsWithRecords();
             staged = null;
             written = null;
             EpochCheckpoint.write(state.environment.disk(), state.directory, entries);
@@ -55,7 +55,7 @@ final class EpochFile {
         if (closed || !isDue()) {
             return false;
         }
-        List<EpochEntry> entries = worthKeeping();
+        List<EpochEntry> entries = epochsWithRecords();
         staged = null;
         EpochCheckpoint.stage(state.environment.disk(), state.directory, entries);
         staged = entries;

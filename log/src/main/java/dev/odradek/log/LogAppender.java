@@ -1,6 +1,6 @@
 package dev.odradek.log;
 
-import dev.odradek.base.disk.DiskTrouble;
+import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.log.LogState.End;
 import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.producer.CompletedTransaction;
@@ -67,7 +67,7 @@ final class LogAppender {
                             original.timestampMs(),
                             state.startOffset);
                 }
-                case ProducerDecision.Refused(var refusal) -> {
+                case ProducerDecision.Rejected(var refusal) -> {
                     return new AppendOutcome.Rejected(refusal.error(), refusal.detail());
                 }
             }
@@ -78,7 +78,7 @@ final class LogAppender {
         write(segment, append, update == null ? 0 : update.abortedCount());
         try {
             if (update != null) {
-                followTransactions(segment, producers.apply(update));
+                completeTransactions(segment, producers.apply(update));
             }
         } finally {
             state.appended(new End(append.lastOffset() + 1, segment, segment.sizeBytes()));
@@ -130,7 +130,7 @@ final class LogAppender {
         }
     }
 
-    private void followTransactions(Segment segment, List<CompletedTransaction> completed)
+    private void completeTransactions(Segment segment, List<CompletedTransaction> completed)
             throws IOException {
         for (CompletedTransaction transaction : completed) {
             if (transaction.aborted()) {
@@ -172,10 +172,13 @@ final class LogAppender {
         try {
             return producers.snapshot(false);
         } catch (IOException e) {
-            if (!DiskTrouble.of(e).passes()) {
+            if (!DiskFailureKind.of(e).isTransient()) {
                 throw e;
             }
-            log.warn("Could not write a producer state snapshot in {}, continuing without it: {}", state.directory, e.toString());
+            log.warn(
+                    "Could not write a producer state snapshot in {}, continuing without it: {}",
+                    state.directory,
+                    e.toString());
             return null;
         }
     }

@@ -31,12 +31,12 @@ final class LogCompaction implements CleanableLog {
     private static final long DECOMPRESSED_FACTOR = 2;
 
     private final LogState state;
-    private final LogUpkeep upkeep;
+    private final LogMaintenance maintenance;
     private final Disk disk;
 
-    LogCompaction(LogState state, LogUpkeep upkeep) {
+    LogCompaction(LogState state, LogMaintenance maintenance) {
         this.state = state;
-        this.upkeep = upkeep;
+        this.maintenance = maintenance;
         this.disk = state.environment.disk();
     }
 
@@ -79,9 +79,9 @@ final class LogCompaction implements CleanableLog {
     }
 
     @Override
-    public boolean isStillAs(LogSnapshot seen) {
-        return upkeep.isCleanable()
-                && state.truncations == seen.truncations()
+    public boolean isUnchangedSince(LogSnapshot snapshot) {
+        return maintenance.isCleanable()
+                && state.truncations == snapshot.truncations()
                 && state.config.compaction().enabled();
     }
 
@@ -114,25 +114,25 @@ final class LogCompaction implements CleanableLog {
     @Override
     public void makeDurable() throws IOException {
         try {
-            upkeep.flush();
+            maintenance.flush();
         } catch (LogFailureException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
     @Override
-    public boolean replace(LogSnapshot seen, Segment cleaned, List<Segment> replaced)
+    public boolean replace(LogSnapshot snapshot, Segment cleaned, List<Segment> replaced)
             throws IOException {
         state.segmentsLock.lock();
         try {
-            if (!isStillAs(seen) || !state.segments.hasSealed(replaced)) {
+            if (!isUnchangedSince(snapshot) || !state.segments.hasSealed(replaced)) {
                 return false;
             }
-            makeSwap(cleaned);
+            renameToSwap(cleaned);
             try {
                 swap(cleaned, replaced);
             } catch (IOException e) {
-                state.health.failedHalfway("swap of " + cleaned.logFile(), e);
+                state.health.failedPartway("swap of " + cleaned.logFile(), e);
                 throw e;
             }
             return true;
@@ -142,7 +142,7 @@ final class LogCompaction implements CleanableLog {
     }
 
     /// Renames the cleaned segment to `.swap`. Once this succeeds, the replacement is committed.
-    private void makeSwap(Segment cleaned) throws IOException {
+    private void renameToSwap(Segment cleaned) throws IOException {
         try {
             cleaned.file().changeSuffix(Suffix.SWAP);
             disk.syncDirectory(state.directory);
@@ -153,7 +153,7 @@ final class LogCompaction implements CleanableLog {
             } catch (IOException undoFailure) {
                 // The next startup may complete the swap, so nothing may be written until then.
                 e.addSuppressed(undoFailure);
-                state.health.failedHalfway("swap of " + cleaned.logFile(), e);
+                state.health.failedPartway("swap of " + cleaned.logFile(), e);
             }
             throw e;
         }

@@ -10,8 +10,8 @@ public final class LogFailureException extends RuntimeException {
 
     private final transient Path directory;
 
-    public LogFailureException(Path directory, String what, @Nullable Throwable cause) {
-        super(directory + ": " + what, cause);
+    public LogFailureException(Path directory, String detail, @Nullable Throwable cause) {
+        super(directory + ": " + detail, cause);
         this.directory = directory;
     }
 

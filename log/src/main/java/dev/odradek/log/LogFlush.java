@@ -1,7 +1,7 @@
 package dev.odradek.log;
 
 import dev.odradek.base.disk.Disk;
-import dev.odradek.base.disk.DiskTrouble;
+import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.log.checkpoint.PartitionMetadata;
 import dev.odradek.log.recover.RecoveredLog;
 import dev.odradek.log.segment.Segment;
@@ -32,8 +32,8 @@ final class LogFlush {
     private final ReentrantLock flushLock = new ReentrantLock();
     // The log end offset at load time. Records below this offset were written by an earlier
     // process.
-    private volatile long foundEndOffset;
-    private volatile boolean ofEarlierProcess;
+    private volatile long loadedEndOffset;
+    private volatile boolean fromEarlierProcess;
     private volatile long recoveryPoint;
     private volatile long checkpointOffset;
     private volatile long flushedAtMs;
@@ -43,25 +43,25 @@ final class LogFlush {
     private volatile boolean failed;
     // Records below this offset must be durable before they count as committed. Decreases only on
     // truncation.
-    private volatile long owed;
+    private volatile long requiredOffset;
     // Whether a required flush is in flight. Guarded by the log's lock.
-    private boolean settling;
-    private volatile @Nullable Runnable onSettled;
+    private boolean requiredFlushInFlight;
+    private volatile @Nullable Runnable onRequiredFlush;
     // Whether the scheduler has been notified of unflushed data. Guarded by the log's lock.
-    private boolean announced;
+    private boolean schedulerNotified;
     // The base offset of the newest segment whose directory entry is durable, and
     // `state.truncations` at that time, because a truncation may create another segment with the
     // same name.
     private volatile long newestDurableName = NO_NAME;
-    private volatile int truncationsBeforeIt;
+    private volatile int truncationsAtDurableName;
     // Whether the partition directory, its `partition.metadata` and their directory entries are
     // durable. Until then, no other flushed data is usable.
-    private volatile boolean rooted;
+    private volatile boolean directoryDurable;
     // Set while retention has renamed segments and has not synced the directory yet.
     private volatile boolean hasUnsyncedRemovals;
     // The end position of the log when the last flush started. Guarded by the log's lock.
-    private long begunBaseOffset;
-    private int begunPosition;
+    private long flushStartBaseOffset;
+    private int flushStartPosition;
 
     /// @param log the log that owns `state` and `epochFile`
     LogFlush(PartitionLog log, LogState state, EpochFile epochFile, RecoveredLog recovered) {
@@ -70,16 +70,16 @@ final class LogFlush {
         this.epochFile = epochFile;
         this.disk = state.environment.disk();
         this.scheduler = state.environment.scheduler();
-        this.foundEndOffset = recovered.logEndOffset();
+        this.loadedEndOffset = recovered.logEndOffset();
         this.recoveryPoint = recovered.recoveryPoint();
         Segment active = state.end.segment();
         this.checkpointOffset =
                 recoveryPoint < recovered.logEndOffset() || active.isWritten()
                         ? recoveryPoint
                         : heldBack(recoveryPoint, active.baseOffset());
-        this.rooted = recovered.rooted();
+        this.directoryDurable = recovered.directoryDurable();
         this.flushedAtMs = state.environment.clock().monotonicMs();
-        noteBeginning();
+        recordFlushStart();
     }
 
     long recoveryPoint() {
@@ -104,59 +104,59 @@ final class LogFlush {
 
     /// Whether the records below `offset`, and the indexes of their sealed segments, are durable.
     private boolean isFlushed(long offset) {
-        return rooted
+        return directoryDurable
                 && offset <= recoveryPoint
                 && Math.min(offset, state.end.segment().baseOffset()) <= checkpointOffset;
     }
 
     /// Records that the log existed before this process started.
-    void ofEarlierProcess() {
-        ofEarlierProcess = true;
+    void fromEarlierProcess() {
+        fromEarlierProcess = true;
     }
 
     /// Whether some unflushed data, either records or `partition.metadata`, was written by an
     /// earlier process.
-    boolean holdsUnflushedOfEarlier() {
-        return ofEarlierProcess
-                && (recoveryPoint < Math.min(foundEndOffset, state.end.offset())
-                        || (!rooted && recoveryPoint == 0));
+    boolean hasUnflushedFromEarlierProcess() {
+        return fromEarlierProcess
+                && (recoveryPoint < Math.min(loadedEndOffset, state.end.offset())
+                        || (!directoryDurable && recoveryPoint == 0));
     }
 
     /// Sets the listener to call, with no lock held, after each required flush succeeds or fails.
-    void onSettled(Runnable listener) {
-        onSettled = listener;
+    void onRequiredFlush(Runnable listener) {
+        onRequiredFlush = listener;
     }
 
     /// Returns the offset up to which records may count as committed: the log end offset, unless
     /// records are waiting for a required flush.
-    long settledOffset() {
+    long committableOffset() {
         long end = state.end.offset();
-        return owed > recoveryPoint ? Math.min(recoveryPoint, end) : end;
+        return requiredOffset > recoveryPoint ? Math.min(recoveryPoint, end) : end;
     }
 
     /// Whether the records below `endOffset` are waiting for a required flush.
-    boolean owes(long endOffset) {
-        return endOffset <= owed && endOffset > recoveryPoint;
+    boolean awaitsFlush(long endOffset) {
+        return endOffset <= requiredOffset && endOffset > recoveryPoint;
     }
 
     /// Notifies the background flusher of an append, and starts a required flush if one is due. The
     /// caller holds the log's lock.
     void appended() {
-        if (!announced) {
-            announced = true;
-            scheduler.wrote(log);
+        if (!schedulerNotified) {
+            schedulerNotified = true;
+            scheduler.onUnflushedData(log);
         }
         if (isDue()) {
-            owe();
+            requireFlush();
         }
     }
 
     /// Whether the background flush scheduled for this log is still needed. If not, the next append
     /// notifies the scheduler again. The caller holds the log's lock.
     boolean needsBackgroundFlush() {
-        boolean isCovered = isDone() || (settling && owes(state.end.offset()));
+        boolean isCovered = isDone() || (requiredFlushInFlight && awaitsFlush(state.end.offset()));
         if (isCovered) {
-            announced = false;
+            schedulerNotified = false;
         }
         return !isCovered;
     }
@@ -165,17 +165,17 @@ final class LogFlush {
     /// holds the log's lock.
     long unflushedBytes() {
         SegmentList segments = state.segments;
-        int first = segments.floor(begunBaseOffset);
-        long bytes = first < 0 ? 0 : -begunPosition;
+        int first = segments.floor(flushStartBaseOffset);
+        long bytes = first < 0 ? 0 : -flushStartPosition;
         for (int i = Math.max(0, first); i < segments.size(); i++) {
             bytes += segments.get(i).sizeBytes();
         }
         return Math.max(0, bytes);
     }
 
-    private void noteBeginning() {
-        begunBaseOffset = state.end.segment().baseOffset();
-        begunPosition = state.end.position();
+    private void recordFlushStart() {
+        flushStartBaseOffset = state.end.segment().baseOffset();
+        flushStartPosition = state.end.position();
     }
 
     /// Sets whether every flush must sync the directory. Otherwise a deleted segment that was never
@@ -186,13 +186,13 @@ final class LogFlush {
 
     private boolean isDue() {
         return state.end.offset() - recoveryPoint >= state.config.flush().messages()
-                || isOld()
+                || isFlushIntervalElapsed()
                 || scheduler.isBehind();
     }
 
     /// Whether `flush.ms` has elapsed since the last flush. Reads the clock only if `flush.ms` is
     /// set.
-    boolean isOld() {
+    boolean isFlushIntervalElapsed() {
         long flushMs = state.config.flush().ms();
         return flushMs < Long.MAX_VALUE
                 && state.environment.clock().monotonicMs() - flushedAtMs >= flushMs;
@@ -200,15 +200,15 @@ final class LogFlush {
 
     /// Schedules a flush, which everything appended so far must wait for before it counts as
     /// committed.
-    private void owe() {
-        owed = state.end.offset();
-        if (!settling) {
-            settling = true;
-            scheduler.awaitedFlush(0, this::settle);
+    private void requireFlush() {
+        requiredOffset = state.end.offset();
+        if (!requiredFlushInFlight) {
+            requiredFlushInFlight = true;
+            scheduler.awaitedFlush(0, this::runRequiredFlush);
         }
     }
 
-    private void settle() {
+    private void runRequiredFlush() {
         boolean gaveUp = false;
         long retryMs = 0;
         try {
@@ -217,22 +217,22 @@ final class LogFlush {
             if (!isClosed()) {
                 state.health.failed("flush", e);
             }
-            gaveUp = !isDiskFine(e);
+            gaveUp = !isRecoverable(e);
             retryMs = RETRY_MS;
         } finally {
             boolean again;
             state.lock.lock();
             try {
-                again = !gaveUp && !closed && owed > recoveryPoint;
-                settling = again;
+                again = !gaveUp && !closed && requiredOffset > recoveryPoint;
+                requiredFlushInFlight = again;
             } finally {
                 state.lock.unlock();
             }
             if (again) {
-                scheduler.awaitedFlush(retryMs, this::settle);
+                scheduler.awaitedFlush(retryMs, this::runRequiredFlush);
             }
         }
-        Runnable listener = onSettled;
+        Runnable listener = onRequiredFlush;
         if (listener != null) {
             listener.run();
         }
@@ -251,7 +251,7 @@ final class LogFlush {
     /// meanwhile.
     void flushUpTo(long offset) throws IOException {
         if (isFlushed(offset)) {
-            takeBackAnnouncement();
+            clearSchedulerNotified();
             return;
         }
         if (state.lock.isHeldByCurrentThread()) {
@@ -289,7 +289,7 @@ final class LogFlush {
         try {
             forceFiles(round);
         } catch (IOException e) {
-            failed |= !isDiskFine(e);
+            failed |= !isRecoverable(e);
             throw e;
         }
         complete(round);
@@ -297,8 +297,8 @@ final class LogFlush {
 
     /// Whether the error implies no loss of records: the partition was deleted, its files could not
     /// be opened, or there was no space for its leader epochs.
-    private static boolean isDiskFine(IOException e) {
-        return DiskTrouble.of(e) != DiskTrouble.BROKEN;
+    private static boolean isRecoverable(IOException e) {
+        return DiskFailureKind.of(e) != DiskFailureKind.BROKEN;
     }
 
     /// Starts a flush.
@@ -307,7 +307,7 @@ final class LogFlush {
     @Nullable Round begin(long upTo) {
         state.lock.lock();
         try {
-            announced = false;
+            schedulerNotified = false;
             if (closed) {
                 return null;
             }
@@ -321,7 +321,7 @@ final class LogFlush {
                     dirty.add(segment);
                 }
             }
-            noteBeginning();
+            recordFlushStart();
             Segment active = segments.active();
             long newest = active.file().isCreated() ? active.baseOffset() : NO_NAME;
             return new Round(offset, dirty, newest, state.truncations);
@@ -331,10 +331,10 @@ final class LogFlush {
     }
 
     private void forceFiles(Round round) throws IOException {
-        if (!rooted) {
+        if (!directoryDurable) {
             PartitionMetadata.force(disk, state.directory, false);
         }
-        if (holdsUnflushedOfEarlier()) {
+        if (hasUnflushedFromEarlierProcess()) {
             repeatWrites(round);
         }
         for (Segment segment : round.dirty()) {
@@ -356,25 +356,25 @@ final class LogFlush {
         }
         epochFile.write();
         // The directory entries of new segments must be as durable as their content.
-        if (!rooted
+        if (!directoryDurable
                 || hasUnsyncedRemovals
                 || round.newest() != newestDurableName
-                || round.truncations() != truncationsBeforeIt) {
+                || round.truncations() != truncationsAtDurableName) {
             disk.syncDirectory(state.directory);
         }
-        if (!rooted) {
-            forceRoot();
+        if (!directoryDurable) {
+            syncParentDirectory();
         }
     }
 
     private void repeatWrites(Round round) throws IOException {
-        var writes = new RepeatedWrites(state);
+        var writes = new UnflushedDataRewriter(state);
         for (Segment segment : round.dirty()) {
-            writes.repeat(segment, recoveryPoint, segment.baseOffset() != round.newest());
+            writes.rewrite(segment, recoveryPoint, segment.baseOffset() != round.newest());
         }
     }
 
-    private void forceRoot() throws IOException {
+    private void syncParentDirectory() throws IOException {
         Path parent = state.directory.getParent();
         if (parent != null) {
             disk.syncDirectory(parent);
@@ -382,8 +382,8 @@ final class LogFlush {
     }
 
     /// Makes the existence of this log durable. The caller holds the log's lock.
-    void root() throws IOException {
-        if (!rooted) {
+    void makeDirectoryDurable() throws IOException {
+        if (!directoryDurable) {
             force(state.end.offset());
         }
     }
@@ -392,9 +392,9 @@ final class LogFlush {
     void complete(Round round) {
         state.lock.lock();
         try {
-            rooted = true;
+            directoryDurable = true;
             newestDurableName = round.newest();
-            truncationsBeforeIt = round.truncations();
+            truncationsAtDurableName = round.truncations();
             if (round.truncations() == state.truncations) {
                 recoveryPoint = Math.max(recoveryPoint, round.offset());
                 checkpointOffset =
@@ -406,10 +406,10 @@ final class LogFlush {
         }
     }
 
-    private void takeBackAnnouncement() {
+    private void clearSchedulerNotified() {
         state.lock.lock();
         try {
-            announced = false;
+            schedulerNotified = false;
         } finally {
             state.lock.unlock();
         }
@@ -453,17 +453,17 @@ final class LogFlush {
     }
 
     /// Lowers the tracked offsets after the log was truncated to `offset`.
-    void atMost(long offset) {
+    void truncateTo(long offset) {
         recoveryPoint = Math.min(recoveryPoint, offset);
         checkpointOffset = Math.min(checkpointOffset, heldBack(offset, 0));
-        foundEndOffset = Math.min(foundEndOffset, offset);
-        owed = Math.min(owed, offset);
+        loadedEndOffset = Math.min(loadedEndOffset, offset);
+        requiredOffset = Math.min(requiredOffset, offset);
     }
 
     void restartAt(long offset) {
         recoveryPoint = offset;
         checkpointOffset = offset;
-        foundEndOffset = Math.min(foundEndOffset, offset);
-        owed = offset;
+        loadedEndOffset = Math.min(loadedEndOffset, offset);
+        requiredOffset = offset;
     }
 }

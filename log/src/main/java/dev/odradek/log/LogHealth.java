@@ -1,6 +1,6 @@
 package dev.odradek.log;
 
-import dev.odradek.base.disk.DiskTrouble;
+import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.base.disk.ResidentReads;
 import dev.odradek.log.index.CorruptIndexException;
 import java.io.IOException;
@@ -23,30 +23,30 @@ final class LogHealth {
     private static final Logger log = LoggerFactory.getLogger(LogHealth.class);
 
     private final Path directory;
-    private final DirectoryHealth ofDirectory;
+    private final DirectoryHealth directoryHealth;
     private volatile @Nullable String failure;
     private volatile boolean closed;
     private volatile boolean frozen;
 
     /// @param directory the partition directory
-    LogHealth(Path directory, DirectoryHealth ofDirectory) {
+    LogHealth(Path directory, DirectoryHealth directoryHealth) {
         this.directory = directory;
-        this.ofDirectory = ofDirectory;
+        this.directoryHealth = directoryHealth;
     }
 
     /// Returns the reason why appends are rejected until the log is reopened, or null if the log is
     /// healthy.
     @Nullable String failure() {
         String own = failure;
-        return own != null ? own : ofDirectory.failure();
+        return own != null ? own : directoryHealth.failure();
     }
 
-    boolean isOf(DirectoryHealth logDirectory) {
-        return ofDirectory.equals(logDirectory);
+    boolean belongsTo(DirectoryHealth logDirectory) {
+        return directoryHealth.equals(logDirectory);
     }
 
     boolean isStalled() {
-        return ofDirectory.isStalled();
+        return directoryHealth.isStalled();
     }
 
     boolean isClosed() {
@@ -61,7 +61,7 @@ final class LogHealth {
     /// Does nothing if the log has failed.
     void markFlushed() {
         if (failure() == null) {
-            ofDirectory.markPageCache(true);
+            directoryHealth.markPageCache(true);
         }
     }
 
@@ -74,15 +74,16 @@ final class LogHealth {
     }
 
     /// @throws LogFailureException if another log is about to replace this one
-    void checkThawed() {
+    void checkNotFrozen() {
         if (frozen) {
-            throw new LogFailureException(directory, "the log is being moved to another log directory", null);
+            throw new LogFailureException(
+                    directory, "the log is being moved to another log directory", null);
         }
     }
 
     /// @throws LogFailureException if the log may not be modified
     void checkWritable() {
-        checkThawed();
+        checkNotFrozen();
         if (closed) {
             throw new LogFailureException(directory, "the log is closed", null);
         }
@@ -93,73 +94,79 @@ final class LogHealth {
     void checkNotFailed() {
         String reason = failure();
         if (reason != null) {
-            throw new LogFailureException(directory, "appends are rejected after an earlier failure: " + reason, null);
+            throw new LogFailureException(
+                    directory, "appends are rejected after an earlier failure: " + reason, null);
         }
     }
 
     /// @throws LogFailureException if appends are currently rejected
     void checkAppendable() {
         checkWritable();
-        if (!ofDirectory.mayHaveRoom()) {
-            throw new LogFailureException(directory, "appends are rejected because the disk is full", null);
+        if (!directoryHealth.mayHaveSpace()) {
+            throw new LogFailureException(
+                    directory, "appends are rejected because the disk is full", null);
         }
     }
 
     void appended() {
-        ofDirectory.hasRoom();
+        directoryHealth.markNotFull();
     }
 
     /// Handles a failed operation whose partial work was undone or will be completed by the next
     /// call. A flush that fails because the disk is full or file descriptors ran out loses no
     /// records: at most the leader epochs were not written.
-    LogFailureException failed(String what, IOException cause) {
-        switch (DiskTrouble.of(cause)) {
-            case FULL -> ofDirectory.isFull(directory + ": " + what);
+    LogFailureException failed(String operation, IOException cause) {
+        switch (DiskFailureKind.of(cause)) {
+            case FULL -> directoryHealth.markFull(directory + ": " + operation);
             case NO_DESCRIPTORS ->
-                    log.warn("{}: {} failed because the process is out of file descriptors: {}", directory, what, cause);
-            case MISSING, BROKEN -> broken(what, cause);
+                    log.warn(
+                            "{}: {} failed because the process is out of file descriptors: {}",
+                            directory,
+                            operation,
+                            cause);
+            case MISSING, BROKEN -> handleDiskError(operation, cause);
         }
-        return new LogFailureException(directory, what, cause);
+        return new LogFailureException(directory, operation, cause);
     }
 
     /// Handles an operation that failed partway, so that the state in memory may not match the
     /// disk.
-    LogFailureException failedHalfway(String what, IOException cause) {
-        if (DiskTrouble.of(cause).passes()) {
-            setAside(what, cause);
+    LogFailureException failedPartway(String operation, IOException cause) {
+        if (DiskFailureKind.of(cause).isTransient()) {
+            failLog(operation, cause);
         } else {
-            broken(what, cause);
+            handleDiskError(operation, cause);
         }
-        return new LogFailureException(directory, what, cause);
+        return new LogFailureException(directory, operation, cause);
     }
 
     /// Handles a failed read. A missing file or an invalid index may be caused by a concurrent
     /// change to the log.
-    LogFailureException failedToRead(String what, IOException cause) {
-        boolean damaged = cause instanceof CorruptIndexException;
-        if (!closed && !damaged && DiskTrouble.of(cause) == DiskTrouble.BROKEN) {
+    LogFailureException failedToRead(String operation, IOException cause) {
+        boolean corrupt = cause instanceof CorruptIndexException;
+        if (!closed && !corrupt && DiskFailureKind.of(cause) == DiskFailureKind.BROKEN) {
             // Failing the directory writes to it, so an event loop leaves the read to a worker.
-            ResidentReads.checkWaiting();
-            broken(what, cause);
+            ResidentReads.checkMayBlock();
+            handleDiskError(operation, cause);
         }
-        return new LogFailureException(directory, what, cause);
+        return new LogFailureException(directory, operation, cause);
     }
 
-    private void broken(String what, IOException cause) {
+    private void handleDiskError(String operation, IOException cause) {
         if (closed) {
             // The directory may now belong to another log.
             return;
         }
         if (cause instanceof CorruptIndexException) {
-            setAside(what, cause);
+            failLog(operation, cause);
         } else {
-            ofDirectory.failed(directory + ": " + what + " failed: " + text(cause));
+            directoryHealth.failed(directory + ": " + operation + " failed: " + text(cause));
         }
     }
 
-    private void setAside(String what, IOException cause) {
+    private void failLog(String operation, IOException cause) {
         if (failure == null) {
-            failure = what + " failed: " + text(cause);
+            failure = operation + " failed: " + text(cause);
             log.error("Log {} rejects appends until the node is restarted: {}", directory, failure);
         }
     }

@@ -2,7 +2,7 @@ package dev.odradek.log;
 
 import dev.odradek.base.disk.FileLease;
 import dev.odradek.log.LogState.End;
-import dev.odradek.log.LogState.Place;
+import dev.odradek.log.LogState.OffsetLocation;
 import dev.odradek.log.index.AbortedTransaction;
 import dev.odradek.log.segment.BatchPosition;
 import dev.odradek.log.segment.Segment;
@@ -18,7 +18,7 @@ final class LogReader {
     private static final int ATTEMPTS = 20;
 
     private final LogState state;
-    private final RecentPlaces recent = new RecentPlaces();
+    private final OffsetLocationCache recent = new OffsetLocationCache();
 
     LogReader(LogState state) {
         this.state = state;
@@ -41,7 +41,9 @@ final class LogReader {
             }
         }
         throw new NoSuchFileException(
-                "offset " + fromOffset, null, "segments were removed during every attempt to read it");
+                "offset " + fromOffset,
+                null,
+                "segments were removed during every attempt to read it");
     }
 
     private @Nullable LogRead tryRead(
@@ -65,7 +67,7 @@ final class LogReader {
         if (fromOffset >= untilOffset) {
             return LogSlice.empty(offsets, false);
         }
-        Place until = place(untilOffset, end, segments, truncations);
+        OffsetLocation until = locate(untilOffset, end, segments, truncations);
         if (until == null) {
             return null;
         }
@@ -84,7 +86,7 @@ final class LogReader {
             }
             boolean kept = false;
             try {
-                BatchPosition first = known(segment, fromOffset, untilPosition, truncations);
+                BatchPosition first = cached(segment, fromOffset, untilPosition, truncations);
                 if (first == null || first.sizeBytes() > maxBytes) {
                     first = segment.find(lease, fromOffset, untilPosition);
                 }
@@ -122,9 +124,9 @@ final class LogReader {
 
     /// Returns everything from the end of an earlier read up to `untilPosition`, as if it were one
     /// batch, or null if the position is not cached or no data follows it.
-    private @Nullable BatchPosition known(
+    private @Nullable BatchPosition cached(
             Segment segment, long fromOffset, int untilPosition, int truncations) {
-        Place from = recent.find(fromOffset, truncations);
+        OffsetLocation from = recent.find(fromOffset, truncations);
         return from != null && from.segment().equals(segment) && from.position() < untilPosition
                 ? new BatchPosition(
                         from.position(), untilPosition - from.position(), fromOffset, fromOffset)
@@ -134,14 +136,14 @@ final class LogReader {
     /// Returns the position of the first batch at or after `offset`.
     ///
     /// @return null if the segment was removed from the log
-    private @Nullable Place place(long offset, End end, SegmentList segments, int truncations)
-            throws IOException {
+    private @Nullable OffsetLocation locate(
+            long offset, End end, SegmentList segments, int truncations) throws IOException {
         if (offset >= end.offset()) {
-            return new Place(end.offset(), end.segment(), end.position(), truncations);
+            return new OffsetLocation(end.offset(), end.segment(), end.position(), truncations);
         }
-        Place known = recent.find(offset, truncations);
-        if (known != null) {
-            return known;
+        OffsetLocation cached = recent.find(offset, truncations);
+        if (cached != null) {
+            return cached;
         }
         for (int i = segments.floor(offset); i >= 0 && i < segments.size(); i++) {
             Segment segment = segments.get(i);
@@ -156,7 +158,8 @@ final class LogReader {
                                 : segment.sizeBytes();
                 BatchPosition at = segment.find(lease, offset, size);
                 if (at != null) {
-                    Place found = new Place(offset, segment, at.position(), truncations);
+                    OffsetLocation found =
+                            new OffsetLocation(offset, segment, at.position(), truncations);
                     recent.add(found);
                     return found;
                 }
@@ -164,7 +167,7 @@ final class LogReader {
                 lease.release();
             }
         }
-        return new Place(end.offset(), end.segment(), end.position(), truncations);
+        return new OffsetLocation(end.offset(), end.segment(), end.position(), truncations);
     }
 
     private List<AbortedTransaction> abortedIn(

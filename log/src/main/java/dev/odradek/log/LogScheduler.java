@@ -8,13 +8,13 @@ public interface LogScheduler {
     void run(Runnable task);
 
     /// Runs `task` on a worker thread after `delayMs`, unless the logs are closed first.
-    void later(long delayMs, Runnable task);
+    void schedule(long delayMs, Runnable task);
 
-    /// Like [#later], but for a flush that acknowledgements wait for, which must not queue behind
-    /// background work.
+    /// Like [#schedule], but for a flush that acknowledgements wait for, which must not queue
+    /// behind background work.
     default void awaitedFlush(long delayMs, Runnable flush) {
         if (delayMs > 0) {
-            later(delayMs, flush);
+            schedule(delayMs, flush);
         } else {
             run(flush);
         }
@@ -28,7 +28,7 @@ public interface LogScheduler {
 
     /// Signals that `log` has unflushed records. Called at most once until its next flush starts.
     /// An implementation may schedule a flush to bound data loss; the default does nothing.
-    default void wrote(PartitionLog log) {}
+    default void onUnflushedData(PartitionLog log) {}
 
     /// Whether the flush backlog is so large that new appends must be flushed before they count as
     /// committed.

@@ -31,7 +31,7 @@ final class LogState {
     /// The cached file position of an offset.
     ///
     /// @param truncations the log's truncation count when the position was valid
-    record Place(long offset, Segment segment, int position, int truncations) {}
+    record OffsetLocation(long offset, Segment segment, int position, int truncations) {}
 
     final LogEnvironment environment;
     final TopicPartition topicPartition;
@@ -60,7 +60,7 @@ final class LogState {
     // before or during it.
     volatile int truncations;
     // The number of segments that have been renamed and are awaiting deletion.
-    final AtomicInteger undeletedSegments = new AtomicInteger();
+    final AtomicInteger segmentsPendingDeletion = new AtomicInteger();
     // Guarded by the state lock.
     private boolean isTruncating;
 
@@ -158,7 +158,7 @@ final class LogState {
     /// @throws dev.odradek.base.disk.NotResidentException if the caller must not block on disk I/O
     void awaitSegmentChange() {
         if (!lock.tryLock()) {
-            ResidentReads.checkWaiting();
+            ResidentReads.checkMayBlock();
             lock.lock();
         }
         lock.unlock();

@@ -73,25 +73,25 @@ final class LogTrimmer {
         return candidates;
     }
 
-    private int deleteOldest(Function<List<Retention.Candidate>, Retention.Verdict> rule)
+    private int deleteOldest(Function<List<Retention.Candidate>, Retention.Selection> rule)
             throws IOException {
-        Retention.Verdict verdict;
+        Retention.Selection selection;
         boolean deletesAll;
         state.lock.lock();
         try {
-            verdict = rule.apply(candidates());
-            deletesAll = verdict.count() == state.segments.size();
+            selection = rule.apply(candidates());
+            deletesAll = selection.count() == state.segments.size();
             if (deletesAll) {
                 appender.rollTo(state.end.offset());
             }
         } finally {
             state.lock.unlock();
         }
-        if (verdict.count() == 0) {
+        if (selection.count() == 0) {
             return 0;
         }
         if (deletesAll
-                || flush.checkpointOffset() < state.segments.get(verdict.count()).baseOffset()) {
+                || flush.checkpointOffset() < state.segments.get(selection.count()).baseOffset()) {
             // The first remaining segment was rolled after the last flush. Only its file name
             // preserves the log's offsets once the other segments are deleted.
             environment.disk().syncDirectory(state.directory);
@@ -99,20 +99,24 @@ final class LogTrimmer {
         state.lock.lock();
         try {
             flush.unsyncedRemovals(true);
-            removeOldest(verdict);
+            removeOldest(selection);
         } finally {
             state.lock.unlock();
         }
         environment.disk().syncDirectory(state.directory);
         flush.unsyncedRemovals(false);
-        return verdict.count();
+        return selection.count();
     }
 
-    private void removeOldest(Retention.Verdict verdict) throws IOException {
-        int count = verdict.count();
+    private void removeOldest(Retention.Selection selection) throws IOException {
+        int count = selection.count();
         List<Segment> dropped = state.segments.all().subList(0, count);
         log.info(
-                "Deleting segments of {} due to {}: {} segments below offset {}", state.topicPartition, verdict.reason().text(), count, state.segments.get(count).baseOffset());
+                "Deleting segments of {} due to {}: {} segments below offset {}",
+                state.topicPartition,
+                selection.reason().text(),
+                count,
+                state.segments.get(count).baseOffset());
         advanceStart(state.segments.get(count).baseOffset());
         state.segments = state.segments.withoutFirst(count);
         removed.remove(dropped);
@@ -134,7 +138,7 @@ final class LogTrimmer {
         Segment segment = before.get(keptCount - 1);
         state.truncations++;
         TruncationMark.set(environment.disk(), state.directory);
-        flush.atMost(offset);
+        flush.truncateTo(offset);
         state.highWatermark = Math.min(state.highWatermark, offset);
         removeFromTheEnd(dropped);
         segment.truncateTo(offset, environment.clock().wallMs());
@@ -144,7 +148,7 @@ final class LogTrimmer {
         state.startOffset = Math.min(state.startOffset, offset);
         truncateEpochs(offset);
         producers.reload(state.startOffset, offset, environment.clock().wallMs());
-        new ProducerReplay(environment.handles(), producers).followTo(state.segments.all(), offset);
+        new ProducerReplay(environment.handles(), producers).replayTo(state.segments.all(), offset);
         producers.highWatermark(state.highWatermark);
         producers.snapshot(true);
         // Flush the earlier records first, so that the log has no gap once the truncation is
@@ -181,7 +185,7 @@ final class LogTrimmer {
     /// Removes all records and starts the log again at `offset`.
     void restartAt(long offset) throws IOException {
         // Everything below `offset` will count as flushed, so the directory must be durable.
-        flush.root();
+        flush.makeDirectoryDurable();
         List<Segment> dropped = state.segments.all();
         state.truncations++;
         TruncationMark.set(environment.disk(), state.directory);

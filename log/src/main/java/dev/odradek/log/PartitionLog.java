@@ -45,7 +45,7 @@ public final class PartitionLog {
     private final LogFlush flush;
     private final LogAppender appender;
     private final LogTrimmer trimmer;
-    private final LogUpkeep upkeep;
+    private final LogMaintenance maintenance;
     private final Checkpoints checkpoints;
 
     /// The checkpoint files that record offsets of the log.
@@ -83,7 +83,7 @@ public final class PartitionLog {
         this.flush = new LogFlush(this, state, epochFile, recovered);
         this.appender = new LogAppender(state, flush);
         this.trimmer = new LogTrimmer(state, epochFile, flush, appender);
-        this.upkeep = new LogUpkeep(state, epochFile, flush, appender, trimmer);
+        this.maintenance = new LogMaintenance(state, epochFile, flush, appender, trimmer);
     }
 
     // --- Properties ------------------------------------------------------------------------------
@@ -122,13 +122,13 @@ public final class PartitionLog {
 
     /// Whether this log is in the log directory that `logDirectory` tracks.
     public boolean isIn(DirectoryHealth logDirectory) {
-        return state.health.isOf(logDirectory);
+        return state.health.belongsTo(logDirectory);
     }
 
     /// Returns the maintenance operations: flushing, retention, compaction, replica moves and
     /// closing.
-    public LogUpkeep upkeep() {
-        return upkeep;
+    public LogMaintenance maintenance() {
+        return maintenance;
     }
 
     /// Returns the lane through which event loops submit writes to this log.
@@ -142,7 +142,7 @@ public final class PartitionLog {
 
     /// Applies a new config.
     public void reconfigure(LogConfig newConfig) {
-        upkeep.reconfigure(newConfig);
+        maintenance.reconfigure(newConfig);
     }
 
     public long logStartOffset() {
@@ -178,20 +178,20 @@ public final class PartitionLog {
 
     /// Returns the offset up to which local durability allows records to count as committed: the
     /// log end offset, unless `flush.messages` makes some records wait for a flush in flight.
-    public long settledOffset() {
-        return flush.settledOffset();
+    public long committableOffset() {
+        return flush.committableOffset();
     }
 
     /// Whether the records below `endOffset` are waiting for a required flush; see
-    /// [#settledOffset].
+    /// [#committableOffset].
     public boolean awaitsFlush(long endOffset) {
-        return flush.owes(endOffset);
+        return flush.awaitsFlush(endOffset);
     }
 
-    /// Sets the listener to call after each required flush, when [#settledOffset] has advanced or
-    /// [#failure] explains why it will not. It runs on a worker thread with no lock held.
-    public void onSettled(Runnable listener) {
-        flush.onSettled(listener);
+    /// Sets the listener to call after each required flush, when [#committableOffset] has advanced
+    /// or [#failure] explains why it will not. It runs on a worker thread with no lock held.
+    public void onRequiredFlush(Runnable listener) {
+        flush.onRequiredFlush(listener);
     }
 
     /// Returns the offset below which all records are flushed.
@@ -234,7 +234,7 @@ public final class PartitionLog {
     }
 
     /// Whether the log has state for the producer, against which its next batch is validated.
-    public boolean knowsProducer(long producerId) {
+    public boolean hasProducer(long producerId) {
         return state.producers.entry(producerId) != null;
     }
 
@@ -276,7 +276,7 @@ public final class PartitionLog {
 
     /// Appends batches that have already been validated. If `flush.messages` or `flush.ms` is
     /// reached, a flush is scheduled that covers all appends made before it starts; see
-    /// [#settledOffset].
+    /// [#committableOffset].
     ///
     /// @param records complete magic 2 batches in the readable bytes; not retained. Base offsets
     ///   and leader epochs are written into this buffer, unless the origin is
@@ -294,9 +294,9 @@ public final class PartitionLog {
             state.health.checkAppendable();
             var append = new Append(records, origin);
             if (origin == AppendOrigin.RAFT_LEADER) {
-                append.take(state.end.offset());
+                append.acceptOffsets(state.end.offset());
             } else {
-                append.assign(state.end.offset(), leaderEpoch);
+                append.assignOffsets(state.end.offset(), leaderEpoch);
             }
             return appended(appender.append(append, guard, transactionVersion));
         } catch (IOException e) {
@@ -309,19 +309,19 @@ public final class PartitionLog {
     /// Appends batches fetched from the leader, keeping their offsets and epochs. An incomplete
     /// last batch is ignored; a CRC mismatch in any batch rejects the whole append. If
     /// `flush.messages` or `flush.ms` is reached, a flush is scheduled, and the records must not be
-    /// acknowledged to the leader until [#settledOffset] passes them.
+    /// acknowledged to the leader until [#committableOffset] passes them.
     ///
     /// @param records batches in the readable bytes; neither retained nor modified
     public AppendOutcome appendAsFollower(ByteBuf records) {
         var append = new Append(records, AppendOrigin.REPLICATION);
-        AppendOutcome.Rejected corrupt = append.checkSound();
+        AppendOutcome.Rejected corrupt = append.checkCrcs();
         if (corrupt != null) {
             return corrupt;
         }
         state.lock.lock();
         try {
             state.health.checkAppendable();
-            append.take(state.end.offset());
+            append.acceptOffsets(state.end.offset());
             return appended(appender.append(append, VerificationGuard.NONE, 0));
         } catch (IOException e) {
             throw state.health.failed("append at offset " + state.end.offset(), e);
@@ -437,15 +437,15 @@ public final class PartitionLog {
     ///
     /// @return NONE, or OFFSET_OUT_OF_RANGE if `offset` is above the high watermark
     public ErrorCode deleteRecordsBefore(long offset) {
-        boolean rose;
+        boolean advanced;
         synchronized (state.producers) {
-            state.health.checkThawed();
+            state.health.checkNotFrozen();
             if (offset > state.highWatermark) {
                 return ErrorCode.OFFSET_OUT_OF_RANGE;
             }
-            rose = state.raiseStartOffset(offset);
+            advanced = state.raiseStartOffset(offset);
         }
-        if (rose) {
+        if (advanced) {
             log.info("Incremented log start offset to {} for {}", offset, state.topicPartition);
         }
         return ErrorCode.NONE;
@@ -455,12 +455,12 @@ public final class PartitionLog {
     ///
     /// @return whether any records were removed
     public boolean truncateTo(long offset) {
-        boolean cuts = offset < state.end.offset();
-        if (cuts) {
+        boolean truncates = offset < state.end.offset();
+        if (truncates) {
             lowerCheckpoints(offset);
         }
-        boolean changed = cutTo(offset);
-        if (cuts) {
+        boolean changed = truncateLocked(offset);
+        if (truncates) {
             lowerCheckpoints(offset);
         }
         return changed;
@@ -477,7 +477,7 @@ public final class PartitionLog {
         }
     }
 
-    private boolean cutTo(long offset) {
+    private boolean truncateLocked(long offset) {
         state.segmentsLock.lock();
         state.lock.lock();
         try {
@@ -490,7 +490,10 @@ public final class PartitionLog {
             }
             if (offset < state.highWatermark) {
                 log.warn(
-                        "Truncating {} to offset {} below high watermark {}", state.topicPartition, offset, state.highWatermark);
+                        "Truncating {} to offset {} below high watermark {}",
+                        state.topicPartition,
+                        offset,
+                        state.highWatermark);
             }
             if (offset < state.segments.first().baseOffset()) {
                 trimmer.restartAt(offset);
@@ -499,7 +502,7 @@ public final class PartitionLog {
             }
             return true;
         } catch (IOException e) {
-            throw state.health.failedHalfway("truncation to offset " + offset, e);
+            throw state.health.failedPartway("truncation to offset " + offset, e);
         } finally {
             state.truncating(false);
             state.lock.unlock();
@@ -522,7 +525,7 @@ public final class PartitionLog {
             state.health.checkWritable();
             trimmer.restartAt(offset);
         } catch (IOException e) {
-            throw state.health.failedHalfway("full truncation", e);
+            throw state.health.failedPartway("full truncation", e);
         } finally {
             state.truncating(false);
             state.lock.unlock();

@@ -23,7 +23,7 @@ final class RemovedSegments {
 
     /// @param segments segments already removed from the log's segment list
     void remove(List<Segment> segments) throws IOException {
-        state.undeletedSegments.addAndGet(segments.size());
+        state.segmentsPendingDeletion.addAndGet(segments.size());
         for (Segment segment : segments) {
             segment.retire();
             segment.markDeleted();
@@ -35,7 +35,7 @@ final class RemovedSegments {
     /// Renames the files of segments that the cleaner has merged. The producer state snapshot of
     /// the first segment is kept for the new segment.
     void markReplaced(List<Segment> segments) throws IOException {
-        state.undeletedSegments.addAndGet(segments.size());
+        state.segmentsPendingDeletion.addAndGet(segments.size());
         for (Segment segment : segments) {
             segment.retire();
             segment.markDeleted();
@@ -51,7 +51,7 @@ final class RemovedSegments {
         List<Long> offsets = segments.stream().map(Segment::baseOffset).toList();
         state.environment
                 .scheduler()
-                .later(state.config.retention().fileDeleteDelayMs(), () -> delete(offsets));
+                .schedule(state.config.retention().fileDeleteDelayMs(), () -> delete(offsets));
     }
 
     private void delete(List<Long> offsets) {
@@ -64,12 +64,15 @@ final class RemovedSegments {
                     state.environment.disk().delete(file);
                 } catch (IOException e) {
                     // The next startup deletes the file.
-                    log.warn("Failed to delete {}; it will be deleted at the next startup: {}", file, e.toString());
+                    log.warn(
+                            "Failed to delete {}; it will be deleted at the next startup: {}",
+                            file,
+                            e.toString());
                     deleted = false;
                 }
             }
             if (deleted) {
-                state.undeletedSegments.decrementAndGet();
+                state.segmentsPendingDeletion.decrementAndGet();
             }
         }
     }

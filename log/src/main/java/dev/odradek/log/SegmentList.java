@@ -68,19 +68,19 @@ record SegmentList(List<Segment> all) {
     }
 
     /// Whether the given segments are consecutive in this list and exclude the active segment.
-    boolean hasSealed(List<Segment> some) {
-        int at = Collections.indexOfSubList(all, some);
-        return at >= 0 && at + some.size() < all.size();
+    boolean hasSealed(List<Segment> range) {
+        int at = Collections.indexOfSubList(all, range);
+        return at >= 0 && at + range.size() < all.size();
     }
 
     /// Returns a list in which one segment replaces the given segments.
     ///
-    /// @param some segments that satisfy [#hasSealed]
-    SegmentList replacing(List<Segment> some, Segment one) {
-        int at = Collections.indexOfSubList(all, some);
+    /// @param range segments that satisfy [#hasSealed]
+    SegmentList replacing(List<Segment> range, Segment replacement) {
+        int at = Collections.indexOfSubList(all, range);
         var segments = new ArrayList<Segment>(all.subList(0, at));
-        segments.add(one);
-        segments.addAll(all.subList(at + some.size(), all.size()));
+        segments.add(replacement);
+        segments.addAll(all.subList(at + range.size(), all.size()));
         return new SegmentList(segments);
     }
 

@@ -35,7 +35,7 @@ public final class StandaloneLog {
                                 0,
                                 0,
                                 RecoveryRequest.Trust.FLUSHED,
-                                PageCacheMark.mayHideRefused(environment.disk(), directory),
+                                PageCacheMark.mayHideFailedWrites(environment.disk(), directory),
                                 false,
                                 environment.clock().wallMs(),
                                 () -> config.segments().randomJitterMs(environment.random()),
@@ -63,12 +63,12 @@ public final class StandaloneLog {
                 config,
                 health,
                 PartitionLog.Checkpoints.NONE,
-                recovered.rooted(false));
+                recovered.directoryDurable(false));
     }
 
     /// Closes the log and records that the next startup has nothing to rewrite.
     public static void close(PartitionLog log) {
-        log.upkeep().close();
-        log.upkeep().markFlushed();
+        log.maintenance().close();
+        log.maintenance().markFlushed();
     }
 }

@@ -147,7 +147,7 @@ final class TimestampLookup {
             while (scan.next()) {
                 RecordBatchView batch = scan.batch();
                 if (batch.maxTimestamp() >= timestampMs && batch.lastOffset() >= startOffset) {
-                    scan.bringWhole();
+                    scan.loadWhole();
                     TimestampOffset found = firstIn(scan.batch(), startOffset, timestampMs);
                     if (found != null) {
                         return found;

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 final class TornTail {
     private static final long RETRY_MS = 100;
 
-    private record Cut(Segment segment, boolean ofWholeBatch) {}
+    private record Truncation(Segment segment, boolean removedWholeBatch) {}
 
     private final LogState state;
-    private final AtomicReference<@Nullable Cut> unforced = new AtomicReference<>();
+    private final AtomicReference<@Nullable Truncation> unforced = new AtomicReference<>();
     // The segment that still has to be truncated, and the size of the first batch of the failed
     // write.
     private @Nullable Segment torn;
@@ -47,8 +47,8 @@ final class TornTail {
     /// Returns normally if the next append may write at the end of the log.
     void checkAppendable() throws IOException {
         cut();
-        Cut cut = unforced.get();
-        if (cut != null && cut.ofWholeBatch()) {
+        Truncation cut = unforced.get();
+        if (cut != null && cut.removedWholeBatch()) {
             throw new LogFailureException(
                     state.directory, "appends are rejected until a failed write is undone", null);
         }
@@ -60,10 +60,10 @@ final class TornTail {
         if (segment == null) {
             return;
         }
-        long cutBytes = segment.isRetired() ? 0 : segment.cutTornTail();
+        long cutBytes = segment.isRetired() ? 0 : segment.truncateTornTail();
         torn = null;
         if (cutBytes > 0) {
-            unforced.set(new Cut(segment, cutBytes >= firstBatchBytes));
+            unforced.set(new Truncation(segment, cutBytes >= firstBatchBytes));
             state.environment.scheduler().run(this::forceInBackground);
         }
     }
@@ -74,14 +74,14 @@ final class TornTail {
         } catch (IOException e) {
             state.health.failed("flush after a failed write", e);
             if (state.health.failure() == null && !state.health.isClosed()) {
-                state.environment.scheduler().later(RETRY_MS, this::forceInBackground);
+                state.environment.scheduler().schedule(RETRY_MS, this::forceInBackground);
             }
         }
     }
 
     /// Makes the last truncation durable, unless it already is.
     void force() throws IOException {
-        Cut cut = unforced.get();
+        Truncation cut = unforced.get();
         if (cut == null) {
             return;
         }

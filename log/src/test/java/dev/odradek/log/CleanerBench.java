@@ -83,7 +83,7 @@ public final class CleanerBench {
                 log.appendAsLeader(batch, 0, AppendOrigin.CLIENT);
             }
             log.roll();
-            log.upkeep().flush();
+            log.maintenance().flush();
             log.highWatermark(log.logEndOffset());
             node.directories.close(1);
         }

@@ -164,7 +164,7 @@ final class CleanerCrashTest {
             }
             String how = "failed after " + disk.changes;
             if (log.failure() == null) {
-                assertThat(node.directories.cleaner().figures().uncleanable()).as(how).hasSize(1);
+                assertThat(node.directories.cleaner().status().uncleanable()).as(how).hasSize(1);
                 // It goes on, and a later attempt succeeds.
                 assertThat(committed(log)).as(how).isEqualTo(expectedTable);
                 append(log, batch().pairs("more=1"));

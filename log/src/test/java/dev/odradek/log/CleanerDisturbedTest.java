@@ -75,7 +75,7 @@ final class CleanerDisturbedTest {
     private void assertNothingIsLeft() throws IOException {
         assertThat(files(node.partitionPath(), ".cleaned")).isEmpty();
         assertThat(files(node.partitionPath(), ".swap")).isEmpty();
-        assertThat(node.directories.cleaner().figures().uncleanable()).isEmpty();
+        assertThat(node.directories.cleaner().status().uncleanable()).isEmpty();
     }
 
     @ParameterizedTest
@@ -122,7 +122,7 @@ final class CleanerDisturbedTest {
                 "write 00000000000000000000.log.cleaned",
                 () -> {
                     log.deleteRecordsBefore(3);
-                    assertThat(log.upkeep().applyRetention()).isEqualTo(1);
+                    assertThat(log.maintenance().applyRetention()).isEqualTo(1);
                 });
 
         clean(node);
@@ -189,7 +189,7 @@ final class CleanerDisturbedTest {
 
         assertThat(pairs(other)).containsExactly("x=2");
         assertThat(pairs(log)).containsExactly("b=1", "a=3", "c=3", "d=4");
-        assertThat(node.directories.cleaner().figures().last()).isNotEmpty();
+        assertThat(node.directories.cleaner().status().last()).isNotEmpty();
     }
 
     @Test
@@ -206,10 +206,10 @@ final class CleanerDisturbedTest {
         clean(node);
 
         assertThat(pairs(other)).containsExactly("x=2");
-        assertThat(node.directories.cleaner().figures().uncleanable())
+        assertThat(node.directories.cleaner().status().uncleanable())
                 .extracting(UncleanableLog::partition)
                 .containsExactly(ORDERS);
-        assertThat(node.directories.cleaner().figures().uncleanable())
+        assertThat(node.directories.cleaner().status().uncleanable())
                 .first()
                 .extracting(UncleanableLog::reason)
                 .asString()
@@ -239,7 +239,7 @@ final class CleanerDisturbedTest {
         // Of the first, whichever it is, an attempt.
         assertThat(clean(node)).isEqualTo(2);
 
-        assertThat(node.directories.cleaner().figures().uncleanable())
+        assertThat(node.directories.cleaner().status().uncleanable())
                 .singleElement()
                 .satisfies(aside -> assertThat(aside.reason()).contains("planted"));
         node.monotonicAheadMs.addAndGet(60_000);
@@ -266,7 +266,7 @@ final class CleanerDisturbedTest {
 
         clean(node);
 
-        assertThat(node.directories.cleaner().figures().uncleanable())
+        assertThat(node.directories.cleaner().status().uncleanable())
                 .singleElement()
                 .satisfies(aside -> {
                     assertThat(aside.partition()).isEqualTo(OTHER);

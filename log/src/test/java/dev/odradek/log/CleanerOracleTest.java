@@ -200,7 +200,7 @@ final class CleanerOracleTest {
                 List<Long> theirCleanings = cleaner.clean(node.wallMs.get());
 
                 String when = "round " + round;
-                assertThat(node.directories.cleaner().figures().uncleanable()).as(when).isEmpty();
+                assertThat(node.directories.cleaner().status().uncleanable()).as(when).isEmpty();
                 assertThat(cleanings).as(when).isEqualTo(theirCleanings);
                 assertThat(dump(node.partitionPath(), sameFiles))
                         .as(when)

@@ -303,7 +303,7 @@ final class CleanerTest {
         log.roll();
 
         node.wallMs.set(21_000);
-        assertThat(log.upkeep().applyRetention()).isEqualTo(1);
+        assertThat(log.maintenance().applyRetention()).isEqualTo(1);
         clean(node);
 
         assertThat(log.logStartOffset()).isEqualTo(3);

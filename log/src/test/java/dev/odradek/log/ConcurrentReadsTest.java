@@ -60,7 +60,7 @@ final class ConcurrentReadsTest {
                         batch().at(1000 + i).ofSize(1 + i % 3, i % 150), 0, AppendOrigin.CLIENT);
                 log.highWatermark(log.logEndOffset());
                 if (i % 50 == 0) {
-                    log.upkeep().applyRetention();
+                    log.maintenance().applyRetention();
                 }
             }
             done.set(true);

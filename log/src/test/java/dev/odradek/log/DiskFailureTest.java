@@ -174,7 +174,7 @@ final class DiskFailureTest {
             disk.capacityBytes(Long.MAX_VALUE);
             node.pass(100);
             log.appendAsLeader(batch().of("b"), 7, AppendOrigin.CLIENT);
-            log.upkeep().flush();
+            log.maintenance().flush();
             Path file = node.partitionPath().resolve("leader-epoch-checkpoint");
             assertThat(new String(node.disk.read(file), StandardCharsets.UTF_8)).contains("7 1\n");
         }
@@ -226,12 +226,12 @@ final class DiskFailureTest {
                 disk.fail(DiskCall.OPEN, isLog, 1, DiskError.NO_DESCRIPTORS);
             }
 
-            assertThatThrownBy(log.upkeep()::flush).isInstanceOf(LogFailureException.class);
+            assertThatThrownBy(log.maintenance()::flush).isInstanceOf(LogFailureException.class);
             assertThatThrownBy(() -> append(log, "b")).isInstanceOf(LogFailureException.class);
 
             assertThat(log.failure()).isNull();
             append(log, "c");
-            log.upkeep().flush();
+            log.maintenance().flush();
             assertThat(log.recoveryPoint()).isEqualTo(2);
             assertThat(TestNode.values(log)).containsExactly("a", "c");
         }
@@ -244,7 +244,7 @@ final class DiskFailureTest {
             PartitionLog log = node.start();
             append(log, "a");
             disk.fail(DiskCall.FORCE, isLog, 1, DiskError.INPUT_OUTPUT);
-            assertThatThrownBy(log.upkeep()::flush).isInstanceOf(LogFailureException.class);
+            assertThatThrownBy(log.maintenance()::flush).isInstanceOf(LogFailureException.class);
             assertThat(log.failure()).isNotNull();
             assertThatThrownBy(() -> append(log, "b")).isInstanceOf(LogFailureException.class);
         }

@@ -37,7 +37,7 @@ final class GroupCommitTest {
         node.boot();
         log = node.directories.create(SimulatedNode.ORDERS, new Uuid(1, 2), config);
         node.tasks.runDue();
-        log.onSettled(() -> settled++);
+        log.onRequiredFlush(() -> settled++);
     }
 
     private void append(int batches) {
@@ -57,11 +57,11 @@ final class GroupCommitTest {
         append(1);
 
         assertThat(log.logEndOffset()).isEqualTo(1);
-        assertThat(log.settledOffset()).isZero();
+        assertThat(log.committableOffset()).isZero();
         assertThat(log.awaitsFlush(1)).isTrue();
 
         node.tasks.runDue();
-        assertThat(log.settledOffset()).isEqualTo(1);
+        assertThat(log.committableOffset()).isEqualTo(1);
         assertThat(log.recoveryPoint()).isEqualTo(1);
         assertThat(log.awaitsFlush(1)).isFalse();
         assertThat(settled).isEqualTo(1);
@@ -94,7 +94,7 @@ final class GroupCommitTest {
         start(3);
 
         append(2);
-        assertThat(log.settledOffset()).isEqualTo(2);
+        assertThat(log.committableOffset()).isEqualTo(2);
         assertThat(log.awaitsFlush(2)).isFalse();
 
         append(1);
@@ -113,7 +113,7 @@ final class GroupCommitTest {
         append(1);
         assertThat(log.awaitsFlush(2)).isTrue();
         node.tasks.runDue();
-        assertThat(log.settledOffset()).isEqualTo(2);
+        assertThat(log.committableOffset()).isEqualTo(2);
     }
 
     @Test
@@ -128,7 +128,7 @@ final class GroupCommitTest {
         node.tasks.runDue();
 
         assertThat(log.failure()).contains("flush failed");
-        assertThat(log.settledOffset()).isZero();
+        assertThat(log.committableOffset()).isZero();
         assertThat(settled).isEqualTo(1);
     }
 
@@ -137,7 +137,7 @@ final class GroupCommitTest {
         append(2);
         log.truncateTo(0);
 
-        assertThat(log.settledOffset()).isZero();
+        assertThat(log.committableOffset()).isZero();
         assertThat(log.awaitsFlush(1)).isFalse();
     }
 }

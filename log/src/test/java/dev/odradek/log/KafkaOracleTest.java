@@ -268,7 +268,7 @@ final class KafkaOracleTest {
         PartitionLog log = node.directories.get(TestNode.ORDERS);
         log.highWatermark(log.logEndOffset() / 2);
         log.deleteRecordsBefore(log.logEndOffset() / 4);
-        log.upkeep().applyRetention();
+        log.maintenance().applyRetention();
         long middle = log.logEndOffset() * 3 / 4;
         var slice = (LogSlice) log.read(middle, 1, ReadBound.LOG_END, true);
         ByteBuf bytes = io.netty.buffer.Unpooled.buffer();

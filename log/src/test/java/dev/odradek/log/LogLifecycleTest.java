@@ -69,7 +69,7 @@ final class LogLifecycleTest {
         retain(5_000, -1);
         node.wallMs.set(6_003);
 
-        int deleted = log.upkeep().applyRetention();
+        int deleted = log.maintenance().applyRetention();
 
         assertThat(deleted).isPositive();
         assertThat(log.segmentCount()).isEqualTo(segments - deleted);
@@ -87,12 +87,12 @@ final class LogLifecycleTest {
         fill(10, 1_000);
         retain(5_000, -1);
         node.wallMs.set(100_000);
-        log.upkeep().applyRetention();
+        log.maintenance().applyRetention();
 
         assertThat(log.segmentCount()).isEqualTo(1);
         assertThat(log.logStartOffset()).isEqualTo(10);
         assertThat(log.logEndOffset()).isEqualTo(10);
-        assertThat(log.upkeep().applyRetention()).isZero();
+        assertThat(log.maintenance().applyRetention()).isZero();
         fill(1, 2_000);
         assertThat(TestNode.values(log)).hasSize(1);
         log = node.killAndRestart();
@@ -103,7 +103,7 @@ final class LogLifecycleTest {
     void theLogIsKeptAtLeastAsLongAsRetentionBytes() {
         fill(20, 1_000);
         retain(-1, 1_000);
-        log.upkeep().applyRetention();
+        log.maintenance().applyRetention();
 
         assertThat(log.sizeBytes()).isBetween(1_000L, 1_400L);
     }
@@ -115,7 +115,7 @@ final class LogLifecycleTest {
         }
         retain(1, -1);
         node.wallMs.set(1_000_000);
-        assertThat(log.upkeep().applyRetention()).isZero();
+        assertThat(log.maintenance().applyRetention()).isZero();
     }
 
     @Test
@@ -151,7 +151,7 @@ final class LogLifecycleTest {
                         .with(new RetentionConfig(false, 1, -1, 3_600_000))
                         .with(new CompactionConfig(true, 0, 0, Long.MAX_VALUE, 0.5)));
         node.wallMs.set(1_000_000);
-        assertThat(log.upkeep().applyRetention()).isZero();
+        assertThat(log.maintenance().applyRetention()).isZero();
     }
 
     @Test
@@ -162,7 +162,7 @@ final class LogLifecycleTest {
         assertThat(log.deleteRecordsBefore(5)).isEqualTo(ErrorCode.NONE);
         assertThat(log.logStartOffset()).isEqualTo(5);
         assertThat(log.read(4, 10, ReadBound.LOG_END, true)).isInstanceOf(LogRead.OutOfRange.class);
-        assertThat(log.upkeep().applyRetention()).isPositive();
+        assertThat(log.maintenance().applyRetention()).isPositive();
         log = node.restart();
         assertThat(log.logStartOffset()).isEqualTo(5);
         assertThat(log.offsetForTimestamp(OffsetForTime.EARLIEST))
@@ -274,7 +274,7 @@ final class LogLifecycleTest {
     void flushedRecordsMoveTheRecoveryPoint() {
         fill(3, 1_000);
         long before = log.recoveryPoint();
-        log.upkeep().flush();
+        log.maintenance().flush();
         assertThat(before).isLessThan(3);
         assertThat(log.recoveryPoint()).isEqualTo(3);
     }
@@ -283,7 +283,7 @@ final class LogLifecycleTest {
     void producersThatWereIdleTooLongAreForgotten() {
         log.appendAsLeader(batch().at(1_000).producer(1, 0, 0).of("a"), 0, AppendOrigin.CLIENT);
         node.wallMs.set(1_000 + 86_400_000);
-        log.upkeep().expireProducers();
+        log.maintenance().expireProducers();
         assertThat(log.activeProducers()).isEmpty();
         // What is not known may begin with any sequence.
         assertThat(log.appendAsLeader(batch().producer(1, 0, 17).of("b"), 0, AppendOrigin.CLIENT))

@@ -82,11 +82,11 @@ final class OutOfHandlesTest {
         node.handles.close();
         lackHandles(2);
 
-        assertThatThrownBy(() -> log.upkeep().flush()).isInstanceOf(LogFailureException.class);
+        assertThatThrownBy(() -> log.maintenance().flush()).isInstanceOf(LogFailureException.class);
 
         assertThat(log.failure()).isNull();
         assertThat(log.recoveryPoint()).isEqualTo(1);
-        log.upkeep().flush();
+        log.maintenance().flush();
         assertThat(log.recoveryPoint()).isEqualTo(2);
     }
 

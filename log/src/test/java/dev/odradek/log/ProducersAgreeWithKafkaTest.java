@@ -153,7 +153,7 @@ final class ProducersAgreeWithKafkaTest {
             nowMs += random.nextInt(EXPIRATION_MS / 2);
             trace.add("expire");
             node.wallMs.set(nowMs);
-            log.upkeep().expireProducers();
+            log.maintenance().expireProducers();
             kafka.log.removeExpiredProducers(nowMs);
         } else if (dice < 96) {
             trace.add("roll");
@@ -251,11 +251,11 @@ final class ProducersAgreeWithKafkaTest {
                         guards.put(producer, VerificationGuard.NONE);
                         yield "not needed";
                     }
-                    case VerificationStart.Asked(var guard) -> {
+                    case VerificationStart.Required(var guard) -> {
                         guards.put(producer, guard);
                         yield "asked";
                     }
-                    case VerificationStart.Refused(var refusal) -> refusal.error().name();
+                    case VerificationStart.Rejected(var refusal) -> refusal.error().name();
                 };
         String expected;
         try {
@@ -404,7 +404,7 @@ final class ProducersAgreeWithKafkaTest {
         long offset = boundary(log.logStartOffset(), log.highWatermark());
         trace.add("trim to " + offset);
         log.deleteRecordsBefore(offset);
-        log.upkeep().applyRetention();
+        log.maintenance().applyRetention();
         kafka.log.maybeIncrementLogStartOffset(
                 offset, LogStartOffsetIncrementReason.ClientRecordDeletion);
         kafka.log.deleteOldSegments();

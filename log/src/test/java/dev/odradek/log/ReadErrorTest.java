@@ -64,7 +64,7 @@ final class ReadErrorTest {
             assertThatThrownBy(() -> log.offsetForTimestamp(1_000))
                     .isInstanceOf(LogFailureException.class);
 
-            log.upkeep().abandon();
+            log.maintenance().abandon();
             assertThatThrownBy(file::sizeBytes).isInstanceOf(ClosedChannelException.class);
         }
     }

@@ -43,7 +43,7 @@ final class StandaloneLogTest {
                     }
 
                     @Override
-                    public void later(long delayMs, Runnable task) {}
+                    public void schedule(long delayMs, Runnable task) {}
                 };
         return StandaloneLog.open(
                 new LogEnvironment(
@@ -69,14 +69,14 @@ final class StandaloneLogTest {
         disk = disk(seed);
         PartitionLog log = open();
         append(log);
-        log.upkeep().flush();
+        log.maintenance().flush();
         append(log);
         disk.fail(
                 DiskCall.FORCE,
                 path -> path.toString().endsWith(".log"),
                 1,
                 DiskError.INPUT_OUTPUT);
-        assertThatThrownBy(log.upkeep()::flush).isInstanceOf(LogFailureException.class);
+        assertThatThrownBy(log.maintenance()::flush).isInstanceOf(LogFailureException.class);
         // It dies before it can say so.
         Path mark = DIRECTORY.resolve(".odradek-page-cache");
         disk.mount().delete(mark);
@@ -93,12 +93,12 @@ final class StandaloneLogTest {
     void afterACleanStopNothingIsWrittenAgain() throws IOException {
         PartitionLog log = open();
         append(log);
-        assertThat(PageCacheMark.mayHideRefused(disk.mount(), DIRECTORY)).isTrue();
+        assertThat(PageCacheMark.mayHideFailedWrites(disk.mount(), DIRECTORY)).isTrue();
 
         StandaloneLog.close(log);
 
-        assertThat(PageCacheMark.mayHideRefused(disk.mount(), DIRECTORY)).isFalse();
+        assertThat(PageCacheMark.mayHideFailedWrites(disk.mount(), DIRECTORY)).isFalse();
         assertThat(open().logEndOffset()).isEqualTo(1);
-        assertThat(PageCacheMark.mayHideRefused(disk.mount(), DIRECTORY)).isTrue();
+        assertThat(PageCacheMark.mayHideFailedWrites(disk.mount(), DIRECTORY)).isTrue();
     }
 }

@@ -67,13 +67,13 @@ public final class Controller implements QuorumListener {
     private static final int BATCH_RECORDS_MAX = 10_000;
 
     /// The number of idle intervals between checks for other nodes while this node is the only one.
-    private static final long LOOK_FOR_OBSERVERS = 10;
+    private static final long SOLO_IDLE_INTERVALS = 10;
 
     /// The claimed epoch of a controller that is not active.
     private static final int STANDBY = -1;
 
     /// A response that waits for an offset to be committed.
-    private record Pending(long offset, Runnable committed, Runnable lost) {}
+    private record PendingResponse(long offset, Runnable committed, Runnable lost) {}
 
     private final TaskQueue queue;
     private final Clock clock;
@@ -85,12 +85,12 @@ public final class Controller implements QuorumListener {
     private final Controls controls;
     private final SnapshotTrigger snapshots;
     private final ClusterHistory history = new ClusterHistory();
-    private final ArrayDeque<Pending> pending = new ArrayDeque<>();
-    private final OwnTasks tasks;
+    private final ArrayDeque<PendingResponse> pending = new ArrayDeque<>();
+    private final PeriodicTasks tasks;
     private final ControllerMeters meters;
     private boolean knowsLeader;
     private int leaderId = LeaderAndEpoch.UNKNOWN_LEADER;
-    private boolean cannotReplay;
+    private boolean replayFailed;
     private volatile ClusterImage committed = ClusterImage.EMPTY;
     private volatile int claimedEpoch = STANDBY;
 
@@ -113,7 +113,7 @@ public final class Controller implements QuorumListener {
         this.settings = settings;
         this.configs = configs;
         this.bootstrap = List.copyOf(bootstrap);
-        tasks = new OwnTasks(queue);
+        tasks = new PeriodicTasks(queue);
         meters = new ControllerMeters(clock);
         sessions = new BrokerSessions(settings.sessionTimeoutMs());
         snapshots =
@@ -143,7 +143,7 @@ public final class Controller implements QuorumListener {
     /// Returns the time of each broker's last heartbeat, by [Clock#monotonicMs()]. Empty unless
     /// this node is active. May be called from any thread.
     public Map<Integer, Long> heartbeats() {
-        return isActive() ? sessions.heard() : Map.of();
+        return isActive() ? sessions.heartbeatTimes() : Map.of();
     }
 
     /// Returns the controller's metrics. May be called from any thread.
@@ -151,7 +151,7 @@ public final class Controller implements QuorumListener {
         return meters;
     }
 
-    /// Submits a request, from any thread. `reply` receives exactly one response: when the change
+    /// Submits a request, from any thread. `respond` receives exactly one response: when the change
     /// is committed, or immediately if the request is rejected or changes nothing. It runs on the
     /// controller's queue and must not block.
     ///
@@ -159,25 +159,25 @@ public final class Controller implements QuorumListener {
     /// committed, in which case the change may still take effect; REQUEST_TIMED_OUT if the queue is
     /// full; POLICY_VIOLATION if a single change is too large.
     public <Q extends Message, R extends Message> void submit(
-            Api<Q, R> api, ControllerContext context, Q request, Consumer<R> reply) {
-        var row = ControllerApis.of(api);
-        if (row == null) {
-            reply.accept(
+            Api<Q, R> api, ControllerContext context, Q request, Consumer<R> respond) {
+        var entry = ControllerApis.of(api);
+        if (entry == null) {
+            respond.accept(
                     api.errorReply(request, context.apiVersion(), ErrorCode.UNSUPPORTED_VERSION));
             return;
         }
         Runnable task =
                 () ->
                         run(
-                                view -> row.operation().decide(controls, view, context, request),
-                                reply,
+                                view -> entry.operation().decide(controls, view, context, request),
+                                respond,
                                 error ->
-                                        reply.accept(
+                                        respond.accept(
                                                 api.errorReply(
                                                         request, context.apiVersion(), error)));
         if (!queue.offer(meters.requests().timed(task))) {
-            meters.refused(api.key() == ApiKey.BROKER_HEARTBEAT);
-            reply.accept(
+            meters.rejected(api.key() == ApiKey.BROKER_HEARTBEAT);
+            respond.accept(
                     api.errorReply(request, context.apiVersion(), ErrorCode.REQUEST_TIMED_OUT));
         }
     }
@@ -190,61 +190,63 @@ public final class Controller implements QuorumListener {
     ///
     /// @param brokerEpoch the epoch of the registration that had the address
     /// @param sinceMs the [Clock#monotonicMs()] at which the caller started its probe
-    public void brokerIsGone(int brokerId, long brokerEpoch, long sinceMs) {
+    public void onBrokerUnreachable(int brokerId, long brokerEpoch, long sinceMs) {
         queue.offer(() -> {
             if (isActive()) {
                 run(
-                        view -> controls.brokers.fenceGone(view, brokerId, brokerEpoch, sinceMs),
+                        view ->
+                                controls.brokers.fenceUnreachable(
+                                        view, brokerId, brokerEpoch, sinceMs),
                         _ -> {},
                         _ -> {});
             } else {
-                sessions.absent(brokerId, brokerEpoch, sinceMs);
+                sessions.markUnreachable(brokerId, brokerEpoch, sinceMs);
             }
         });
     }
 
     private <R> void run(
             Function<ClusterView, Decision<R>> decide,
-            Consumer<R> reply,
-            Consumer<ErrorCode> refuse) {
+            Consumer<R> respond,
+            Consumer<ErrorCode> reject) {
         if (!isActive()) {
-            refuse.accept(ErrorCode.NOT_CONTROLLER);
+            reject.accept(ErrorCode.NOT_CONTROLLER);
             return;
         }
         try {
             var decision = decide.apply(new ClusterView(history.newest(), configs));
-            var errand = decision.errand();
-            if (errand != null) {
-                errand.run(
+            var prerequisite = decision.prerequisite();
+            if (prerequisite != null) {
+                prerequisite.run(
                         claimedEpoch,
                         failed ->
                                 queue.execute(() ->
                                         failed.ifPresentOrElse(
-                                                reply, () -> run(decide, reply, refuse))));
+                                                respond, () -> run(decide, respond, reject))));
                 return;
             }
             append(decision);
             await(
                     newest().provenance().offset(),
-                    () -> reply.accept(decision.response()),
-                    () -> refuse.accept(ErrorCode.NOT_CONTROLLER));
+                    () -> respond.accept(decision.response()),
+                    () -> reject.accept(ErrorCode.NOT_CONTROLLER));
         } catch (NotLeaderException e) {
             LOG.info("No longer the active controller; the quorum leader is now {}", e.leader());
-            standBy();
-            refuse.accept(ErrorCode.NOT_CONTROLLER);
+            deactivate();
+            reject.accept(ErrorCode.NOT_CONTROLLER);
         } catch (BatchTooLargeException e) {
-            refuse.accept(ErrorCode.POLICY_VIOLATION);
+            reject.accept(ErrorCode.POLICY_VIOLATION);
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
             bugs.report("running a controller operation", e);
-            refuse.accept(ErrorCode.UNKNOWN_SERVER_ERROR);
+            reject.accept(ErrorCode.UNKNOWN_SERVER_ERROR);
         }
     }
 
     private void await(long offset, Runnable onCommitted, Runnable onLost) {
         if (offset <= committed.provenance().offset()) {
-            tell(onCommitted);
+            runCallback(onCommitted);
         } else {
-            pending.add(new Pending(offset, onCommitted, onLost));
+            pending.add(new PendingResponse(offset, onCommitted, onLost));
         }
     }
 
@@ -275,10 +277,10 @@ public final class Controller implements QuorumListener {
                         clock.wallMs(),
                         records,
                         () -> quorum.append(epoch, records));
-        noteSessions(records, last, newest());
+        updateSessions(records, last, newest());
     }
 
-    private void noteSessions(List<VersionedRecord> records, long last, ClusterImage image) {
+    private void updateSessions(List<VersionedRecord> records, long last, ClusterImage image) {
         long offset = last - records.size() + 1;
         for (var record : records) {
             switch (record.message()) {
@@ -309,7 +311,7 @@ public final class Controller implements QuorumListener {
     @Override
     public void onCommitted(CommittedBatch batch) {
         queue.execute(() -> {
-            if (cannotReplay) {
+            if (replayFailed) {
                 return;
             }
             try {
@@ -320,8 +322,8 @@ public final class Controller implements QuorumListener {
                                 + " applying records and cannot become active",
                         batch.baseOffset(),
                         e);
-                standBy();
-                cannotReplay = true;
+                deactivate();
+                replayFailed = true;
             }
         });
     }
@@ -331,16 +333,16 @@ public final class Controller implements QuorumListener {
         if (isActive()) {
             history.commitOwn(batch);
         } else {
-            history.follow(batch);
+            history.replayCommitted(batch);
             // Credit the current leader, not the batch's author: an old leader's last records may
             // be committed much later by its successor.
             if (leaderId != LeaderAndEpoch.UNKNOWN_LEADER) {
-                sessions.leaderHeard(leaderId, clock.monotonicMs());
+                sessions.onLeaderContact(leaderId, clock.monotonicMs());
             }
         }
         committed = history.committed().image();
         while (!pending.isEmpty() && pending.peek().offset() <= last) {
-            tell(pending.remove().committed());
+            runCallback(pending.remove().committed());
         }
         boolean isDue = snapshots.onRecords(batch.sizeBytes());
         // During the replay at startup, before a leader is known, a snapshot would be outdated.
@@ -367,7 +369,7 @@ public final class Controller implements QuorumListener {
     public void onSnapshot(SnapshotContents snapshot) {
         var state = ClusterHistory.State.of(snapshot);
         queue.execute(() -> {
-            standBy();
+            deactivate();
             history.replace(state);
             committed = state.image();
             snapshots.onSnapshot();
@@ -377,11 +379,11 @@ public final class Controller implements QuorumListener {
     @Override
     public void onLeaderChange(LeaderAndEpoch leader) {
         queue.execute(() -> {
-            standBy();
+            deactivate();
             knowsLeader |= leader.isKnown();
             leaderId = leader.leaderId();
             if (leader.isKnown()) {
-                meters.newLeader();
+                meters.recordLeaderChange();
             }
             if (leader.isLeader(settings.nodeId())) {
                 claim(leader.epoch());
@@ -389,26 +391,26 @@ public final class Controller implements QuorumListener {
         });
     }
 
-    private void standBy() {
+    private void deactivate() {
         if (!isActive()) {
             return;
         }
         claimedEpoch = STANDBY;
         tasks.stop();
-        history.forgetAppended();
+        history.discardUncommitted();
         while (!pending.isEmpty()) {
-            tell(pending.remove().lost());
+            runCallback(pending.remove().lost());
         }
     }
 
     /// Runs a response callback. A failing callback must not keep the other responses from being
     /// sent.
-    private static void tell(Runnable answer) {
-        bugs.run("sending a controller response", answer);
+    private static void runCallback(Runnable callback) {
+        bugs.run("sending a controller response", callback);
     }
 
     private void claim(int epoch) {
-        if (cannotReplay) {
+        if (replayFailed) {
             quorum.resign(epoch);
             return;
         }
@@ -426,36 +428,39 @@ public final class Controller implements QuorumListener {
                     "Lost leadership while becoming the active controller; the quorum leader is"
                             + " now {}",
                     e.leader());
-            standBy();
+            deactivate();
             return;
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
             LOG.error("Failed to become the active controller in epoch {}; resigning", epoch, e);
-            standBy();
+            deactivate();
             quorum.resign(epoch);
             return;
         }
         tasks.add(
                 0,
                 this::sessionCheckMs,
-                own(view -> controls.brokers.fenceStale(view, clock.monotonicMs())));
-        tasks.add(noOpIntervalMs(), this::noOpIntervalMs, own(this::noOp));
+                periodicTask(view -> controls.brokers.fenceStale(view, clock.monotonicMs())));
+        tasks.add(noOpIntervalMs(), this::noOpIntervalMs, periodicTask(this::noOp));
         tasks.add(
                 settings.leaderImbalanceCheckMs(),
                 settings::leaderImbalanceCheckMs,
-                own(controls.partitions::balance));
+                periodicTask(controls.partitions::balance));
         // The previous controller may have unfenced a broker and failed before it elected leaders.
-        tasks.add(0, settings::uncleanElectionCheckMs, own(controls.partitions::electMissing));
+        tasks.add(
+                0,
+                settings::uncleanElectionCheckMs,
+                periodicTask(controls.partitions::electForLeaderless));
         tasks.add(
                 0,
                 settings.tokens()::expiryCheckMs,
-                own(view -> controls.tokens.removeExpired(view, clock.wallMs())));
+                periodicTask(view -> controls.tokens.removeExpired(view, clock.wallMs())));
     }
 
     /// Returns the delay until the next session check: as soon as a session can expire, and often
     /// enough to detect a pause of this process.
     private long sessionCheckMs() {
         return Math.clamp(
-                sessions.untilNextEndMs(newest(), clock.monotonicMs()),
+                sessions.untilNextExpiryMs(newest(), clock.monotonicMs()),
                 1,
                 Math.max(1, settings.sessionTimeoutMs() / 8));
     }
@@ -464,7 +469,7 @@ public final class Controller implements QuorumListener {
     /// one has joined, and runs less often so that an idle node can sleep.
     private long noOpIntervalMs() {
         long intervalMs = settings.maxIdleIntervalMs();
-        return hasObservers(newest()) ? intervalMs : LOOK_FOR_OBSERVERS * intervalMs;
+        return hasObservers(newest()) ? intervalMs : SOLO_IDLE_INTERVALS * intervalMs;
     }
 
     private boolean hasObservers(ClusterImage image) {
@@ -476,24 +481,25 @@ public final class Controller implements QuorumListener {
     private Decision<Boolean> noOp(ClusterView view) {
         return hasObservers(view.image())
                 ? Decision.of(List.of(VersionedRecord.of(new NoOpRecord(), 0)), false)
-                : Decision.answer(false);
+                : Decision.responseOnly(false);
     }
 
     /// Wraps a decision as a periodic task. The decision's response indicates whether more work
     /// remains.
-    private Supplier<OwnTasks.Outcome> own(Function<ClusterView, Decision<Boolean>> decide) {
+    private Supplier<PeriodicTasks.Outcome> periodicTask(
+            Function<ClusterView, Decision<Boolean>> decide) {
         return () -> {
-            var outcome = new OwnTasks.Outcome[] {OwnTasks.Outcome.DONE};
+            var outcome = new PeriodicTasks.Outcome[] {PeriodicTasks.Outcome.DONE};
             run(
                     view -> {
                         var decision = decide.apply(view);
                         if (decision.response() && !decision.records().isEmpty()) {
-                            outcome[0] = OwnTasks.Outcome.MORE;
+                            outcome[0] = PeriodicTasks.Outcome.MORE;
                         }
                         return decision;
                     },
                     _ -> {},
-                    _ -> outcome[0] = OwnTasks.Outcome.FAILED);
+                    _ -> outcome[0] = PeriodicTasks.Outcome.FAILED);
             return outcome[0];
         };
     }

@@ -23,46 +23,62 @@ public final class ControllerApis {
     private static final Map<ApiKey, ControllerApi<?, ?>> BY_KEY = new EnumMap<>(ApiKey.class);
 
     static {
-        row(Apis.CREATE_TOPICS, CLIENTS, (c, view, from, q) -> c.topics.create(view, from, q));
-        row(Apis.DELETE_TOPICS, CLIENTS, (c, view, from, q) -> c.deletion.delete(view, from, q));
-        row(Apis.CREATE_PARTITIONS, CLIENTS, (c, view, from, q) -> c.topics.grow(view, from, q));
-        row(Apis.ALTER_CONFIGS, CLIENTS, (c, view, from, q) -> c.configs.replace(view, from, q));
-        row(
+        register(Apis.CREATE_TOPICS, CLIENTS, (c, view, from, q) -> c.topics.create(view, from, q));
+        register(
+                Apis.DELETE_TOPICS,
+                CLIENTS,
+                (c, view, from, q) -> c.deletion.delete(view, from, q));
+        register(
+                Apis.CREATE_PARTITIONS,
+                CLIENTS,
+                (c, view, from, q) -> c.topics.createPartitions(view, from, q));
+        register(
+                Apis.ALTER_CONFIGS,
+                CLIENTS,
+                (c, view, from, q) -> c.configs.replace(view, from, q));
+        register(
                 Apis.INCREMENTAL_ALTER_CONFIGS,
                 CLIENTS,
                 (c, view, from, q) -> c.configs.alter(view, from, q));
-        row(Apis.ELECT_LEADERS, CLIENTS, (c, view, _, q) -> c.partitions.elect(view, q));
-        row(
+        register(Apis.ELECT_LEADERS, CLIENTS, (c, view, _, q) -> c.partitions.elect(view, q));
+        register(
                 Apis.ALTER_PARTITION_REASSIGNMENTS,
                 CLIENTS,
                 (c, view, _, q) -> c.reassignments.alter(view, q));
-        row(
+        register(
                 Apis.LIST_PARTITION_REASSIGNMENTS,
                 CLIENTS,
-                (_, view, _, q) -> Decision.answer(ReassignmentControl.list(view.image(), q)));
-        row(Apis.UPDATE_FEATURES, CLIENTS, (c, view, from, q) -> c.features.update(view, from, q));
-        row(Apis.ALTER_CLIENT_QUOTAS, CLIENTS, (c, view, _, q) -> c.quotas.alter(view, q));
-        row(Apis.ALTER_USER_SCRAM_CREDENTIALS, CLIENTS, (c, view, _, q) -> c.scram.alter(view, q));
-        row(Apis.CREATE_ACLS, CLIENTS, (c, view, _, q) -> c.acls.create(view, q));
-        row(Apis.DELETE_ACLS, CLIENTS, (c, view, _, q) -> c.acls.delete(view, q));
-        row(
+                (_, view, _, q) ->
+                        Decision.responseOnly(ReassignmentControl.list(view.image(), q)));
+        register(
+                Apis.UPDATE_FEATURES,
+                CLIENTS,
+                (c, view, from, q) -> c.features.update(view, from, q));
+        register(Apis.ALTER_CLIENT_QUOTAS, CLIENTS, (c, view, _, q) -> c.quotas.alter(view, q));
+        register(
+                Apis.ALTER_USER_SCRAM_CREDENTIALS,
+                CLIENTS,
+                (c, view, _, q) -> c.scram.alter(view, q));
+        register(Apis.CREATE_ACLS, CLIENTS, (c, view, _, q) -> c.acls.create(view, q));
+        register(Apis.DELETE_ACLS, CLIENTS, (c, view, _, q) -> c.acls.delete(view, q));
+        register(
                 Apis.CREATE_DELEGATION_TOKEN,
                 CLIENTS,
                 (c, view, from, q) -> c.tokens.create(view, from, q, c.wallMs.getAsLong()));
-        row(
+        register(
                 Apis.RENEW_DELEGATION_TOKEN,
                 CLIENTS,
                 (c, view, from, q) -> c.tokens.renew(view, from, q, c.wallMs.getAsLong()));
-        row(
+        register(
                 Apis.EXPIRE_DELEGATION_TOKEN,
                 CLIENTS,
                 (c, view, from, q) -> c.tokens.expire(view, from, q, c.wallMs.getAsLong()));
-        row(
+        register(
                 Apis.UNREGISTER_BROKER,
                 CLIENTS,
                 (c, view, _, q) -> c.registrations.unregister(view, q));
 
-        row(
+        register(
                 Apis.BROKER_REGISTRATION,
                 NODES,
                 (c, view, from, q) ->
@@ -73,22 +89,31 @@ public final class ControllerApis {
                                 c.quorum.nextAppendOffset(),
                                 c.quorum.kraftVersion(),
                                 c.nowMs.getAsLong()));
-        row(
+        register(
                 Apis.BROKER_HEARTBEAT,
                 NODES,
                 (c, view, from, q) -> c.brokers.heartbeat(view, from, q, c.nowMs.getAsLong()));
-        row(
+        register(
                 Apis.CONTROLLER_REGISTRATION,
                 NODES,
                 (c, view, _, q) -> c.registrations.register(view, q));
-        row(Apis.ALTER_PARTITION, NODES, (c, view, from, q) -> c.partitions.alter(view, from, q));
-        row(Apis.ASSIGN_REPLICAS_TO_DIRS, NODES, (c, view, _, q) -> c.partitions.assign(view, q));
-        row(Apis.ALLOCATE_PRODUCER_IDS, NODES, (c, view, _, q) -> c.producerIds.allocate(view, q));
+        register(
+                Apis.ALTER_PARTITION,
+                NODES,
+                (c, view, from, q) -> c.partitions.alter(view, from, q));
+        register(
+                Apis.ASSIGN_REPLICAS_TO_DIRS,
+                NODES,
+                (c, view, _, q) -> c.partitions.assign(view, q));
+        register(
+                Apis.ALLOCATE_PRODUCER_IDS,
+                NODES,
+                (c, view, _, q) -> c.producerIds.allocate(view, q));
     }
 
     private ControllerApis() {}
 
-    private static <Q extends Message, R extends Message> void row(
+    private static <Q extends Message, R extends Message> void register(
             Api<Q, R> api, Callers callers, Operation<Q, R> operation) {
         BY_KEY.put(api.key(), new ControllerApi<>(api, callers, operation));
     }

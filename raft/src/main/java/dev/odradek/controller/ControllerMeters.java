@@ -7,15 +7,15 @@ import dev.odradek.base.time.Clock;
 /// The metrics of a controller. Any thread may read them.
 public final class ControllerMeters {
     private final TaskTimes requests;
-    private final Meter refused;
-    private final Meter refusedHeartbeats;
-    private final Meter leaders;
+    private final Meter rejected;
+    private final Meter rejectedHeartbeats;
+    private final Meter leaderChanges;
 
     ControllerMeters(Clock clock) {
         requests = new TaskTimes(clock);
-        refused = new Meter("operations", clock);
-        refusedHeartbeats = new Meter("heartbeats", clock);
-        leaders = new Meter("leaders", clock);
+        rejected = new Meter("operations", clock);
+        rejectedHeartbeats = new Meter("heartbeats", clock);
+        leaderChanges = new Meter("leaders", clock);
     }
 
     /// Returns the queue times and processing times of requests.
@@ -24,28 +24,28 @@ public final class ControllerMeters {
     }
 
     /// Returns the number of requests that were rejected because the queue was full.
-    public long refused() {
-        return refused.count();
+    public long rejected() {
+        return rejected.count();
     }
 
     /// Returns how many of the rejected requests were broker heartbeats.
-    public long refusedHeartbeats() {
-        return refusedHeartbeats.count();
+    public long rejectedHeartbeats() {
+        return rejectedHeartbeats.count();
     }
 
     /// Returns how many times a new active controller was observed, on any node.
-    public long leaders() {
-        return leaders.count();
+    public long leaderChanges() {
+        return leaderChanges.count();
     }
 
-    void refused(boolean isHeartbeat) {
-        refused.mark(1);
+    void rejected(boolean isHeartbeat) {
+        rejected.mark(1);
         if (isHeartbeat) {
-            refusedHeartbeats.mark(1);
+            rejectedHeartbeats.mark(1);
         }
     }
 
-    void newLeader() {
-        leaders.mark(1);
+    void recordLeaderChange() {
+        leaderChanges.mark(1);
     }
 }

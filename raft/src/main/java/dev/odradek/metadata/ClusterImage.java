@@ -107,7 +107,7 @@ public record ClusterImage(
     }
 
     /// Whether both images have the same content, ignoring their provenance.
-    public boolean sameFacts(ClusterImage other) {
+    public boolean hasSameContent(ClusterImage other) {
         return withProvenance(Provenance.NONE).equals(other.withProvenance(Provenance.NONE));
     }
 }

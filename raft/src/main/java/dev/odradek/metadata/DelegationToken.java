@@ -32,18 +32,18 @@ public record DelegationToken(
     }
 
     /// Whether the principal may renew or expire the token.
-    public boolean isRenewedBy(Principal principal) {
+    public boolean isOwnerOrRenewer(Principal principal) {
         String name = principal.toString();
         return owner.equals(name) || renewers.contains(name);
     }
 
     /// Whether the principal may describe the token without any other permission.
-    public boolean concerns(Principal principal) {
-        return isRenewedBy(principal) || requester.equals(principal.toString());
+    public boolean isVisibleTo(Principal principal) {
+        return isOwnerOrRenewer(principal) || requester.equals(principal.toString());
     }
 
     /// Returns the same token with a different expiration time.
-    public DelegationToken until(long timestampMs) {
+    public DelegationToken withExpiration(long timestampMs) {
         return new DelegationToken(
                 tokenId, owner, requester, renewers, issueTimestampMs, maxTimestampMs, timestampMs);
     }

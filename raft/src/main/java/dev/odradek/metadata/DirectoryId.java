@@ -38,7 +38,7 @@ public final class DirectoryId {
 
     /// Whether `directory` is a real directory that is not among its broker's current
     /// `directories`.
-    public static boolean isGone(@Nullable Uuid directory, Collection<Uuid> directories) {
+    public static boolean isMissing(@Nullable Uuid directory, Collection<Uuid> directories) {
         return directory != null && !isReserved(directory) && !directories.contains(directory);
     }
 

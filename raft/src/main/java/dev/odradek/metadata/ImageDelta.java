@@ -291,16 +291,16 @@ public final class ImageDelta {
     public ClusterImage apply(Provenance provenance) {
         return new ClusterImage(
                 provenance,
-                new FeaturesImage(metadataVersion, features.now()),
-                brokers.now(),
-                controllers.now(),
+                new FeaturesImage(metadataVersion, features.current()),
+                brokers.current(),
+                controllers.current(),
                 topics.apply(),
-                new ConfigsImage(configs.now()),
-                clientQuotas.now(),
+                new ConfigsImage(configs.current()),
+                clientQuotas.current(),
                 nextProducerId,
-                acls.now(),
-                scram.now(),
-                tokens.now(),
+                acls.current(),
+                scram.current(),
+                tokens.current(),
                 zkMigrationState);
     }
 }

@@ -20,10 +20,10 @@ public enum ResourceType {
 
     private static final ResourceType[] BY_CODE = values();
 
-    private final ErrorCode refusal;
+    private final ErrorCode authorizationError;
 
-    ResourceType(ErrorCode refusal) {
-        this.refusal = refusal;
+    ResourceType(ErrorCode authorizationError) {
+        this.authorizationError = authorizationError;
     }
 
     public byte code() {
@@ -31,8 +31,8 @@ public enum ResourceType {
     }
 
     /// Returns the error for a denied operation on a resource of this type.
-    public ErrorCode refusal() {
-        return refusal;
+    public ErrorCode authorizationError() {
+        return authorizationError;
     }
 
     /// Returns the type with that code, or UNKNOWN for a code from a later release.

@@ -24,9 +24,9 @@ public enum ScramMechanism {
 
     /// Prototypes that are created on first use and then cloned, because a provider lookup costs
     /// more than a hash.
-    private volatile @Nullable MessageDigest newDigest;
+    private volatile @Nullable MessageDigest digestPrototype;
 
-    private volatile @Nullable Mac newMac;
+    private volatile @Nullable Mac macPrototype;
 
     ScramMechanism(int type, String digest, String mac) {
         this.type = (byte) type;
@@ -104,13 +104,13 @@ public enum ScramMechanism {
 
     /// `H(text)`.
     public byte[] hash(byte[] text) {
-        MessageDigest known = newDigest;
+        MessageDigest prototype = digestPrototype;
         try {
-            if (known == null) {
-                known = MessageDigest.getInstance(digest);
-                newDigest = known;
+            if (prototype == null) {
+                prototype = MessageDigest.getInstance(digest);
+                digestPrototype = prototype;
             }
-            return ((MessageDigest) known.clone()).digest(text);
+            return ((MessageDigest) prototype.clone()).digest(text);
         } catch (GeneralSecurityException | CloneNotSupportedException e) {
             throw new IllegalStateException(
                     "The JDK does not provide the required algorithm " + digest, e);
@@ -118,16 +118,16 @@ public enum ScramMechanism {
     }
 
     private Mac keyed(byte[] key) {
-        Mac known = newMac;
+        Mac prototype = macPrototype;
         try {
-            if (known == null) {
-                known = Mac.getInstance(mac);
-                known.init(
+            if (prototype == null) {
+                prototype = Mac.getInstance(mac);
+                prototype.init(
                         new SecretKeySpec(
                                 new byte[1], mac)); // Initialization selects the provider.
-                newMac = known;
+                macPrototype = prototype;
             }
-            var keyed = (Mac) known.clone();
+            var keyed = (Mac) prototype.clone();
             keyed.init(new SecretKeySpec(key, mac));
             return keyed;
         } catch (GeneralSecurityException | CloneNotSupportedException e) {

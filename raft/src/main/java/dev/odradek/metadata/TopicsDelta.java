@@ -20,29 +20,29 @@ import org.pcollections.TreePMap;
 public final class TopicsDelta {
     private final TopicsImage before;
     private final TopicsImage start;
-    private final Map<Uuid, OpenTopic> open = new LinkedHashMap<>();
+    private final Map<Uuid, MutableTopic> open = new LinkedHashMap<>();
     private final Map<Uuid, TopicImage> removed = new LinkedHashMap<>();
     private final Map<String, Uuid> created = new LinkedHashMap<>();
     private @Nullable Map<Uuid, TopicChange> changes;
 
     /// A topic that is being changed: its previous partitions, overlaid with the written ones.
-    private static final class OpenTopic {
+    private static final class MutableTopic {
         final String name;
-        final PSortedMap<Integer, PartitionRegistration> had;
+        final PSortedMap<Integer, PartitionRegistration> previous;
         final TreeMap<Integer, PartitionRegistration> written = new TreeMap<>();
 
-        OpenTopic(String name, PSortedMap<Integer, PartitionRegistration> had) {
+        MutableTopic(String name, PSortedMap<Integer, PartitionRegistration> previous) {
             this.name = name;
-            this.had = had;
+            this.previous = previous;
         }
 
         @Nullable PartitionRegistration get(int partitionId) {
             PartitionRegistration partition = written.get(partitionId);
-            return partition == null ? had.get(partitionId) : partition;
+            return partition == null ? previous.get(partitionId) : partition;
         }
 
         PSortedMap<Integer, PartitionRegistration> now() {
-            return had.isEmpty() ? TreePMap.fromSortedMap(written) : had.plusAll(written);
+            return previous.isEmpty() ? TreePMap.fromSortedMap(written) : previous.plusAll(written);
         }
     }
 
@@ -57,13 +57,13 @@ public final class TopicsDelta {
         if (start.size() > 0 || before.size() == 0) {
             return removed.values();
         }
-        var gone = new ArrayList<TopicImage>();
+        var deleted = new ArrayList<TopicImage>();
         for (var topic : before.byId().values()) {
             if (!open.containsKey(topic.id())) {
-                gone.add(topic);
+                deleted.add(topic);
             }
         }
-        return gone;
+        return deleted;
     }
 
     /// Returns the existing topics that were created or changed.
@@ -103,7 +103,7 @@ public final class TopicsDelta {
 
     void replay(TopicRecord record) {
         changes = null;
-        open.put(record.topicId(), new OpenTopic(record.name(), TreePMap.empty()));
+        open.put(record.topicId(), new MutableTopic(record.name(), TreePMap.empty()));
         created.put(record.name(), record.topicId());
     }
 
@@ -173,7 +173,7 @@ public final class TopicsDelta {
                 });
     }
 
-    private OpenTopic open(Uuid topicId) {
+    private MutableTopic open(Uuid topicId) {
         changes = null;
         var topic = open.get(topicId);
         if (topic == null) {
@@ -181,7 +181,7 @@ public final class TopicsDelta {
             if (was == null) {
                 throw new MetadataReplayException("Unknown topic ID " + topicId);
             }
-            topic = new OpenTopic(was.name(), was.partitions());
+            topic = new MutableTopic(was.name(), was.partitions());
             open.put(topicId, topic);
         }
         return topic;
@@ -195,9 +195,9 @@ public final class TopicsDelta {
         }
         var byId = start.byId();
         var byName = start.byName();
-        for (var gone : removed.values()) {
-            byId = byId.minus(gone.id());
-            byName = byName.minus(gone.name());
+        for (var deleted : removed.values()) {
+            byId = byId.minus(deleted.id());
+            byName = byName.minus(deleted.name());
         }
         var ids = new TreeMap<Uuid, TopicImage>();
         var names = new TreeMap<String, TopicImage>();

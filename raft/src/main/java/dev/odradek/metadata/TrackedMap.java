@@ -15,48 +15,48 @@ import org.pcollections.PSortedMap;
 final class TrackedMap<K extends Comparable<? super K>, V> {
     private final PSortedMap<K, V> before;
     private final Set<K> touched = new LinkedHashSet<>();
-    private PSortedMap<K, V> now;
+    private PSortedMap<K, V> current;
 
     /// @param start the map that the records are applied to; empty for a snapshot, which replaces
     ///   everything
     TrackedMap(PSortedMap<K, V> before, PSortedMap<K, V> start) {
         this.before = before;
-        this.now = start;
+        this.current = start;
         if (start.isEmpty()) {
             touched.addAll(before.keySet());
         }
     }
 
     @Nullable V get(K key) {
-        return now.get(key);
+        return current.get(key);
     }
 
     V getOrDefault(K key, V other) {
-        return now.getOrDefault(key, other);
+        return current.getOrDefault(key, other);
     }
 
     void put(K key, V value) {
         touched.add(key);
-        now = now.plus(key, value);
+        current = current.plus(key, value);
     }
 
     void remove(K key) {
         touched.add(key);
-        now = now.minus(key);
+        current = current.minus(key);
     }
 
-    PSortedMap<K, V> now() {
-        return now;
+    PSortedMap<K, V> current() {
+        return current;
     }
 
     /// Returns the new value of each changed key. An empty value means that the key was removed.
     Map<K, Optional<V>> changes() {
         var changes = new LinkedHashMap<K, Optional<V>>();
         for (K key : touched) {
-            V was = before.get(key);
-            V is = now.get(key);
-            if (!Objects.equals(was, is)) {
-                changes.put(key, Optional.ofNullable(is));
+            V oldValue = before.get(key);
+            V newValue = current.get(key);
+            if (!Objects.equals(oldValue, newValue)) {
+                changes.put(key, Optional.ofNullable(newValue));
             }
         }
         return Collections.unmodifiableMap(changes);

@@ -152,7 +152,8 @@ class ControllerTest {
                 delta.replay(record);
             }
         }
-        assertThat(delta.apply(cluster.image().provenance()).sameFacts(cluster.image())).isTrue();
+        assertThat(delta.apply(cluster.image().provenance()).hasSameContent(cluster.image()))
+                .isTrue();
     }
 
     @Test

@@ -255,7 +255,7 @@ public final class TestCluster {
 
     /// As [#restart(int, long)], with another log directory than before.
     public void restart(int id, long previousEpoch, Uuid directory) {
-        controller.brokerIsGone(id, broker(id).epoch(), clock.monotonicMs());
+        controller.onBrokerUnreachable(id, broker(id).epoch(), clock.monotonicMs());
         var response =
                 ask(
                         Apis.BROKER_REGISTRATION,

@@ -45,7 +45,9 @@ class KafkaImageOracleTest {
             assertThat(KafkaImage.of(ours).image())
                     .as("Kafka reads our snapshot, -Dseed=%d", seed)
                     .isEqualTo(kafka.image());
-            assertThat(load(ours).sameFacts(image)).as("our snapshot, -Dseed=%d", seed).isTrue();
+            assertThat(load(ours).hasSameContent(image))
+                    .as("our snapshot, -Dseed=%d", seed)
+                    .isTrue();
             assertThat(withoutMigration(load(theirs)))
                     .as("we read Kafka's snapshot, -Dseed=%d", seed)
                     .isEqualTo(withoutMigration(image));
@@ -53,7 +55,9 @@ class KafkaImageOracleTest {
                     .filteredOn(s -> !s.startsWith("ZkMigration"))
                     .as("record versions, -Dseed=%d", seed)
                     .isEqualTo(typesAndVersions(theirs));
-            assertThat(load(records).sameFacts(image)).as("one delta, -Dseed=%d", seed).isTrue();
+            assertThat(load(records).hasSameContent(image))
+                    .as("one delta, -Dseed=%d", seed)
+                    .isTrue();
         }
     }
 
@@ -75,7 +79,7 @@ class KafkaImageOracleTest {
             after.records().forEach(delta::replay);
             var loaded = delta.apply(Provenance.NONE);
 
-            assertThat(loaded.sameFacts(after)).as("-Dseed=%d", seed).isTrue();
+            assertThat(loaded.hasSameContent(after)).as("-Dseed=%d", seed).isTrue();
             assertThat(delta.topics().deleted())
                     .as("-Dseed=%d", seed)
                     .containsExactlyInAnyOrderElementsOf(before.topics().byId().values());

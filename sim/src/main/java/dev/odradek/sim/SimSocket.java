@@ -2,7 +2,7 @@ package dev.odradek.sim;
 
 import dev.odradek.base.net.PeerConnection;
 import dev.odradek.base.net.PeerEvents;
-import dev.odradek.base.net.PeerEvents.Ending;
+import dev.odradek.base.net.PeerEvents.DisconnectCause;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.sim.SimStream.Packet;
 import io.netty.buffer.ByteBuf;
@@ -90,7 +90,7 @@ final class SimSocket implements PeerConnection {
         closed = true;
         if (!ended) {
             end();
-            out().finish(Ending.RESET);
+            out().finish(DisconnectCause.RESET);
         }
     }
 
@@ -104,7 +104,7 @@ final class SimSocket implements PeerConnection {
     void giveUp() {
         if (!open && !ended) {
             out().silence();
-            tellOfEnd(Ending.UNREACHABLE);
+            tellOfEnd(DisconnectCause.UNREACHABLE);
         }
     }
 
@@ -137,7 +137,7 @@ final class SimSocket implements PeerConnection {
         SimHost.Port listening = host.listening(port);
         if (listening == null) {
             ended = true;
-            out().finish(Ending.REFUSED);
+            out().finish(DisconnectCause.REFUSED);
             return;
         }
         SimAcceptor acceptor = listening.acceptor();
@@ -152,18 +152,18 @@ final class SimSocket implements PeerConnection {
         SimSocket sender = other;
         if (sender != null) {
             out = host.network().stream(host, sender.host, sender);
-            out.finish(Ending.RESET);
+            out.finish(DisconnectCause.RESET);
         }
     }
 
     /// Something on the way cuts the connection; the other side may notice only when it sends.
     void reset() {
         out().silence();
-        tellOfEnd(Ending.RESET);
+        tellOfEnd(DisconnectCause.RESET);
         SimSocket far = other;
         if (far != null && host.network().random().nextBoolean()) {
             far.out().silence();
-            far.tellOfEnd(Ending.RESET);
+            far.tellOfEnd(DisconnectCause.RESET);
         }
     }
 
@@ -171,7 +171,7 @@ final class SimSocket implements PeerConnection {
     void orphan() {
         if (!ended) {
             end();
-            out().breakOff(Ending.RESET);
+            out().breakOff(DisconnectCause.RESET);
         }
     }
 
@@ -181,7 +181,7 @@ final class SimSocket implements PeerConnection {
         out().silence();
     }
 
-    private void tellOfEnd(Ending how) {
+    private void tellOfEnd(DisconnectCause how) {
         if (!ended) {
             end();
             tell(events -> events.onClosed(how));

@@ -1,6 +1,6 @@
 package dev.odradek.sim;
 
-import dev.odradek.base.net.PeerEvents.Ending;
+import dev.odradek.base.net.PeerEvents.DisconnectCause;
 import java.util.ArrayDeque;
 
 /// What one side of a connection has sent and the other has not got yet: arrives in order, or ends
@@ -16,7 +16,7 @@ final class SimStream {
 
         record Frame(byte[] bytes) implements Packet {}
 
-        record End(Ending how) implements Packet {}
+        record End(DisconnectCause how) implements Packet {}
     }
 
     private record Flight(Packet packet, long arrivalNanos) {}
@@ -45,14 +45,14 @@ final class SimStream {
     }
 
     /// All that was sent arrives, then the other side hears of the end.
-    void finish(Ending how) {
+    void finish(DisconnectCause how) {
         send(new Packet.End(how));
         cut = true;
     }
 
     /// The connection breaks: of what is on its way any number of the first frames get through,
     /// then the other side notices.
-    void breakOff(Ending how) {
+    void breakOff(DisconnectCause how) {
         int through = flights.isEmpty() ? 0 : network.random().nextInt(flights.size() + 1);
         // The first one's arrival is under way already; it may as well get there.
         while (flights.size() > Math.max(1, through)) {

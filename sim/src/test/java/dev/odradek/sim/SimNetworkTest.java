@@ -75,7 +75,7 @@ class SimNetworkTest {
         }
 
         @Override
-        public void onClosed(Ending ending) {
+        public void onClosed(DisconnectCause ending) {
             lines.add(ending.toString());
         }
     }

@@ -38,7 +38,7 @@ final class BrokerClasses extends ClassLoader {
         registerAsParallelCapable();
     }
 
-    private static final String FOLDER = "META-INF/odradek/";
+    private static final String DIRECTORY = "META-INF/odradek/";
     private static final String CLASS_SUFFIX = ".classdata";
     private static final String HOST_CLASS = "dev.odradek.testing.node.EmbeddedHost";
 
@@ -63,7 +63,7 @@ final class BrokerClasses extends ClassLoader {
         Map<String, JarEntry> found = new HashMap<>();
         for (JarEntry entry : Collections.list(jar.entries())) {
             String name = entry.getName();
-            int library = name.startsWith(FOLDER) ? name.indexOf('/', FOLDER.length()) : -1;
+            int library = name.startsWith(DIRECTORY) ? name.indexOf('/', DIRECTORY.length()) : -1;
             if (library > 0 && !entry.isDirectory()) {
                 found.putIfAbsent(name.substring(library + 1), entry);
             }
@@ -72,17 +72,17 @@ final class BrokerClasses extends ClassLoader {
     }
 
     /// Holds one loader for the life of the JVM, so that later clusters start with warm classes.
-    private static final class Loaded {
+    private static final class LoaderHolder {
         static final ClassLoader LOADER = find();
 
         private static ClassLoader find() {
             CodeSource source = BrokerClasses.class.getProtectionDomain().getCodeSource();
             try {
-                Path place = Path.of(source.getLocation().toURI());
+                Path path = Path.of(source.getLocation().toURI());
                 // In Odradek's own build, the broker's classes are on the regular class path.
-                return Files.isDirectory(place)
+                return Files.isDirectory(path)
                         ? BrokerClasses.class.getClassLoader()
-                        : new BrokerClasses(new JarFile(place.toFile()), source);
+                        : new BrokerClasses(new JarFile(path.toFile()), source);
             } catch (IOException | URISyntaxException e) {
                 throw new IllegalStateException(
                         "Failed to read the broker's classes from " + source.getLocation(), e);
@@ -93,7 +93,9 @@ final class BrokerClasses extends ClassLoader {
     static BrokerHost newHost() {
         try {
             return (BrokerHost)
-                    Class.forName(HOST_CLASS, true, Loaded.LOADER).getConstructor().newInstance();
+                    Class.forName(HOST_CLASS, true, LoaderHolder.LOADER)
+                            .getConstructor()
+                            .newInstance();
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(
                     "The odradek-testing jar is incomplete: rebuild it or download it again", e);

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 /// @param properties applied to every node; they override the test defaults
 record ClusterPlan(int nodes, Map<String, String> properties, Storage storage) {
     /// The properties that [#of] sets and that tests must not override.
-    private static final Set<String> OWN =
+    private static final Set<String> RESERVED =
             Set.of(
                     "process.roles",
                     "node.id",
@@ -25,10 +25,12 @@ record ClusterPlan(int nodes, Map<String, String> properties, Storage storage) {
             throw new IllegalArgumentException(
                     "A test cluster must have 1 or 3 nodes, not " + nodes);
         }
-        for (String name : OWN) {
+        for (String name : RESERVED) {
             if (properties.containsKey(name)) {
                 throw new IllegalArgumentException(
-                        name + " cannot be set by a test, because the test cluster chooses" + " its own roles, ports and directories");
+                        name
+                                + " cannot be set by a test, because the test cluster chooses"
+                                + " its own roles, ports and directories");
             }
         }
         properties = Map.copyOf(properties);
@@ -44,19 +46,19 @@ record ClusterPlan(int nodes, Map<String, String> properties, Storage storage) {
             int nodeId, String voters, int port, int controllerPort, String directory) {
         Map<String, String> values = new TreeMap<>();
         String replicas = Integer.toString(nodes);
-        String inSync = Integer.toString(nodes / 2 + 1);
+        String minIsr = Integer.toString(nodes / 2 + 1);
         // One partition per internal topic, because a test has few groups and waits for the first
         // one.
         values.put("offsets.topic.num.partitions", "1");
         values.put("offsets.topic.replication.factor", replicas);
         values.put("transaction.state.log.num.partitions", "1");
         values.put("transaction.state.log.replication.factor", replicas);
-        values.put("transaction.state.log.min.isr", inSync);
+        values.put("transaction.state.log.min.isr", minIsr);
         values.put("share.coordinator.state.topic.num.partitions", "1");
         values.put("share.coordinator.state.topic.replication.factor", replicas);
-        values.put("share.coordinator.state.topic.min.isr", inSync);
+        values.put("share.coordinator.state.topic.min.isr", minIsr);
         values.put("default.replication.factor", replicas);
-        values.put("min.insync.replicas", inSync);
+        values.put("min.insync.replicas", minIsr);
         values.put("group.initial.rebalance.delay.ms", "0");
         // The data does not outlive the test, so it need not survive a power failure.
         values.put("odradek.flush.window.ms", "0");

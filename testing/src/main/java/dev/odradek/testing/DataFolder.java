@@ -23,10 +23,10 @@ final class DataFolder implements AutoCloseable {
 
     /// The free space required to use `/dev/shm`. Containers have only 64 MB there, which a test
     /// may fill.
-    private static final long MEMORY_BYTES_LEAST = 1L << 30;
+    private static final long MEMORY_BYTES_MIN = 1L << 30;
 
     /// A younger directory may be about to be locked by its creator.
-    private static final long LEFT_BEHIND_MS = 60_000;
+    private static final long ABANDONED_AFTER_MS = 60_000;
 
     private final Path path;
     private final FileChannel lock;
@@ -41,7 +41,7 @@ final class DataFolder implements AutoCloseable {
     }
 
     static DataFolder create(Path parent) throws IOException {
-        deleteLeftBehind(parent, System.currentTimeMillis() - LEFT_BEHIND_MS);
+        deleteAbandoned(parent, System.currentTimeMillis() - ABANDONED_AFTER_MS);
         Path path = Files.createTempDirectory(parent, PREFIX);
         FileChannel lock =
                 FileChannel.open(
@@ -55,35 +55,35 @@ final class DataFolder implements AutoCloseable {
                 storage == Storage.MEMORY
                         && Files.isDirectory(MEMORY)
                         && Files.isWritable(MEMORY)
-                        && Files.getFileStore(MEMORY).getUsableSpace() >= MEMORY_BYTES_LEAST;
+                        && Files.getFileStore(MEMORY).getUsableSpace() >= MEMORY_BYTES_MIN;
         return inMemory ? MEMORY : Path.of(System.getProperty("java.io.tmpdir", "/tmp"));
     }
 
     /// @param untilMs directories modified after this time are kept
-    static void deleteLeftBehind(Path parent, long untilMs) throws IOException {
+    static void deleteAbandoned(Path parent, long untilMs) throws IOException {
         try (DirectoryStream<Path> found = Files.newDirectoryStream(parent, PREFIX + "*")) {
-            for (Path folder : found) {
-                if (isLeftBehind(folder, untilMs)) {
-                    tryDelete(folder);
+            for (Path directory : found) {
+                if (isAbandoned(directory, untilMs)) {
+                    tryDelete(directory);
                 }
             }
         }
     }
 
-    private static void tryDelete(Path folder) {
+    private static void tryDelete(Path directory) {
         try {
-            deleteTree(folder);
+            deleteTree(directory);
         } catch (IOException | UncheckedIOException e) {
             // Another process is deleting it too. Any remainder is left for the next cleanup.
         }
     }
 
     /// A directory that cannot be inspected belongs to another user or is being deleted.
-    private static boolean isLeftBehind(Path folder, long untilMs) {
+    private static boolean isAbandoned(Path directory, long untilMs) {
         try (FileChannel channel =
-                        FileChannel.open(folder.resolve(LOCK), StandardOpenOption.WRITE);
+                        FileChannel.open(directory.resolve(LOCK), StandardOpenOption.WRITE);
                 FileLock lock = channel.tryLock()) {
-            return lock != null && Files.getLastModifiedTime(folder).toMillis() <= untilMs;
+            return lock != null && Files.getLastModifiedTime(directory).toMillis() <= untilMs;
         } catch (IOException | OverlappingFileLockException e) {
             return false;
         }
@@ -104,9 +104,9 @@ final class DataFolder implements AutoCloseable {
         }
     }
 
-    private static void deleteTree(Path folder) throws IOException {
+    private static void deleteTree(Path directory) throws IOException {
         List<Path> inside;
-        try (Stream<Path> walk = Files.walk(folder)) {
+        try (Stream<Path> walk = Files.walk(directory)) {
             inside = walk.sorted(Comparator.reverseOrder()).toList();
         }
         for (Path each : inside) {

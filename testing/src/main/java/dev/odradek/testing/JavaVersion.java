@@ -2,7 +2,7 @@ package dev.odradek.testing;
 
 /// Checks the Java version that the broker requires.
 final class JavaVersion {
-    private static final int LEAST = 25;
+    private static final int MINIMUM = 25;
 
     private JavaVersion() {}
 
@@ -12,9 +12,17 @@ final class JavaVersion {
     }
 
     static void check(int feature, String home) {
-        if (feature < LEAST) {
+        if (feature < MINIMUM) {
             throw new IllegalStateException(
-                    "Odradek needs Java " + LEAST + " or later, but this test runs on Java " + feature + " in " + home + ": select a newer JDK with <jvm> or <jdkToolchain> in" + " maven-surefire-plugin, or with javaLauncher in Gradle's test" + " task");
+                    "Odradek needs Java "
+                            + MINIMUM
+                            + " or later, but this test runs on Java "
+                            + feature
+                            + " in "
+                            + home
+                            + ": select a newer JDK with <jvm> or <jdkToolchain> in"
+                            + " maven-surefire-plugin, or with javaLauncher in Gradle's test"
+                            + " task");
         }
     }
 }

@@ -31,13 +31,13 @@ final class OdradekExtension
     private static final Namespace NAMESPACE = Namespace.create(OdradekExtension.class);
 
     /// The cluster of a test class or method while it runs.
-    private static final class Use implements Store.CloseableResource, AutoCloseable {
+    private static final class ClusterScope implements Store.CloseableResource, AutoCloseable {
         final AnnotatedElement annotated;
         final TestCluster cluster;
         private final SpringProperties properties;
         private final boolean isShared;
 
-        Use(AnnotatedElement annotated, TestCluster cluster, boolean isShared) {
+        ClusterScope(AnnotatedElement annotated, TestCluster cluster, boolean isShared) {
             this.annotated = annotated;
             this.cluster = cluster;
             this.isShared = isShared;
@@ -80,31 +80,33 @@ final class OdradekExtension
     }
 
     private static void begin(AnnotatedElement element, ExtensionContext context) {
-        Optional<WithOdradek> wanted = AnnotationSupport.findAnnotation(element, WithOdradek.class);
+        Optional<WithOdradek> annotation =
+                AnnotationSupport.findAnnotation(element, WithOdradek.class);
         Store store = context.getStore(NAMESPACE);
-        Use known = store.get(Use.class, Use.class);
-        if (wanted.isPresent() && (known == null || !known.annotated.equals(element))) {
-            store.put(Use.class, use(element, wanted.get(), context));
+        ClusterScope known = store.get(ClusterScope.class, ClusterScope.class);
+        if (annotation.isPresent() && (known == null || !known.annotated.equals(element))) {
+            store.put(ClusterScope.class, scope(element, annotation.get(), context));
         }
     }
 
-    private static Use use(AnnotatedElement element, WithOdradek wanted, ExtensionContext context) {
+    private static ClusterScope scope(
+            AnnotatedElement element, WithOdradek annotation, ExtensionContext context) {
         var plan =
                 new ClusterPlan(
-                        wanted.nodes(),
-                        Settings.parse("@WithOdradek", wanted.properties()),
-                        wanted.storage());
+                        annotation.nodes(),
+                        Settings.parse("@WithOdradek", annotation.properties()),
+                        annotation.storage());
         TestCluster cluster =
-                wanted.shared() ? shared(plan, context).cluster() : TestCluster.start(plan);
+                annotation.shared() ? shared(plan, context).cluster() : TestCluster.start(plan);
         try {
-            for (Topic topic : wanted.topics()) {
+            for (Topic topic : annotation.topics()) {
                 Map<String, String> configs =
                         Settings.parse("@Topic " + topic.name(), topic.configs());
                 cluster.ensureTopic(topic.name(), topic.partitions(), configs);
             }
-            return new Use(element, cluster, wanted.shared());
+            return new ClusterScope(element, cluster, annotation.shared());
         } catch (RuntimeException e) {
-            if (!wanted.shared()) {
+            if (!annotation.shared()) {
                 cluster.close();
             }
             throw e;
@@ -127,13 +129,17 @@ final class OdradekExtension
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        Use use = context.getStore(NAMESPACE).get(Use.class, Use.class);
-        if (use == null) {
+        ClusterScope scope =
+                context.getStore(NAMESPACE).get(ClusterScope.class, ClusterScope.class);
+        if (scope == null) {
             throw new ParameterResolutionException(
-                    "No broker is running yet for " + parameter.getParameter() + ": to inject one into a constructor or @BeforeAll method, put" + " @WithOdradek on the class");
+                    "No broker is running yet for "
+                            + parameter.getParameter()
+                            + ": to inject one into a constructor or @BeforeAll method, put"
+                            + " @WithOdradek on the class");
         }
         return parameter.isAnnotated(BootstrapServers.class)
-                ? use.cluster.bootstrapServers()
-                : use.cluster;
+                ? scope.cluster.bootstrapServers()
+                : scope.cluster;
     }
 }

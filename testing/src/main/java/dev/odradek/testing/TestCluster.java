@@ -149,8 +149,8 @@ public final class TestCluster implements AutoCloseable {
                     .orTimeout(WAIT_MS_MAX, TimeUnit.MILLISECONDS)
                     .join();
         } catch (CompletionException e) {
-            if (e.getCause() instanceof IllegalArgumentException refused) {
-                throw new IllegalArgumentException(refused.getMessage(), refused);
+            if (e.getCause() instanceof IllegalArgumentException rejected) {
+                throw new IllegalArgumentException(rejected.getMessage(), rejected);
             }
             throw new IllegalStateException("The test cluster failed: " + e.getCause(), e);
         }
@@ -188,12 +188,19 @@ public final class TestCluster implements AutoCloseable {
     ///
     /// @throws IllegalArgumentException if it exists with a different partition count
     synchronized void ensureTopic(String name, int partitions, Map<String, String> configs) {
-        int there = running().get(0).partitions(name);
-        if (there == 0) {
+        int existing = running().get(0).partitions(name);
+        if (existing == 0) {
             createTopic(name, partitions, configs);
-        } else if (there != partitions) {
+        } else if (existing != partitions) {
             throw new IllegalArgumentException(
-                    "Topic " + name + " of the shared cluster has " + there + " partitions, not " + partitions + ": use the same partition count as the other tests, or do not" + " share the cluster");
+                    "Topic "
+                            + name
+                            + " of the shared cluster has "
+                            + existing
+                            + " partitions, not "
+                            + partitions
+                            + ": use the same partition count as the other tests, or do not"
+                            + " share the cluster");
         }
     }
 
@@ -214,8 +221,7 @@ public final class TestCluster implements AutoCloseable {
     /// @param duration must not be negative
     public void advance(Duration duration) {
         if (duration.isNegative()) {
-            throw new IllegalArgumentException(
-                    "The duration must not be negative: " + duration);
+            throw new IllegalArgumentException("The duration must not be negative: " + duration);
         }
         host.advance(duration);
     }
@@ -226,7 +232,8 @@ public final class TestCluster implements AutoCloseable {
     public synchronized void stopNode(int nodeId) {
         HostedNode node = running.get(nodeId);
         if (node == null) {
-            throw new IllegalArgumentException("Node " + nodeId + " is not running" + whichRun());
+            throw new IllegalArgumentException(
+                    "Node " + nodeId + " is not running" + runningNodesSuffix());
         }
         await(List.of(node.leave()));
         running.remove(nodeId);
@@ -239,7 +246,8 @@ public final class TestCluster implements AutoCloseable {
     /// @param nodeId starting at 1
     public synchronized void startNode(int nodeId) {
         if (closed || !ports.containsKey(nodeId) || running.containsKey(nodeId)) {
-            throw new IllegalArgumentException("Node " + nodeId + " is not stopped" + whichRun());
+            throw new IllegalArgumentException(
+                    "Node " + nodeId + " is not stopped" + runningNodesSuffix());
         }
         try {
             open(nodeId);
@@ -249,7 +257,7 @@ public final class TestCluster implements AutoCloseable {
         awaitStarted();
     }
 
-    private String whichRun() {
+    private String runningNodesSuffix() {
         return closed ? ": the cluster is closed" : "; running nodes: " + running.keySet();
     }
 

@@ -30,7 +30,7 @@ class DataFolderTest {
         try (DataFolder mine = DataFolder.create(parent)) {
             assertThat(left).as("too young to tell").exists();
 
-            DataFolder.deleteLeftBehind(parent, Long.MAX_VALUE);
+            DataFolder.deleteAbandoned(parent, Long.MAX_VALUE);
 
             assertThat(left).doesNotExist();
             assertThat(mine.path()).as("in use").exists();

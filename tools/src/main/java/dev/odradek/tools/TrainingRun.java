@@ -31,7 +31,7 @@ public final class TrainingRun {
         String node = args[0];
         var status = new AtomicInteger();
         // A tool calls exit as its last step, so after a success there is nothing left to stop.
-        Exit.setExitProcedure((ended, _) -> status.compareAndSet(0, ended));
+        Exit.setExitProcedure((exitCode, _) -> status.compareAndSet(0, exitCode));
         System.setOut(
                 new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
         System.setIn(new ByteArrayInputStream("one\ntwo\n".getBytes(StandardCharsets.UTF_8)));

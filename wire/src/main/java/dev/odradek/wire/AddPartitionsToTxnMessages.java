@@ -46,12 +46,12 @@ public final class AddPartitionsToTxnMessages {
                     .resultsByTopicV3AndBelow(results(request.v3AndBelowTopics(), errors));
         }
         var response = new AddPartitionsToTxnResponse();
-        for (AddPartitionsToTxnTransaction asked : request.transactions()) {
+        for (AddPartitionsToTxnTransaction transaction : request.transactions()) {
             response.resultsByTransaction()
                     .add(
                             new AddPartitionsToTxnResult()
-                                    .transactionalId(asked.transactionalId())
-                                    .topicResults(results(asked.topics(), errors)));
+                                    .transactionalId(transaction.transactionalId())
+                                    .topicResults(results(transaction.topics(), errors)));
         }
         return response;
     }

@@ -9,32 +9,32 @@ public final class TopicNames {
     private TopicNames() {}
 
     public static boolean isLegal(String name) {
-        return fault(name).isEmpty();
+        return validationError(name).isEmpty();
     }
 
     /// Returns Kafka's error message for an illegal name, or empty for a legal one.
-    public static Optional<String> fault(String name) {
-        String fault = null;
+    public static Optional<String> validationError(String name) {
+        String validationError = null;
         if (name.isEmpty()) {
-            fault = "the empty string is not allowed";
+            validationError = "the empty string is not allowed";
         } else if (name.equals(".")) {
-            fault = "'.' is not allowed";
+            validationError = "'.' is not allowed";
         } else if (name.equals("..")) {
-            fault = "'..' is not allowed";
+            validationError = "'..' is not allowed";
         } else if (name.length() > LENGTH_MAX) {
-            fault =
+            validationError =
                     "the length of '"
                             + name
                             + "' is longer than the max allowed length "
                             + LENGTH_MAX;
         } else if (!name.chars().allMatch(TopicNames::isLegalCharacter)) {
-            fault =
+            validationError =
                     "'"
                             + name
                             + "' contains one or more characters other than ASCII alphanumerics,"
                             + " '.', '_' and '-'";
         }
-        return Optional.ofNullable(fault).map(f -> "Topic name is invalid: " + f);
+        return Optional.ofNullable(validationError).map(f -> "Topic name is invalid: " + f);
     }
 
     private static boolean isLegalCharacter(int c) {

@@ -22,7 +22,7 @@ class TopicNamesTest {
             Optional<String> expected =
                     Optional.ofNullable(catchThrowable(() -> Topic.validate(name)))
                             .map(Throwable::getMessage);
-            assertThat(TopicNames.fault(name)).as(name).isEqualTo(expected);
+            assertThat(TopicNames.validationError(name)).as(name).isEqualTo(expected);
             assertThat(TopicNames.isLegal(name)).as(name).isEqualTo(expected.isEmpty());
         }
     }

@@ -2,7 +2,7 @@ package dev.odradek.base.check;
 
 /// Indicates a bug in this project: the code reached a state that should be impossible.
 public final class BrokenInvariantException extends IllegalStateException {
-    public BrokenInvariantException(String claim) {
-        super(claim);
+    public BrokenInvariantException(String message) {
+        super(message);
     }
 }

@@ -6,17 +6,20 @@ public final class Invariant {
     private Invariant() {}
 
     /// @throws BrokenInvariantException with the given message if the condition is false
-    public static void check(boolean holds, String claim) {
-        if (!holds) {
-            throw new BrokenInvariantException(claim);
+    public static void check(boolean condition, String message) {
+        if (!condition) {
+            throw new BrokenInvariantException(message);
         }
     }
 
     /// Like [#check(boolean, String)], but formats the message only if the check fails.
     public static void check(
-            boolean holds, String claim, @org.jspecify.annotations.Nullable Object... values) {
-        if (!holds) {
-            throw new BrokenInvariantException(String.format(java.util.Locale.ROOT, claim, values));
+            boolean condition,
+            String message,
+            @org.jspecify.annotations.Nullable Object... values) {
+        if (!condition) {
+            throw new BrokenInvariantException(
+                    String.format(java.util.Locale.ROOT, message, values));
         }
     }
 }

@@ -42,10 +42,10 @@ public final class ColdReads implements AutoCloseable {
     private static final long LOAD_BYTES_MIN = 1024 * 1024;
 
     /// The read-ahead distance for a sequential reader.
-    static final long AHEAD_BYTES = 4 * 1024 * 1024;
+    static final long READ_AHEAD_BYTES = 4 * 1024 * 1024;
 
     /// The maximum number of queued read-ahead ranges per directory. Further ranges are dropped.
-    private static final int AHEAD_WAITING_MAX = 64;
+    private static final int MAX_QUEUED_READ_AHEADS = 64;
 
     private static final Logger log = LoggerFactory.getLogger(ColdReads.class);
 
@@ -81,7 +81,7 @@ public final class ColdReads implements AutoCloseable {
     }
 
     /// A callback for the completion of a load.
-    public interface Loaded {
+    public interface LoadCallback {
         /// Called on a worker thread, or on the caller's thread if the pool has shut down.
         ///
         /// @param failure null if the range is in memory
@@ -118,8 +118,8 @@ public final class ColdReads implements AutoCloseable {
     ///
     /// @param lease a lease on a file in a partition directory; the caller holds it until the
     ///   callback runs
-    public void load(FileLease lease, long position, long sizeBytes, Loaded loaded) {
-        boolean taken =
+    public void load(FileLease lease, long position, long sizeBytes, LoadCallback loaded) {
+        boolean accepted =
                 execute(
                         partition(lease.file()),
                         () -> {
@@ -136,7 +136,7 @@ public final class ColdReads implements AutoCloseable {
                             }
                             loaded.onLoaded(failure);
                         });
-        if (!taken) {
+        if (!accepted) {
             loaded.onLoaded(
                     new IOException("Cannot read from disk because the node is shutting down"));
         }
@@ -146,9 +146,9 @@ public final class ColdReads implements AutoCloseable {
     /// following data is already in memory. Returns immediately.
     ///
     /// @param lease held by the caller during the call
-    public void follow(FileLease lease, long position) {
+    public void prefetch(FileLease lease, long position) {
         DiskFile file = lease.file();
-        long probe = position + AHEAD_BYTES / 2;
+        long probe = position + READ_AHEAD_BYTES / 2;
         try {
             if (probe >= file.sizeBytes() || file.isResident(probe, 1)) {
                 return;
@@ -157,7 +157,7 @@ public final class ColdReads implements AutoCloseable {
             // Read-ahead is optional. The actual read reports the error.
             return;
         }
-        lane(partition(file)).addAhead(lease, position);
+        lane(partition(file)).addReadAhead(lease, position);
     }
 
     /// Shuts down the pool and lets the reads in progress complete.
@@ -184,14 +184,14 @@ public final class ColdReads implements AutoCloseable {
 
     /// Identifies a read-ahead range by an aligned index, which is the same for readers at nearby
     /// positions.
-    private record Stretch(Path file, long number) {}
+    private record ReadAheadRange(Path file, long number) {}
 
     /// The queued reads of one directory.
     @OwnedBy("its own monitor")
     private final class Lane {
-        private final ArrayDeque<Runnable> wanted = new ArrayDeque<>();
-        private final ArrayDeque<Runnable> ahead = new ArrayDeque<>();
-        private final Set<Stretch> underWay = new HashSet<>();
+        private final ArrayDeque<Runnable> demandReads = new ArrayDeque<>();
+        private final ArrayDeque<Runnable> readAheads = new ArrayDeque<>();
+        private final Set<ReadAheadRange> inFlight = new HashSet<>();
         // Written under the monitor, read by any thread.
         private volatile int running;
         private volatile long progressMs;
@@ -204,26 +204,26 @@ public final class ColdReads implements AutoCloseable {
             if (closed) {
                 return false;
             }
-            wanted.add(task);
-            boolean taken = false;
+            demandReads.add(task);
+            boolean accepted = false;
             try {
-                taken = start();
+                accepted = start();
             } finally {
-                if (!taken) {
+                if (!accepted) {
                     // The caller treats the task as rejected, so it must not run later.
-                    wanted.removeLast();
+                    demandReads.removeLast();
                 }
             }
-            return taken;
+            return accepted;
         }
 
-        synchronized void addAhead(FileLease lease, long position) {
-            var stretch = new Stretch(lease.file().path(), position / (AHEAD_BYTES / 2));
-            if (closed || ahead.size() >= AHEAD_WAITING_MAX || !underWay.add(stretch)) {
+        synchronized void addReadAhead(FileLease lease, long position) {
+            var range = new ReadAheadRange(lease.file().path(), position / (READ_AHEAD_BYTES / 2));
+            if (closed || readAheads.size() >= MAX_QUEUED_READ_AHEADS || !inFlight.add(range)) {
                 return;
             }
             lease.retain();
-            ahead.add(() -> readAhead(lease, position, stretch));
+            readAheads.add(() -> readAhead(lease, position, range));
             start();
         }
 
@@ -271,7 +271,7 @@ public final class ColdReads implements AutoCloseable {
         }
 
         private synchronized @Nullable Runnable next() {
-            Runnable task = wanted.isEmpty() ? ahead.poll() : wanted.poll();
+            Runnable task = demandReads.isEmpty() ? readAheads.poll() : demandReads.poll();
             if (task == null) {
                 running(running - 1);
             }
@@ -280,25 +280,25 @@ public final class ColdReads implements AutoCloseable {
 
         private synchronized void leave() {
             running(running - 1);
-            if (!wanted.isEmpty() || !ahead.isEmpty()) {
+            if (!demandReads.isEmpty() || !readAheads.isEmpty()) {
                 start();
             }
         }
 
-        private void readAhead(FileLease lease, long position, Stretch stretch) {
+        private void readAhead(FileLease lease, long position, ReadAheadRange range) {
             try {
-                lease.file().load(position, AHEAD_BYTES);
+                lease.file().load(position, READ_AHEAD_BYTES);
             } catch (IOException e) {
                 // Read-ahead is optional. The actual read reports the error.
-                log.debug("Read-ahead of {} failed: {}", stretch.file(), e.toString());
+                log.debug("Read-ahead of {} failed: {}", range.file(), e.toString());
             } finally {
                 lease.release();
-                forget(stretch);
+                forget(range);
             }
         }
 
-        private synchronized void forget(Stretch stretch) {
-            underWay.remove(stretch);
+        private synchronized void forget(ReadAheadRange range) {
+            inFlight.remove(range);
         }
     }
 }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// [DiskFile#force]. A creation, rename or deletion is durable only after [#syncDirectory] on the
 /// parent.
 public interface Disk {
-    /// The chunk size in which [#forceAgain] reads and rewrites a file.
-    int REWRITTEN_BYTES = 256 * 1024;
+    /// The chunk size in which [#rewriteAndForce] reads and rewrites a file.
+    int REWRITE_CHUNK_BYTES = 256 * 1024;
 
     /// The mode in which a file is opened.
     enum Access {
@@ -103,7 +103,7 @@ public interface Disk {
         try (DiskFile written = open(file, Access.UPDATE)) {
             written.force(true);
         } catch (SyncFailedException e) {
-            forceAgain(file, 0);
+            rewriteAndForce(file, 0);
         }
     }
 
@@ -112,7 +112,7 @@ public interface Disk {
     /// write.
     ///
     /// @param position the position from which the file is rewritten in place
-    default void forceAgain(Path file, long position) throws IOException {
+    default void rewriteAndForce(Path file, long position) throws IOException {
         try (DiskFile written = open(file, Access.UPDATE)) {
             try {
                 written.force(true);
@@ -120,7 +120,7 @@ public interface Disk {
                 // The error concerns the data that is rewritten below.
             }
             long left = written.sizeBytes() - position;
-            var chunk = ByteBuffer.allocate(Math.clamp(left, 0, REWRITTEN_BYTES));
+            var chunk = ByteBuffer.allocate(Math.clamp(left, 0, REWRITE_CHUNK_BYTES));
             for (long at = position; written.read(chunk.clear(), at) > 0; at += chunk.limit()) {
                 written.write(chunk.flip(), at);
             }

@@ -60,7 +60,7 @@ public interface DiskFile extends Closeable {
     }
 
     /// Notifies the file that its path may refer to a different file from now on.
-    default void losesName() {}
+    default void invalidatePath() {}
 
     /// Loads the range into the page cache, with any read-ahead that the OS adds, and blocks until
     /// it is loaded. Any part beyond the end of the file is ignored.

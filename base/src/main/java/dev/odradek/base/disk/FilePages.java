@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// | --- | --- |
 /// | [LinuxPages] | most file systems; not overlayfs, nor tmpfs before Linux 6.5 |
 /// | `mincore(2)`, through the JDK | all files in the page cache, but needs a mapping |
-/// | [LoadedStretches] | file systems with their own cache, such as ZFS |
+/// | [LoadedRanges] | file systems with their own cache, such as ZFS |
 ///
 /// Threads: any.
 final class FilePages {
@@ -24,7 +24,7 @@ final class FilePages {
     private static final long ADVICE_BYTES = 512 * 1024;
     // Sentinels that cannot collide with negated error numbers, which are small.
     private static final int UNOPENED = Integer.MIN_VALUE;
-    private static final int REFUSED = UNOPENED + 1;
+    private static final int UNAVAILABLE = UNOPENED + 1;
     private static final int CLOSED = UNOPENED + 2;
 
     private final Path path;
@@ -34,13 +34,13 @@ final class FilePages {
     private volatile boolean isDescriptorWanted;
     // Whether `mincore` reported a missing page, and it is not yet known whether it works for this
     // file.
-    private volatile boolean inDoubt;
-    private volatile @Nullable LoadedStretches loaded;
+    private volatile boolean mincoreUnverified;
+    private volatile @Nullable LoadedRanges loaded;
     // Whether the last queried range was resident, which predicts the next read of a sequential
     // reader.
-    private volatile boolean expected;
+    private volatile boolean likelyResident;
     // Whether the file system does not support non-blocking reads.
-    private volatile boolean alwaysWaits;
+    private volatile boolean alwaysBlocks;
 
     FilePages(Path path, FileChannel channel) {
         this.path = path;
@@ -49,35 +49,35 @@ final class FilePages {
 
     /// See [DiskFile#isResident].
     boolean areResident(long position, long sizeBytes) {
-        if (!LinuxPages.isFound()) {
+        if (!LinuxPages.isLinked()) {
             // The first load links the native calls.
             return false;
         }
-        LoadedStretches known = loaded;
+        LoadedRanges known = loaded;
         if (known != null) {
-            return position + sizeBytes <= sizeBytes() && known.has(position, sizeBytes);
+            return position + sizeBytes <= sizeBytes() && known.contains(position, sizeBytes);
         }
         LinuxPages linux = LinuxPages.get();
         if (linux != null && descriptor == UNOPENED && LoopThread.isOwner()) {
             isDescriptorWanted = true;
             return false;
         }
-        int asked = linux == null ? REFUSED : descriptor(linux);
-        if (linux != null && asked >= 0) {
-            switch (linux.ask(asked, position, sizeBytes)) {
-                case THERE -> {
-                    expected = true;
+        int fd = linux == null ? UNAVAILABLE : descriptor(linux);
+        if (linux != null && fd >= 0) {
+            switch (linux.residency(fd, position, sizeBytes)) {
+                case RESIDENT -> {
+                    likelyResident = true;
                     return true;
                 }
                 case MISSING -> {
                     return false;
                 }
-                case UNTOLD -> {}
+                case UNKNOWN -> {}
             }
         }
         boolean mapped = areMapped(position, sizeBytes);
         if (!mapped) {
-            inDoubt = true;
+            mincoreUnverified = true;
         }
         return mapped;
     }
@@ -90,17 +90,17 @@ final class FilePages {
     ///   unchanged
     boolean read(ByteBuffer target, long position) {
         int from = descriptor;
-        boolean isWorthATry = expected && !alwaysWaits && from >= 0;
-        LinuxPages linux = isWorthATry ? LinuxPages.get() : null;
+        boolean shouldTry = likelyResident && !alwaysBlocks && from >= 0;
+        LinuxPages linux = shouldTry ? LinuxPages.get() : null;
         if (linux == null || !target.isDirect() || !target.hasRemaining()) {
             return false;
         }
         switch (linux.read(from, target, position)) {
-            case THERE -> {
+            case RESIDENT -> {
                 return true;
             }
-            case MISSING -> expected = false;
-            case UNTOLD -> alwaysWaits = true;
+            case MISSING -> likelyResident = false;
+            case UNKNOWN -> alwaysBlocks = true;
         }
         return false;
     }
@@ -125,32 +125,32 @@ final class FilePages {
         }
     }
 
-    /// Whether reads should be reported to [#wereRead].
-    boolean areInDoubt() {
-        return inDoubt;
+    /// Whether reads should be reported to [#recordRead].
+    boolean isMincoreUnverified() {
+        return mincoreUnverified;
     }
 
     /// Records a range that was just read. If `mincore` still reports it as missing, `mincore` does
     /// not work for this file.
-    void wereRead(long position, long sizeBytes) {
+    void recordRead(long position, long sizeBytes) {
         if (sizeBytes <= 0) {
             return;
         }
-        LoadedStretches known = loaded;
+        LoadedRanges known = loaded;
         if (known == null) {
             if (areMapped(position + sizeBytes - 1, 1)) {
-                inDoubt = false;
+                mincoreUnverified = false;
                 return;
             }
-            known = remember();
+            known = trackLoadedRanges();
         }
         known.add(position, sizeBytes);
     }
 
-    private synchronized LoadedStretches remember() {
-        LoadedStretches known = loaded;
+    private synchronized LoadedRanges trackLoadedRanges() {
+        LoadedRanges known = loaded;
         if (known == null) {
-            known = new LoadedStretches(sizeBytes());
+            known = new LoadedRanges(sizeBytes());
             loaded = known;
         }
         return known;
@@ -169,10 +169,10 @@ final class FilePages {
     void load(long position, long sizeBytes) throws IOException {
         LinuxPages linux = LinuxPages.get();
         long end = Math.min(position + sizeBytes, channel.size());
-        int asked = linux == null ? REFUSED : descriptor(linux);
-        if (linux != null && asked >= 0) {
+        int fd = linux == null ? UNAVAILABLE : descriptor(linux);
+        if (linux != null && fd >= 0) {
             for (long at = position; at < end; at += ADVICE_BYTES) {
-                linux.willNeed(asked, at, Math.min(ADVICE_BYTES, end - at));
+                linux.willNeed(fd, at, Math.min(ADVICE_BYTES, end - at));
             }
         }
         // Wait for only one page of each chunk. Reading every page would copy the data and make the
@@ -198,8 +198,8 @@ final class FilePages {
             }
             at += count;
         }
-        if (inDoubt) {
-            wereRead(from, at - from);
+        if (mincoreUnverified) {
+            recordRead(from, at - from);
         }
     }
 
@@ -213,7 +213,7 @@ final class FilePages {
         int opened = linux.open(path);
         synchronized (this) {
             if (descriptor == UNOPENED) {
-                descriptor = opened < 0 ? REFUSED : opened;
+                descriptor = opened < 0 ? UNAVAILABLE : opened;
                 return descriptor;
             }
         }
@@ -223,10 +223,10 @@ final class FilePages {
         return descriptor;
     }
 
-    /// See [DiskFile#losesName].
-    synchronized void losesName() {
+    /// See [DiskFile#invalidatePath].
+    synchronized void invalidatePath() {
         if (descriptor == UNOPENED) {
-            descriptor = REFUSED;
+            descriptor = UNAVAILABLE;
         }
     }
 

@@ -27,14 +27,14 @@ import org.slf4j.LoggerFactory;
 public final class HandleCache implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HandleCache.class);
     // When descriptors run out, the cache evicts one in this many files.
-    private static final int SHARE_GIVEN_UP = 4;
+    private static final int EVICTION_DIVISOR = 4;
 
     private final Disk disk;
     private final Cache<Path, FileLease> leases;
     // A token for each file that is being opened. Its removal keeps the handle out of the cache.
     private final ConcurrentHashMap<Path, Object> opening = new ConcurrentHashMap<>();
     private final List<FileCloser> closers = new CopyOnWriteArrayList<>();
-    private final FileCloser closerOfOthers = new FileCloser(Path.of(""), Runnable::run);
+    private final FileCloser defaultCloser = new FileCloser(Path.of(""), Runnable::run);
     private final RateLimitedLog warnOnce = RateLimitedLog.once(log);
 
     /// @param filesMax the number of files kept open without a lease; at least 1
@@ -82,13 +82,13 @@ public final class HandleCache implements AutoCloseable {
         if (cached != null && cached.tryRetain()) {
             return cached;
         }
-        ResidentReads.checkWaiting();
+        ResidentReads.checkMayBlock();
         FileCloser closer = closerOf(path);
         Object token = opening.computeIfAbsent(path, _ -> new Object());
         FileLease lease;
         try {
             lease = new FileLease(open(path, access), closer);
-            keep(path, token, lease);
+            cacheHandle(path, token, lease);
         } finally {
             opening.remove(path, token);
         }
@@ -101,20 +101,20 @@ public final class HandleCache implements AutoCloseable {
             try {
                 return disk.open(path, access);
             } catch (IOException e) {
-                if (DiskTrouble.of(e) != DiskTrouble.NO_DESCRIPTORS) {
+                if (DiskFailureKind.of(e) != DiskFailureKind.NO_DESCRIPTORS) {
                     throw e;
                 }
                 if (isRetry) {
                     throw new OutOfHandlesException(path, e);
                 }
-                giveUpSome();
+                evictColdest();
             }
         }
     }
 
     /// Caches a handle, unless the path was invalidated during the open or another thread cached a
     /// handle first. In those cases the handle is closed with the caller's lease.
-    private void keep(Path path, Object token, FileLease lease) {
+    private void cacheHandle(Path path, Object token, FileLease lease) {
         opening.compute(
                 path,
                 (_, current) -> {
@@ -123,7 +123,7 @@ public final class HandleCache implements AutoCloseable {
                             token.equals(current)
                                     && leases.asMap().putIfAbsent(path, lease) == null;
                     if (!isKept) {
-                        lease.file().losesName();
+                        lease.file().invalidatePath();
                         lease.release();
                     }
                     return current;
@@ -136,23 +136,23 @@ public final class HandleCache implements AutoCloseable {
                 return closer;
             }
         }
-        return closerOfOthers;
+        return defaultCloser;
     }
 
     /// Closes evicted files. The caller closes those of the directory that it already blocks on,
     /// which keeps a directory from opening files faster than they are closed.
     private void closeEvicted(FileCloser own) {
         own.closeQueued();
-        closerOfOthers.closeQueued();
+        defaultCloser.closeQueued();
         closers.forEach(FileCloser::closeQueuedSoon);
     }
 
-    private void giveUpSome() {
+    private void evictColdest() {
         warnOnce.warn(
                 "The process ran out of file descriptors, so cached files are being closed."
                         + " Raise the open files limit (ulimit -n, LimitNOFILE) or lower"
                         + " odradek.open.files.max (logged once)");
-        int count = (int) (leases.estimatedSize() / SHARE_GIVEN_UP) + 1;
+        int count = (int) (leases.estimatedSize() / EVICTION_DIVISOR) + 1;
         leases.policy()
                 .eviction()
                 .ifPresent(bound -> leases.invalidateAll(bound.coldest(count).keySet()));
@@ -160,7 +160,7 @@ public final class HandleCache implements AutoCloseable {
 
     /// Removes a renamed, deleted or replaced file from the cache. Its handle is closed when the
     /// last lease is released.
-    public void forget(Path path) {
+    public void invalidate(Path path) {
         opening.remove(path);
         leases.invalidate(path);
     }
@@ -175,7 +175,7 @@ public final class HandleCache implements AutoCloseable {
     public void close() {
         leases.invalidateAll();
         leases.cleanUp();
-        closerOfOthers.closeQueued();
+        defaultCloser.closeQueued();
         closers.forEach(FileCloser::closeQueued);
     }
 
@@ -184,7 +184,7 @@ public final class HandleCache implements AutoCloseable {
         if (lease == null) {
             return;
         }
-        lease.file().losesName();
+        lease.file().invalidatePath();
         if (cause.wasEvicted()) {
             // This runs under the cache's eviction lock, on the thread of an arbitrary caller.
             lease.releaseWithoutClosing();

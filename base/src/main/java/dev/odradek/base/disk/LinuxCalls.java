@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// C library functions that the JDK does not expose, and the file descriptors to call them with.
 /// Each function is linked on first lookup, which is slow.
 final class LinuxCalls {
-    /// The layout of the first argument of a call that is linked with [#NOTES_ERRNO].
+    /// The layout of the first argument of a call that is linked with [#CAPTURE_ERRNO].
     static final StructLayout STATE = Linker.Option.captureStateLayout();
 
-    static final Linker.Option NOTES_ERRNO = Linker.Option.captureCallState("errno");
+    static final Linker.Option CAPTURE_ERRNO = Linker.Option.captureCallState("errno");
 
     private static final VarHandle ERRNO =
             STATE.varHandle(MemoryLayout.PathElement.groupElement("errno"));
@@ -37,7 +37,7 @@ final class LinuxCalls {
                         "open",
                         FunctionDescriptor.of(
                                 ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT),
-                        NOTES_ERRNO,
+                        CAPTURE_ERRNO,
                         Linker.Option.firstVariadicArg(2));
         static final @Nullable MethodHandle CLOSE =
                 find("close", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
@@ -89,7 +89,7 @@ final class LinuxCalls {
             int descriptor = (int) open.invokeExact(state, path(arena, file), flags | O_CLOEXEC);
             return descriptor < 0 ? -errno(state) : descriptor;
         } catch (Throwable e) {
-            throw broken("open", e);
+            throw callFailed("open", e);
         }
     }
 
@@ -101,13 +101,13 @@ final class LinuxCalls {
         try {
             int _ = (int) close.invokeExact(descriptor);
         } catch (Throwable e) {
-            throw broken("close", e);
+            throw callFailed("close", e);
         }
     }
 
     /// Returns the exception to throw if a downcall itself threw, which a system error never
     /// causes.
-    static RuntimeException broken(String call, Throwable cause) {
+    static RuntimeException callFailed(String call, Throwable cause) {
         if (cause instanceof Error error) {
             throw error;
         }

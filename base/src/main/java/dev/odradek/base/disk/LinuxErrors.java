@@ -35,7 +35,7 @@ final class LinuxErrors {
             try {
                 texts.add(text((MemorySegment) strerror.invokeExact(number), LinuxCalls.ENCODING));
             } catch (Throwable e) {
-                throw LinuxCalls.broken("strerror", e);
+                throw LinuxCalls.callFailed("strerror", e);
             }
         }
         return texts;

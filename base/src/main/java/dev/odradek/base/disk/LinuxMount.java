@@ -71,7 +71,7 @@ final class LinuxMount {
         } catch (IOException e) {
             throw e;
         } catch (Throwable e) {
-            throw LinuxCalls.broken("statx", e);
+            throw LinuxCalls.callFailed("statx", e);
         }
     }
 }

@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// there only a positive result is trusted.
 final class LinuxPages {
     /// Whether a range is in the page cache.
-    enum Answer {
-        THERE,
+    enum Residency {
+        RESIDENT,
         MISSING,
         /// These calls cannot determine the residency.
-        UNTOLD
+        UNKNOWN
     }
 
     /// Pages that are read together arrive at about the same time, so only one page per this many
@@ -40,7 +40,7 @@ final class LinuxPages {
     private static final int O_RDONLY = 0;
     private static final int RWF_NOWAIT = 8;
     // A position past the end of any file, where a read never triggers read-ahead.
-    private static final long FAR = 1L << 62;
+    private static final long PAST_END_POSITION = 1L << 62;
     private static final int WILLNEED = 3;
     private static final int EAGAIN = 11;
 
@@ -49,7 +49,7 @@ final class LinuxPages {
     private final MethodHandle fadvise;
     private final MethodHandle syscall;
     private final ThreadLocal<Scratch> scratch = ThreadLocal.withInitial(Scratch::new);
-    private volatile boolean counts = true;
+    private volatile boolean useCachestat = true;
 
     /// Native memory for call arguments. Each thread keeps its own instance for its lifetime.
     private static final class Scratch {
@@ -67,26 +67,26 @@ final class LinuxPages {
         }
     }
 
-    private static final class Found {
+    private static final class Holder {
         static final @Nullable LinuxPages INSTANCE = find(true);
 
         static {
-            found = true;
+            linked = true;
         }
     }
 
-    private static volatile boolean found;
+    private static volatile boolean linked;
 
     /// Links the calls on first use, which takes about 100 ms and must not happen on an event loop.
     ///
     /// @return null if the calls are not available
     static @Nullable LinuxPages get() {
-        return Found.INSTANCE;
+        return Holder.INSTANCE;
     }
 
     /// Whether [#get] returns immediately.
-    static boolean isFound() {
-        return found;
+    static boolean isLinked() {
+        return linked;
     }
 
     private LinuxPages(
@@ -97,8 +97,8 @@ final class LinuxPages {
         this.syscall = syscall;
     }
 
-    /// @param counts whether to try `cachestat`
-    static @Nullable LinuxPages find(boolean counts) {
+    /// @param useCachestat whether to try `cachestat`
+    static @Nullable LinuxPages find(boolean useCachestat) {
         String arch = System.getProperty("os.arch", "");
         if (!(arch.equals("amd64") || arch.equals("aarch64"))) {
             return null;
@@ -113,7 +113,7 @@ final class LinuxPages {
                                 ValueLayout.JAVA_INT,
                                 ValueLayout.JAVA_LONG,
                                 ValueLayout.JAVA_INT),
-                        LinuxCalls.NOTES_ERRNO);
+                        LinuxCalls.CAPTURE_ERRNO);
         MethodHandle fadvise =
                 LinuxCalls.find(
                         "posix_fadvise",
@@ -140,8 +140,8 @@ final class LinuxPages {
             return null;
         }
         var pages = new LinuxPages(pageBytes(pageSize), preadv2, fadvise, syscall);
-        pages.rehearse();
-        pages.counts = counts;
+        pages.warmUp();
+        pages.useCachestat = useCachestat;
         return pages;
     }
 
@@ -149,16 +149,16 @@ final class LinuxPages {
         try {
             return (int) pageSize.invokeExact();
         } catch (Throwable e) {
-            throw LinuxCalls.broken("getpagesize", e);
+            throw LinuxCalls.callFailed("getpagesize", e);
         }
     }
 
     /// Invokes each call once, because the first invocation is slow.
-    private void rehearse() {
+    private void warmUp() {
         int descriptor = open(Path.of("/"));
         if (descriptor >= 0) {
-            Answer _ = ask(descriptor, 0, 1);
-            Answer _ = content(descriptor, 0);
+            Residency _ = residency(descriptor, 0, 1);
+            Residency _ = probePage(descriptor, 0);
             willNeed(descriptor, 0, 1);
             close(descriptor);
         }
@@ -176,87 +176,92 @@ final class LinuxPages {
     }
 
     /// Checks whether the whole range is in memory. Nothing beyond the end of the file is resident.
-    Answer ask(int descriptor, long position, long sizeBytes) {
+    Residency residency(int descriptor, long position, long sizeBytes) {
         long first = position - position % pageBytes;
         long end = position + sizeBytes;
-        if (!areThere(descriptor, first, end)) {
-            return content(descriptor, FAR) == Answer.UNTOLD ? Answer.UNTOLD : Answer.MISSING;
+        if (!areCached(descriptor, first, end)) {
+            return probePage(descriptor, PAST_END_POSITION) == Residency.UNKNOWN
+                    ? Residency.UNKNOWN
+                    : Residency.MISSING;
         }
         // Without `cachestat`, every page is probed.
-        boolean counted = counts;
+        boolean counted = useCachestat;
         long step = counted ? SAMPLE_BYTES : pageBytes;
-        Answer answer = Answer.THERE;
-        for (long at = first; at < end && answer == Answer.THERE; at += step) {
-            answer = content(descriptor, at);
+        Residency result = Residency.RESIDENT;
+        for (long at = first; at < end && result == Residency.RESIDENT; at += step) {
+            result = probePage(descriptor, at);
         }
-        if (answer == Answer.THERE && end - first > pageBytes) {
-            answer = content(descriptor, end - 1);
+        if (result == Residency.RESIDENT && end - first > pageBytes) {
+            result = probePage(descriptor, end - 1);
         }
-        return counted && answer == Answer.UNTOLD ? Answer.THERE : answer;
+        return counted && result == Residency.UNKNOWN ? Residency.RESIDENT : result;
     }
 
-    private boolean areThere(int descriptor, long first, long end) {
-        if (!counts) {
+    private boolean areCached(int descriptor, long first, long end) {
+        if (!useCachestat) {
             return true;
         }
-        Scratch mine = scratch.get();
-        mine.range.set(ValueLayout.JAVA_LONG, 0, first);
-        mine.range.set(ValueLayout.JAVA_LONG, Long.BYTES, end - first);
+        Scratch buffers = scratch.get();
+        buffers.range.set(ValueLayout.JAVA_LONG, 0, first);
+        buffers.range.set(ValueLayout.JAVA_LONG, Long.BYTES, end - first);
         long status;
         try {
-            status = (long) syscall.invokeExact(CACHESTAT, descriptor, mine.range, mine.counted, 0);
+            status =
+                    (long)
+                            syscall.invokeExact(
+                                    CACHESTAT, descriptor, buffers.range, buffers.counted, 0);
         } catch (Throwable e) {
-            throw LinuxCalls.broken("cachestat", e);
+            throw LinuxCalls.callFailed("cachestat", e);
         }
         if (status != 0) {
             // The kernel is too old for `cachestat`, or forbids it.
-            counts = false;
+            useCachestat = false;
             return true;
         }
         long pages = (end - first + pageBytes - 1) / pageBytes;
-        return mine.counted.get(ValueLayout.JAVA_LONG, 0) >= pages;
+        return buffers.counted.get(ValueLayout.JAVA_LONG, 0) >= pages;
     }
 
     /// Probes the page at `at`. A resident page triggers no read-ahead.
-    private Answer content(int descriptor, long at) {
-        Scratch mine = scratch.get();
-        long count = readNow(mine, descriptor, mine.vector, at);
-        return count > 0 ? Answer.THERE : answer(mine, count);
+    private Residency probePage(int descriptor, long at) {
+        Scratch buffers = scratch.get();
+        long count = readNow(buffers, descriptor, buffers.vector, at);
+        return count > 0 ? Residency.RESIDENT : result(buffers, count);
     }
 
     /// Fills a direct buffer if that is possible without blocking.
     ///
     /// @return MISSING if some data was not in memory, or UNTOLD if non-blocking reads are
     ///   unsupported; in both cases the buffer's position is unchanged
-    Answer read(int descriptor, ByteBuffer target, long position) {
-        Scratch mine = scratch.get();
+    Residency read(int descriptor, ByteBuffer target, long position) {
+        Scratch buffers = scratch.get();
         int sizeBytes = target.remaining();
-        mine.target.set(ValueLayout.JAVA_LONG, 0, MemorySegment.ofBuffer(target).address());
-        mine.target.set(ValueLayout.JAVA_LONG, Long.BYTES, sizeBytes);
-        long count = readNow(mine, descriptor, mine.target, position);
+        buffers.target.set(ValueLayout.JAVA_LONG, 0, MemorySegment.ofBuffer(target).address());
+        buffers.target.set(ValueLayout.JAVA_LONG, Long.BYTES, sizeBytes);
+        long count = readNow(buffers, descriptor, buffers.target, position);
         Reference.reachabilityFence(target);
         if (count == sizeBytes) {
             target.position(target.limit());
-            return Answer.THERE;
+            return Residency.RESIDENT;
         }
-        return answer(mine, count);
+        return result(buffers, count);
     }
 
-    private static Answer answer(Scratch mine, long count) {
-        return count >= 0 || LinuxCalls.errno(mine.state) == EAGAIN
-                ? Answer.MISSING
-                : Answer.UNTOLD;
+    private static Residency result(Scratch buffers, long count) {
+        return count >= 0 || LinuxCalls.errno(buffers.state) == EAGAIN
+                ? Residency.MISSING
+                : Residency.UNKNOWN;
     }
 
     /// @param vector the destination `iovec`; source: readv(2)
     /// @return the number of bytes read, or a negative value on failure, with the error number in
-    ///   `mine`
-    private long readNow(Scratch mine, int descriptor, MemorySegment vector, long position) {
+    ///   `buffers`
+    private long readNow(Scratch buffers, int descriptor, MemorySegment vector, long position) {
         try {
             return (long)
-                    preadv2.invokeExact(mine.state, descriptor, vector, 1, position, RWF_NOWAIT);
+                    preadv2.invokeExact(buffers.state, descriptor, vector, 1, position, RWF_NOWAIT);
         } catch (Throwable e) {
-            throw LinuxCalls.broken("preadv2", e);
+            throw LinuxCalls.callFailed("preadv2", e);
         }
     }
 
@@ -265,7 +270,7 @@ final class LinuxPages {
         try {
             int _ = (int) fadvise.invokeExact(descriptor, position, sizeBytes, WILLNEED);
         } catch (Throwable e) {
-            throw LinuxCalls.broken("posix_fadvise", e);
+            throw LinuxCalls.callFailed("posix_fadvise", e);
         }
     }
 }

@@ -22,13 +22,13 @@ final class LinuxReserve {
         this.truncate = truncate;
     }
 
-    private static final class Found {
+    private static final class Holder {
         static final @Nullable LinuxReserve INSTANCE = find();
     }
 
     /// @return null if the calls are not available
     static @Nullable LinuxReserve get() {
-        return Found.INSTANCE;
+        return Holder.INSTANCE;
     }
 
     private static @Nullable LinuxReserve find() {
@@ -58,7 +58,7 @@ final class LinuxReserve {
         try {
             return (int) fallocate.invokeExact(descriptor, KEEP_SIZE, 0L, sizeBytes) == 0;
         } catch (Throwable e) {
-            throw LinuxCalls.broken("fallocate", e);
+            throw LinuxCalls.callFailed("fallocate", e);
         } finally {
             LinuxCalls.close(descriptor);
         }
@@ -72,7 +72,7 @@ final class LinuxReserve {
         try (Arena arena = Arena.ofConfined()) {
             status = (int) truncate.invokeExact(LinuxCalls.path(arena, file), sizeBytes);
         } catch (Throwable e) {
-            throw LinuxCalls.broken("truncate", e);
+            throw LinuxCalls.callFailed("truncate", e);
         }
         if (status != 0) {
             throw new IOException("Failed to truncate " + file + " to " + sizeBytes + " bytes");

@@ -47,7 +47,7 @@ final class LinuxSync implements FileSystemFlush {
             return LinuxCalls.find(
                     name,
                     FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT),
-                    LinuxCalls.NOTES_ERRNO);
+                    LinuxCalls.CAPTURE_ERRNO);
         }
     }
 
@@ -55,7 +55,7 @@ final class LinuxSync implements FileSystemFlush {
     private int descriptor = NOT_OPEN;
     private boolean closed;
     // Null until the first flush has determined it.
-    private @Nullable Boolean reportsAll;
+    private @Nullable Boolean reportsAllErrors;
 
     private LinuxSync(Path directory) {
         this.directory = directory;
@@ -88,15 +88,16 @@ final class LinuxSync implements FileSystemFlush {
         if (syncfs == null || fsync == null || descriptor == NOT_OPEN) {
             return false;
         }
-        if (reportsAll == null) {
-            reportsAll = reportsAll(System.getProperty("os.version", ""), type(directory));
+        if (reportsAllErrors == null) {
+            reportsAllErrors =
+                    reportsAllErrors(System.getProperty("os.version", ""), type(directory));
         }
         int error = call("syncfs", syncfs);
-        if (error == 0 && reportsAll) {
+        if (error == 0 && reportsAllErrors) {
             error = call("fsync", fsync);
         }
         if (error != 0) {
-            if (reportsAll) {
+            if (reportsAllErrors) {
                 log.warn(
                         "A write to the file system of {} failed (errno {}). Until the next"
                                 + " restart, files are flushed individually to detect whether"
@@ -105,9 +106,9 @@ final class LinuxSync implements FileSystemFlush {
                         error);
             }
             // The error is reported only once, and does not identify the file.
-            reportsAll = false;
+            reportsAllErrors = false;
         }
-        return watched && reportsAll;
+        return watched && reportsAllErrors;
     }
 
     /// @return the error number, or 0 on success
@@ -117,13 +118,13 @@ final class LinuxSync implements FileSystemFlush {
             int status = (int) call.invokeExact(state, descriptor);
             return status == 0 ? 0 : LinuxCalls.errno(state);
         } catch (Throwable e) {
-            throw LinuxCalls.broken(name, e);
+            throw LinuxCalls.callFailed(name, e);
         }
     }
 
     /// @param kernel the kernel release, such as `6.1.0-28-amd64`
     /// @param fileSystem the file system type, as in `/proc/mounts`
-    static boolean reportsAll(String kernel, String fileSystem) {
+    static boolean reportsAllErrors(String kernel, String fileSystem) {
         Matcher release = RELEASE.matcher(kernel);
         if (!REPORTING_FILE_SYSTEMS.contains(fileSystem) || !release.lookingAt()) {
             return false;

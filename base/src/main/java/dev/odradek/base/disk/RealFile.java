@@ -26,7 +26,7 @@ final class RealFile implements DiskFile {
 
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
-        if (ResidentReads.areOnly()) {
+        if (ResidentReads.isInAttempt()) {
             int sizeBytes = target.remaining();
             if (pages.read(target, position)) {
                 return sizeBytes;
@@ -42,8 +42,8 @@ final class RealFile implements DiskFile {
             }
         }
         int count = target.position() - start;
-        if (pages.areInDoubt()) {
-            pages.wereRead(position, count);
+        if (pages.isMincoreUnverified()) {
+            pages.recordRead(position, count);
         }
         return count;
     }
@@ -54,8 +54,8 @@ final class RealFile implements DiskFile {
     }
 
     @Override
-    public void losesName() {
-        pages.losesName();
+    public void invalidatePath() {
+        pages.invalidatePath();
     }
 
     @Override

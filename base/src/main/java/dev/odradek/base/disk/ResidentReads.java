@@ -11,7 +11,7 @@ package dev.odradek.base.disk;
 ///
 /// A read can still block if a page is evicted between the residency check and the read.
 public final class ResidentReads {
-    private static final ScopedValue<Boolean> ONLY = ScopedValue.newInstance();
+    private static final ScopedValue<Boolean> IN_ATTEMPT = ScopedValue.newInstance();
 
     private ResidentReads() {}
 
@@ -20,7 +20,7 @@ public final class ResidentReads {
     /// @return false if the attempt was aborted; its earlier side effects remain
     public static boolean attempt(Runnable reads) {
         try {
-            ScopedValue.where(ONLY, true).run(reads);
+            ScopedValue.where(IN_ATTEMPT, true).run(reads);
             return true;
         } catch (NotResidentException e) {
             return false;
@@ -28,15 +28,15 @@ public final class ResidentReads {
     }
 
     /// Whether this thread is within an attempt.
-    static boolean areOnly() {
-        return ONLY.isBound();
+    static boolean isInAttempt() {
+        return IN_ATTEMPT.isBound();
     }
 
     /// Called by every implementation of [DiskFile#read] before it reads.
     ///
     /// @throws NotResidentException within an attempt, if the read would block
     public static void check(DiskFile file, long position, long sizeBytes) {
-        if (areOnly() && !file.isResident(position, sizeBytes)) {
+        if (isInAttempt() && !file.isResident(position, sizeBytes)) {
             throw NotResidentException.INSTANCE;
         }
     }
@@ -44,8 +44,8 @@ public final class ResidentReads {
     /// Called before an operation that may always block, such as opening a file.
     ///
     /// @throws NotResidentException within an attempt
-    public static void checkWaiting() {
-        if (areOnly()) {
+    public static void checkMayBlock() {
+        if (isInAttempt()) {
             throw NotResidentException.INSTANCE;
         }
     }

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /// Threads: one caller at a time.
 public final class ShutdownSteps implements AutoCloseable {
     /// How long a directory must have been stalled before a shutdown continues without it.
-    public static final long PATIENCE_MS = 10_000;
+    public static final long STALL_TIMEOUT_MS = 10_000;
 
     private static final Logger log = LoggerFactory.getLogger(ShutdownSteps.class);
     private static final long CHECK_MS = 500;
@@ -28,15 +28,15 @@ public final class ShutdownSteps implements AutoCloseable {
 
     /// Runs a step until it completes, or until one of `directories` has been stalled for too long.
     ///
-    /// @param what the name of the resource that the step closes, for the log
-    public void run(String what, Collection<DiskActivity> directories, Runnable step) {
+    /// @param resource the name of the resource that the step closes, for the log
+    public void run(String resource, Collection<DiskActivity> directories, Runnable step) {
         WorkerPool pool = worker == null ? tasks.pool("shutdown-step", 1) : worker;
         worker = pool;
-        if (!pool.runAndWait(step, CHECK_MS, () -> !isAnyGivenUp(directories))) {
+        if (!pool.runAndWait(step, CHECK_MS, () -> !hasStallTimedOut(directories))) {
             worker = null;
             log.warn(
                     "Shutdown continues without closing {}, because a directory is stalled: {}",
-                    what,
+                    resource,
                     directories.stream()
                             .filter(each -> each.stall() != null)
                             .map(DiskActivity::directory)
@@ -44,8 +44,8 @@ public final class ShutdownSteps implements AutoCloseable {
         }
     }
 
-    private static boolean isAnyGivenUp(Collection<DiskActivity> directories) {
-        return directories.stream().anyMatch(each -> each.stalledMs() >= PATIENCE_MS);
+    private static boolean hasStallTimedOut(Collection<DiskActivity> directories) {
+        return directories.stream().anyMatch(each -> each.stalledMs() >= STALL_TIMEOUT_MS);
     }
 
     @Override

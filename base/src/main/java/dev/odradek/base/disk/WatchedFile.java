@@ -81,8 +81,8 @@ final class WatchedFile implements DiskFile {
     }
 
     @Override
-    public void losesName() {
-        file.losesName();
+    public void invalidatePath() {
+        file.invalidatePath();
     }
 
     @Override

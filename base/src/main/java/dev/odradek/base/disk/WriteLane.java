@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /// Writes are not ordered: a caller submits its next write to a log after the previous one has
 /// completed. Thread-safe without a lock, because all event loops use the queue concurrently.
 public final class WriteLane {
-    static final long STANDSTILL_MS = 1000;
+    static final long STALL_MS = 1000;
     static final long BACKLOG_MS = 5000;
 
     private static final RateLimitedLog failures =
@@ -36,7 +36,7 @@ public final class WriteLane {
     // The fast path does not touch the following fields.
     private final Queue<Submission> queued = new ConcurrentLinkedQueue<>();
     private final AtomicLong queuedBytes = new AtomicLong();
-    private volatile long movedAtMs;
+    private volatile long lastProgressMs;
 
     /// A write to the directory. It ends with either [#complete] or [#reject]. None of the methods
     /// throws.
@@ -54,7 +54,7 @@ public final class WriteLane {
         void run();
 
         /// Reports how long [#run] took. Called right after it, on the same thread.
-        default void took(long nanos) {}
+        default void recordDuration(long nanos) {}
 
         /// Reports that the write is waiting for a worker or for the disk. Called on the loop, at
         /// most once, before the write ends.
@@ -113,7 +113,7 @@ public final class WriteLane {
             return Admission.REJECTED;
         }
         if (isFirst) {
-            movedAtMs = nowMs;
+            lastProgressMs = nowMs;
         }
         submission.queuedAtMs = nowMs;
         submission.isQueued = true;
@@ -125,7 +125,7 @@ public final class WriteLane {
         long nowMs = clock.monotonicMs();
         Submission first = queued.peek();
         return first != null
-                && (nowMs - movedAtMs >= STANDSTILL_MS || nowMs - first.queuedAtMs >= BACKLOG_MS);
+                && (nowMs - lastProgressMs >= STALL_MS || nowMs - first.queuedAtMs >= BACKLOG_MS);
     }
 
     /// @return false if a worker has already taken the write
@@ -148,7 +148,7 @@ public final class WriteLane {
         Submission first = queued.poll();
         if (first != null) {
             onDequeued(first);
-            movedAtMs = clock.monotonicMs();
+            lastProgressMs = clock.monotonicMs();
             first.runOnWorker();
         }
     }
@@ -185,7 +185,7 @@ public final class WriteLane {
         public void overdue() {
             isOverdue = true;
             pace.blocked();
-            onLoop(this::tellDelayed);
+            onLoop(this::notifyDelayed);
         }
 
         @Override
@@ -201,7 +201,7 @@ public final class WriteLane {
             }
         }
 
-        private void tellDelayed() {
+        private void notifyDelayed() {
             if (!isDelayed && !hasEnded) {
                 isDelayed = true;
                 write.delayed();
@@ -214,9 +214,9 @@ public final class WriteLane {
                 reject();
                 return;
             }
-            tellDelayed();
+            notifyDelayed();
             if (admission == Admission.ABOVE_LIMIT) {
-                loop.schedule(STANDSTILL_MS, this::review);
+                loop.schedule(STALL_MS, this::recheckOverload);
             }
             try {
                 if (!workers.tryExecute(WriteLane.this::runFirst)) {
@@ -233,11 +233,11 @@ public final class WriteLane {
             }
         }
 
-        private void review() {
+        private void recheckOverload() {
             if (isOverloaded()) {
                 rejectIfQueued();
             } else if (isQueued) {
-                loop.schedule(STANDSTILL_MS, this::review);
+                loop.schedule(STALL_MS, this::recheckOverload);
             }
         }
 
@@ -261,9 +261,9 @@ public final class WriteLane {
             long startNanos = clock.nanoTime();
             write.run();
             long nanos = clock.nanoTime() - startNanos;
-            write.took(nanos);
+            write.recordDuration(nanos);
             if (!isCostly) {
-                pace.wrote(sizeBytes, nanos);
+                pace.recordWrite(sizeBytes, nanos);
             }
         }
 

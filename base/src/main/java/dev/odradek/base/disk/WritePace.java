@@ -34,45 +34,45 @@ final class WritePace {
     }
 
     /// Records a write that returned after `nanos`.
-    void wrote(int sizeBytes, long nanos) {
+    void recordWrite(int sizeBytes, long nanos) {
         if (nanos <= LATE_NANOS + sizeBytes * NANOS_PER_BYTE) {
             if (lateInARow.get() != 0) {
                 lateInARow.set(0);
             }
         } else if (lateInARow.incrementAndGet() >= LATE_IN_A_ROW) {
-            slowDown();
+            markSlow();
         }
     }
 
     /// Records a write that has not returned in time.
     void blocked() {
         blocked.incrementAndGet();
-        slowDown();
+        markSlow();
     }
 
     /// Records that a blocked write has returned.
     void unblocked() {
-        slowDown();
+        markSlow();
         blocked.decrementAndGet();
     }
 
-    private void slowDown() {
+    private void markSlow() {
         slowUntilMs = clock.monotonicMs() + SLOW_FOR_MS;
         isSlow = true;
     }
 
     private boolean isStillSlow() {
-        if (hasCause()) {
+        if (hasReasonToBeSlow()) {
             return true;
         }
         isSlow = false;
-        if (hasCause()) {
+        if (hasReasonToBeSlow()) {
             isSlow = true; // Another thread marked it slow concurrently.
         }
         return isSlow;
     }
 
-    private boolean hasCause() {
+    private boolean hasReasonToBeSlow() {
         return blocked.get() > 0 || clock.monotonicMs() < slowUntilMs;
     }
 }

@@ -37,7 +37,7 @@ public final class CommitTimer {
     }
 
     /// Abandons the current measurement, because the outcome of the append can no longer be known.
-    public void forget() {
+    public void reset() {
         timedOffset = NONE;
     }
 }

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A distribution of values. As in Kafka, quantiles cover the last few minutes and all other
-/// statistics cover the time since startup. See [Spread] for the precision.
+/// statistics cover the time since startup. See [HistogramBuckets] for the precision.
 ///
 /// Threads: any.
 public final class Histogram implements Metric {
@@ -29,43 +29,45 @@ public final class Histogram implements Metric {
 
     private static final int STRIPES = 64;
 
-    private static final Consumer<Spread> NOBODY = _ -> {};
+    private static final Consumer<HistogramBuckets> NO_EXTERNAL_VALUES = _ -> {};
 
     /// The snapshot of an empty histogram. Never modified.
-    private static final Spread NOTHING = new Spread(0);
+    private static final HistogramBuckets EMPTY = new HistogramBuckets(0);
 
     private final Clock clock;
     private final double unit;
-    private final Consumer<Spread> others;
+    private final Consumer<HistogramBuckets> externalValues;
 
     /// A thread records in the stripe that its ID selects. Each is created at first use and guarded
     /// by its monitor.
-    private final AtomicReferenceArray<@Nullable Spread> stripes;
+    private final AtomicReferenceArray<@Nullable HistogramBuckets> stripes;
 
     /// @param unit the divisor from recorded to reported values, such as 1000 to record
     ///   microseconds and report milliseconds
     public Histogram(Clock clock, double unit) {
-        this(clock, unit, NOBODY);
+        this(clock, unit, NO_EXTERNAL_VALUES);
     }
 
     /// Creates a histogram that also reports values that other components record themselves,
     /// without lock contention.
     ///
-    /// @param others called on each read to add those values to its argument with [Spread#addTo]
-    public Histogram(Clock clock, double unit, Consumer<Spread> others) {
-        this(clock, unit, others, 1);
+    /// @param externalValues called on each read to add those values to its argument with
+    ///   [HistogramBuckets#addTo]
+    public Histogram(Clock clock, double unit, Consumer<HistogramBuckets> externalValues) {
+        this(clock, unit, externalValues, 1);
     }
 
-    private Histogram(Clock clock, double unit, Consumer<Spread> others, int stripeCount) {
+    private Histogram(
+            Clock clock, double unit, Consumer<HistogramBuckets> externalValues, int stripeCount) {
         this.clock = clock;
         this.unit = unit;
-        this.others = others;
+        this.externalValues = externalValues;
         this.stripes = new AtomicReferenceArray<>(stripeCount);
     }
 
     /// Creates a histogram in which all event loops can record without contention.
     public static Histogram striped(Clock clock, double unit) {
-        return new Histogram(clock, unit, NOBODY, STRIPES);
+        return new Histogram(clock, unit, NO_EXTERNAL_VALUES, STRIPES);
     }
 
     public void record(long value) {
@@ -78,9 +80,9 @@ public final class Histogram implements Metric {
     /// @param nowNanos the clock's [Clock#nanoTime()]
     public void record(long value, long nowNanos) {
         int index = (int) Thread.currentThread().threadId() & (stripes.length() - 1);
-        Spread stripe = stripes.get(index);
+        HistogramBuckets stripe = stripes.get(index);
         if (stripe == null) {
-            var created = new Spread(nowNanos);
+            var created = new HistogramBuckets(nowNanos);
             stripe =
                     Objects.requireNonNullElse(
                             stripes.compareAndExchange(index, null, created), created);
@@ -103,29 +105,31 @@ public final class Histogram implements Metric {
     /// @param quantile from 0 to 1
     /// @return the value in the reported unit, or 0 if nothing was recorded in the last few minutes
     public double quantile(double quantile) {
-        return all().quantile(quantile) / unit;
+        return snapshot().quantile(quantile) / unit;
     }
 
     public long count() {
-        return all().count();
+        return snapshot().count();
     }
 
-    private Spread all() {
+    private HistogramBuckets snapshot() {
         long nowNanos = clock.nanoTime();
-        if (others.equals(NOBODY) && stripes.length() == 1 && stripes.get(0) == null) {
-            return NOTHING;
+        if (externalValues.equals(NO_EXTERNAL_VALUES)
+                && stripes.length() == 1
+                && stripes.get(0) == null) {
+            return EMPTY;
         }
-        var all = new Spread(nowNanos);
+        var snapshot = new HistogramBuckets(nowNanos);
         for (int i = 0; i < stripes.length(); i++) {
-            Spread stripe = stripes.get(i);
+            HistogramBuckets stripe = stripes.get(i);
             if (stripe != null) {
                 synchronized (stripe) {
-                    stripe.addTo(all, nowNanos);
+                    stripe.addTo(snapshot, nowNanos);
                 }
             }
         }
-        others.accept(all);
-        return all;
+        externalValues.accept(snapshot);
+        return snapshot;
     }
 
     @Override
@@ -137,10 +141,10 @@ public final class Histogram implements Metric {
     public Object read(String attribute) {
         return switch (attribute) {
             case "Count" -> count();
-            case "Min" -> all().min() / unit;
-            case "Max" -> all().max() / unit;
-            case "Mean" -> all().mean() / unit;
-            case "StdDev" -> all().deviation() / unit;
+            case "Min" -> snapshot().min() / unit;
+            case "Max" -> snapshot().max() / unit;
+            case "Mean" -> snapshot().mean() / unit;
+            case "StdDev" -> snapshot().deviation() / unit;
             case "50thPercentile" -> quantile(0.5);
             case "75thPercentile" -> quantile(0.75);
             case "95thPercentile" -> quantile(0.95);

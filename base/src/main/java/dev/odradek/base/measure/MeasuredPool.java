@@ -46,7 +46,7 @@ public final class MeasuredPool implements WorkerPool {
     }
 
     @Override
-    public void close(long patienceMs) {
-        pool.close(patienceMs);
+    public void close(long timeoutMs) {
+        pool.close(timeoutMs);
     }
 }

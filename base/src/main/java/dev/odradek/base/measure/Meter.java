@@ -24,7 +24,7 @@ public final class Meter implements Metric {
     private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final double STEP_SECONDS = 5;
     private static final double[] MINUTES = {1, 5, 15};
-    private static final double NOT_YET = -1;
+    private static final double UNINITIALIZED = -1;
 
     private final String eventType;
     private final TimeUnit rateUnit;
@@ -37,7 +37,7 @@ public final class Meter implements Metric {
 
     // Guarded by the monitor.
     private long countedInSteps;
-    private final double[] rates = {NOT_YET, NOT_YET, NOT_YET};
+    private final double[] rates = {UNINITIALIZED, UNINITIALIZED, UNINITIALIZED};
 
     /// @param eventType the unit that is counted, such as `bytes`
     public Meter(String eventType, Clock clock) {
@@ -71,7 +71,7 @@ public final class Meter implements Metric {
     }
 
     /// Returns the one-minute rate.
-    public double perSecondInMinute() {
+    public double oneMinuteRate() {
         return rate(0);
     }
 
@@ -93,7 +93,7 @@ public final class Meter implements Metric {
         countedInSteps = total;
         for (int i = 0; i < rates.length; i++) {
             double kept = Math.exp(-STEP_SECONDS / 60 / MINUTES[i]);
-            double first = rates[i] == NOT_YET ? rate : rate + kept * (rates[i] - rate);
+            double first = rates[i] == UNINITIALIZED ? rate : rate + kept * (rates[i] - rate);
             rates[i] = first * Math.pow(kept, steps - 1);
         }
     }

@@ -84,12 +84,12 @@ public record MetricName(String domain, String type, String name, List<String> k
             text.append(",name=").append(name);
         }
         for (int i = 0; i < keys.size(); i++) {
-            text.append(',').append(keys.get(i)).append('=').append(written(values.get(i)));
+            text.append(',').append(keys.get(i)).append('=').append(quoteIfNeeded(values.get(i)));
         }
         return text.toString();
     }
 
-    private static String written(String value) {
+    private static String quoteIfNeeded(String value) {
         return PLAIN.matcher(value).matches() ? value : ObjectName.quote(value);
     }
 

@@ -23,20 +23,21 @@ public final class Metrics {
     private final Map<MetricName, List<MetricSource>> sources = new ConcurrentSkipListMap<>();
 
     /// Registers the metrics once. Null after it has run.
-    private @Nullable Consumer<Metrics> filler;
+    private @Nullable Consumer<Metrics> initializer;
 
     public Metrics() {
         this(_ -> {});
     }
 
-    /// @param filler registers the metrics on the first read, which keeps that work out of startup
-    public Metrics(Consumer<Metrics> filler) {
-        this.filler = filler;
+    /// @param initializer registers the metrics on the first read, which keeps that work out of
+    ///   startup
+    public Metrics(Consumer<Metrics> initializer) {
+        this.initializer = initializer;
     }
 
-    private synchronized void fill() {
-        Consumer<Metrics> waiting = filler;
-        filler = null;
+    private synchronized void ensureInitialized() {
+        Consumer<Metrics> waiting = initializer;
+        initializer = null;
         if (waiting != null) {
             waiting.accept(this);
         }
@@ -75,20 +76,20 @@ public final class Metrics {
 
     /// Visits each kind of metric with its sources, in name order.
     public void forEach(BiConsumer<MetricName, List<MetricSource>> visitor) {
-        fill();
+        ensureInitialized();
         sources.forEach(visitor);
     }
 
     /// Returns the current number of metrics.
     public long count() {
-        fill();
+        ensureInitialized();
         return sources.values().stream().flatMap(List::stream).mapToLong(MetricSource::count).sum();
     }
 
     /// @param bean an MBean name, with its keys in any order
     /// @return null if there is no such metric
     public @Nullable Metric find(ObjectName bean) {
-        fill();
+        ensureInitialized();
         String type = bean.getKeyProperty("type");
         String name = bean.getKeyProperty("name");
         var kind =

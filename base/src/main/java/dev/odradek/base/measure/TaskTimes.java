@@ -9,32 +9,32 @@ public final class TaskTimes {
     private static final double MICROS_IN_MS = 1000;
 
     private final Clock clock;
-    private final Histogram waits;
-    private final Histogram work;
+    private final Histogram queueTimes;
+    private final Histogram processingTimes;
 
     public TaskTimes(Clock clock) {
         this.clock = clock;
-        waits = new Histogram(clock, MICROS_IN_MS);
-        work = new Histogram(clock, MICROS_IN_MS);
+        queueTimes = new Histogram(clock, MICROS_IN_MS);
+        processingTimes = new Histogram(clock, MICROS_IN_MS);
     }
 
     /// Returns the queue times in milliseconds, of the tasks that have started.
-    public Histogram waits() {
-        return waits;
+    public Histogram queueTimes() {
+        return queueTimes;
     }
 
     /// Returns the processing times in milliseconds.
-    public Histogram work() {
-        return work;
+    public Histogram processingTimes() {
+        return processingTimes;
     }
 
     /// Wraps a task to measure its times. The queue time starts now.
     public Runnable timed(Runnable task) {
-        long askedNanos = clock.nanoTime();
+        long submittedNanos = clock.nanoTime();
         return () -> {
-            long beginNanos = waits.recordMicrosSince(askedNanos);
+            long beginNanos = queueTimes.recordMicrosSince(submittedNanos);
             task.run();
-            work.recordMicrosSince(beginNanos);
+            processingTimes.recordMicrosSince(beginNanos);
         };
     }
 }

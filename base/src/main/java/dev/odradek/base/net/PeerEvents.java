@@ -13,10 +13,10 @@ public interface PeerEvents {
     void onFrame(ByteBuf frame);
 
     /// Called if the connection was lost or could not be established.
-    void onClosed(Ending ending);
+    void onClosed(DisconnectCause reason);
 
     /// The reason why a connection closed.
-    enum Ending {
+    enum DisconnectCause {
         /// The host refused the connection because nothing listens at the address.
         REFUSED,
 

@@ -18,11 +18,11 @@ public final class QueueLoad {
     private int busyOwners;
     private long changedNanos;
     private long idleNanos;
-    private Look last;
-    private Look before;
+    private Sample last;
+    private Sample before;
 
     /// The cumulative idle time at the time of a read.
-    private record Look(long nanos, long idleNanos) {}
+    private record Sample(long nanos, long idleNanos) {}
 
     public QueueLoad(Clock clock) {
         this(clock, 1);
@@ -34,22 +34,22 @@ public final class QueueLoad {
         this.clock = clock;
         this.owners = owners;
         changedNanos = clock.nanoTime();
-        last = new Look(changedNanos, 0);
+        last = new Sample(changedNanos, 0);
         before = last;
     }
 
     /// @param tasks supplies the current number of queued tasks
-    synchronized void ofTasks(IntSupplier tasks) {
+    synchronized void setQueueSizeSupplier(IntSupplier tasks) {
         waiting = tasks;
     }
 
     /// Records that the owner starts waiting for a task.
-    void ownerWaits() {
+    void markIdle() {
         setBusy(0);
     }
 
     /// Records that the owner starts or resumes work.
-    void ownerWorks() {
+    void markBusy() {
         setBusy(1);
     }
 
@@ -91,7 +91,7 @@ public final class QueueLoad {
     /// least the last 30 seconds, or the time since the previous read if that is longer.
     public synchronized double idleShare() {
         long nowNanos = clock.nanoTime();
-        var now = new Look(nowNanos, idleNanos(nowNanos));
+        var now = new Sample(nowNanos, idleNanos(nowNanos));
         if (now.nanos() - last.nanos() >= WINDOW_NANOS) {
             before = last;
             last = now;

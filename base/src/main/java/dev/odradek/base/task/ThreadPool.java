@@ -137,13 +137,13 @@ final class ThreadPool implements WorkerPool {
     }
 
     @Override
-    public void close(long patienceMs) {
-        if (!awaitExit(patienceMs)) {
+    public void close(long timeoutMs) {
+        if (!awaitExit(timeoutMs)) {
             log.warn(
                     "Interrupting {} tasks of pool {} that did not complete within {} ms",
                     threadCount.get(),
                     name,
-                    patienceMs);
+                    timeoutMs);
             interruptAll();
         }
     }

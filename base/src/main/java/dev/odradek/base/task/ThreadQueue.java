@@ -23,7 +23,7 @@ final class ThreadQueue implements TaskQueue {
     // Guarded by lock.
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private final PriorityQueue<Timer> timers = new PriorityQueue<>();
-    private long timersMade;
+    private long nextTimerSequence;
     private boolean closed;
     private @Nullable Thread thread;
 
@@ -89,7 +89,7 @@ final class ThreadQueue implements TaskQueue {
         Invariant.check(delayMs >= 0, "negative delay of %d ms on queue %s", delayMs, name);
         lock.lock();
         try {
-            var timer = new Timer(deadlineNanos(delayMs), timersMade++, task);
+            var timer = new Timer(deadlineNanos(delayMs), nextTimerSequence++, task);
             if (!closed) {
                 startOrWake();
                 timers.add(timer);
@@ -157,23 +157,23 @@ final class ThreadQueue implements TaskQueue {
     }
 
     private void run() {
-        load.ownerWorks();
+        load.markBusy();
         for (Runnable task = next(); task != null; task = next()) {
             try {
                 task.run();
             } catch (Throwable failure) {
-                tell(failure);
+                reportFailure(failure);
             }
         }
     }
 
-    private void tell(Throwable failure) {
+    private void reportFailure(Throwable failure) {
         try {
             onFailure.accept(name, failure);
-        } catch (Throwable untold) {
+        } catch (Throwable handlerFailure) {
             // The handler itself failed, for example for lack of memory. The remaining tasks must
             // still run.
-            failure.addSuppressed(untold);
+            failure.addSuppressed(handlerFailure);
         }
     }
 
@@ -195,9 +195,9 @@ final class ThreadQueue implements TaskQueue {
                 if (closed) {
                     return null;
                 }
-                load.ownerWaits();
+                load.markIdle();
                 await(waitNanos);
-                load.ownerWorks();
+                load.markBusy();
             }
         } finally {
             lock.unlock();
@@ -216,7 +216,7 @@ final class ThreadQueue implements TaskQueue {
         } catch (InterruptedException e) {
             // An interrupt is unexpected: only the queue owns this thread, and close() stops it
             // without one.
-            tell(e);
+            reportFailure(e);
         }
     }
 
@@ -239,12 +239,12 @@ final class ThreadQueue implements TaskQueue {
     /// scheduling order.
     private final class Timer implements ScheduledTask, Runnable, Comparable<Timer> {
         private final long deadlineNanos;
-        private final long number;
+        private final long sequence;
         private @Nullable Runnable task;
 
-        Timer(long deadlineNanos, long number, Runnable task) {
+        Timer(long deadlineNanos, long sequence, Runnable task) {
             this.deadlineNanos = deadlineNanos;
-            this.number = number;
+            this.sequence = sequence;
             this.task = task;
         }
 
@@ -277,7 +277,7 @@ final class ThreadQueue implements TaskQueue {
         @Override
         public int compareTo(Timer other) {
             int byDeadline = Long.compare(deadlineNanos - other.deadlineNanos, 0);
-            return byDeadline != 0 ? byDeadline : Long.compare(number, other.number);
+            return byDeadline != 0 ? byDeadline : Long.compare(sequence, other.sequence);
         }
     }
 }

@@ -25,7 +25,7 @@ public final class ThreadTasks implements Tasks {
     @Override
     public TaskQueue queue(String name, int capacity, QueueLoad load) {
         var queue = new ThreadQueue(name, capacity, clock, load, onFailure);
-        load.ofTasks(queue::waiting);
+        load.setQueueSizeSupplier(queue::waiting);
         return queue;
     }
 

@@ -5,7 +5,7 @@ import java.util.function.BooleanSupplier;
 /// Named threads for work that blocks: cold reads, recovery, cleaning, fsync, deletion.
 public interface WorkerPool extends TaskExecutor, AutoCloseable {
     /// How long a closing pool waits for tasks that depend on external systems, in milliseconds.
-    long OTHERS_MS_MAX = 5_000;
+    long CLOSE_TIMEOUT_MS = 5_000;
 
     String name();
 
@@ -33,7 +33,7 @@ public interface WorkerPool extends TaskExecutor, AutoCloseable {
 
     /// Like [#close()], for tasks that wait for external systems, which may never respond. Tasks
     /// that have not completed after `timeoutMs` are interrupted and abandoned.
-    default void close(long patienceMs) {
+    default void close(long timeoutMs) {
         close();
     }
 }

@@ -20,7 +20,7 @@ public final class RateLimiter {
 
     private final long burstNanos;
     private final long debtNanosMax;
-    private final AtomicLong throughNanos = new AtomicLong(NOTHING_COUNTED);
+    private final AtomicLong paidOffNanos = new AtomicLong(NOTHING_COUNTED);
 
     /// @param burstMs the amount allowed at once after a quiet period, expressed as time at the
     ///   rate
@@ -50,13 +50,13 @@ public final class RateLimiter {
     /// Counts `costNanos` unless the total would be more than `aheadNanosMax` ahead of the rate.
     private boolean countWithin(long aheadNanosMax, long costNanos, long nowNanos) {
         while (true) {
-            long through = throughNanos.get();
-            long aheadNanos = aheadNanos(through, nowNanos) + costNanos;
+            long paidOff = paidOffNanos.get();
+            long aheadNanos = aheadNanos(paidOff, nowNanos) + costNanos;
             if (aheadNanos > aheadNanosMax) {
                 return false;
             }
-            if (throughNanos.compareAndSet(
-                    through, nowNanos + Math.min(aheadNanos, debtNanosMax))) {
+            if (paidOffNanos.compareAndSet(
+                    paidOff, nowNanos + Math.min(aheadNanos, debtNanosMax))) {
                 return true;
             }
         }
@@ -71,7 +71,7 @@ public final class RateLimiter {
 
     /// Returns the amount that could be counted now and paid off within `withinMs`, or 0 if the
     /// current debt takes longer.
-    public double room(long withinMs, double perSecond, long nowNanos) {
+    public double availableWithin(long withinMs, double perSecond, long nowNanos) {
         long leftNanos = withinMs * NANOS_PER_MS - aheadNanos(nowNanos);
         return Math.max(0, leftNanos) / NANOS_PER_SECOND * perSecond;
     }
@@ -84,11 +84,11 @@ public final class RateLimiter {
     /// Returns how far the counted amount is ahead of the rate. A negative value is the remaining
     /// burst.
     private long aheadNanos(long nowNanos) {
-        return aheadNanos(throughNanos.get(), nowNanos);
+        return aheadNanos(paidOffNanos.get(), nowNanos);
     }
 
-    private long aheadNanos(long through, long nowNanos) {
-        return through == NOTHING_COUNTED ? -burstNanos : Math.max(through - nowNanos, -burstNanos);
+    private long aheadNanos(long paidOff, long nowNanos) {
+        return paidOff == NOTHING_COUNTED ? -burstNanos : Math.max(paidOff - nowNanos, -burstNanos);
     }
 
     private static long nanos(double amount, double perSecond) {

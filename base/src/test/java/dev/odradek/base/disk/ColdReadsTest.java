@@ -152,7 +152,7 @@ class ColdReadsTest {
 
     @Test
     void thoseWhoWaitGoBeforeThoseWhoMayCome() {
-        coldReads.follow(lease, 0);
+        coldReads.prefetch(lease, 0);
         coldReads.load(lease, 500, 10, _ -> done.add("loaded"));
 
         runAll();
@@ -163,19 +163,19 @@ class ColdReadsTest {
 
     @Test
     void oneStretchIsReadAheadOnceAtATime() {
-        coldReads.follow(lease, 0);
-        coldReads.follow(lease, 1_000);
+        coldReads.prefetch(lease, 0);
+        coldReads.prefetch(lease, 1_000);
         runAll();
         assertThat(file.loads).containsExactly(0L);
 
-        coldReads.follow(lease, 1_000);
+        coldReads.prefetch(lease, 1_000);
         runAll();
         assertThat(file.loads).containsExactly(0L, 1_000L);
     }
 
     @Test
     void nothingIsReadAheadPastTheEnd() {
-        coldReads.follow(lease, (1 << 30) - 10);
+        coldReads.prefetch(lease, (1 << 30) - 10);
 
         assertThat(hand.started).isEmpty();
     }
@@ -186,7 +186,7 @@ class ColdReadsTest {
 
         assertThat(coldReads.execute(PARTITION, () -> done.add("never"))).isFalse();
         coldReads.load(lease, 0, 1, failure -> done.add(String.valueOf(failure)));
-        coldReads.follow(lease, 0);
+        coldReads.prefetch(lease, 0);
 
         assertThat(done).hasSize(1).first().asString().contains("the node stops");
     }

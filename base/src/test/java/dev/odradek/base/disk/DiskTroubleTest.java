@@ -25,8 +25,8 @@ final class DiskTroubleTest {
             full.write(ByteBuffer.allocate(1), 0);
             throw new AssertionError("written");
         } catch (IOException e) {
-            assertThat(DiskTrouble.of(e)).isEqualTo(DiskTrouble.FULL);
-            assertThat(DiskTrouble.of(e).passes()).isTrue();
+            assertThat(DiskFailureKind.of(e)).isEqualTo(DiskFailureKind.FULL);
+            assertThat(DiskFailureKind.of(e).isTransient()).isTrue();
         }
     }
 
@@ -39,13 +39,14 @@ final class DiskTroubleTest {
 
     @Test
     void whatIsNotThereIsMissing() {
-        assertThat(DiskTrouble.of(new NoSuchFileException("x"))).isEqualTo(DiskTrouble.MISSING);
+        assertThat(DiskFailureKind.of(new NoSuchFileException("x")))
+                .isEqualTo(DiskFailureKind.MISSING);
     }
 
     @Test
     void exhaustedDescriptorsAreNoBrokenDisk() {
-        assertThat(DiskTrouble.of(new FileSystemException("x", null, "Too many open files")))
-                .isEqualTo(DiskTrouble.NO_DESCRIPTORS);
+        assertThat(DiskFailureKind.of(new FileSystemException("x", null, "Too many open files")))
+                .isEqualTo(DiskFailureKind.NO_DESCRIPTORS);
     }
 
     @Test
@@ -56,7 +57,7 @@ final class DiskTroubleTest {
                         new IOException((String) null),
                         new SyncFailedException("No space left on device"),
                         new FileSystemException("x", null, "Read-only file system"))) {
-            assertThat(DiskTrouble.of(e)).isEqualTo(DiskTrouble.BROKEN);
+            assertThat(DiskFailureKind.of(e)).isEqualTo(DiskFailureKind.BROKEN);
         }
     }
 
@@ -65,6 +66,6 @@ final class DiskTroubleTest {
         var full = new IOException("No space left on device");
         full.addSuppressed(new IOException("Input/output error"));
 
-        assertThat(DiskTrouble.of(full)).isEqualTo(DiskTrouble.BROKEN);
+        assertThat(DiskFailureKind.of(full)).isEqualTo(DiskFailureKind.BROKEN);
     }
 }

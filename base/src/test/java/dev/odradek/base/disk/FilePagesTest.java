@@ -3,7 +3,7 @@ package dev.odradek.base.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import dev.odradek.base.disk.LinuxPages.Answer;
+import dev.odradek.base.disk.LinuxPages.Residency;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -24,16 +24,16 @@ class FilePagesTest {
 
     @Test
     void whatWasReadOrIsWrittenFromNowOnCountsAsLoaded() {
-        var loaded = new LoadedStretches(10L * STRETCH);
-        assertThat(loaded.has(0, 1)).isFalse();
+        var loaded = new LoadedRanges(10L * STRETCH);
+        assertThat(loaded.contains(0, 1)).isFalse();
 
         loaded.add(STRETCH, STRETCH + 1);
 
-        assertThat(loaded.has(STRETCH, 2 * STRETCH)).isTrue();
-        assertThat(loaded.has(STRETCH - 1, 2)).isFalse();
-        assertThat(loaded.has(2 * STRETCH, STRETCH + 1)).isFalse();
-        assertThat(loaded.has(10L * STRETCH - 1, 2)).isFalse();
-        assertThat(loaded.has(10L * STRETCH, 1)).isTrue();
+        assertThat(loaded.contains(STRETCH, 2 * STRETCH)).isTrue();
+        assertThat(loaded.contains(STRETCH - 1, 2)).isFalse();
+        assertThat(loaded.contains(2 * STRETCH, STRETCH + 1)).isFalse();
+        assertThat(loaded.contains(10L * STRETCH - 1, 2)).isFalse();
+        assertThat(loaded.contains(10L * STRETCH, 1)).isTrue();
     }
 
     /// As on tmpfs before Linux 6.5.
@@ -48,7 +48,7 @@ class FilePagesTest {
         try {
             Files.write(file, new byte[3 * STRETCH]);
             int descriptor = pages.open(file);
-            assertThat(pages.ask(descriptor, 0, 3 * STRETCH)).isEqualTo(Answer.UNTOLD);
+            assertThat(pages.residency(descriptor, 0, 3 * STRETCH)).isEqualTo(Residency.UNKNOWN);
             pages.close(descriptor);
         } finally {
             Files.delete(file);

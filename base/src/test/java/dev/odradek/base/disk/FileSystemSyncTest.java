@@ -19,7 +19,7 @@ class FileSystemSyncTest {
     void onlyAFileSystemThatReportsEachFailureMakesAllFilesDurableForCertain(
             @TempDir Path directory) throws IOException {
         boolean reports =
-                LinuxSync.reportsAll(
+                LinuxSync.reportsAllErrors(
                         System.getProperty("os.version"), Files.getFileStore(directory).type());
         try (FileSystemFlush whole = new RealDisk().fileSystemFlush(directory)) {
             assertThat(whole.flush()).as("before it is watched").isFalse();
@@ -44,7 +44,7 @@ class FileSystemSyncTest {
     })
     void whoReportsEachFailureGoesByKernelAndFileSystem(
             String kernel, String fileSystem, boolean reports) {
-        assertThat(LinuxSync.reportsAll(kernel, fileSystem)).isEqualTo(reports);
+        assertThat(LinuxSync.reportsAllErrors(kernel, fileSystem)).isEqualTo(reports);
     }
 
     @Test

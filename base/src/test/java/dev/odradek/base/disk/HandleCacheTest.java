@@ -39,7 +39,7 @@ class HandleCacheTest {
         Path path = directory.resolve("f");
         FileLease lease = cache.lease(path);
 
-        cache.forget(path);
+        cache.invalidate(path);
         lease.file().write(ByteBuffer.wrap(new byte[] {1}), 0);
         lease.release();
 
@@ -66,7 +66,7 @@ class HandleCacheTest {
     void releasingTwiceIsABug() throws IOException {
         Path path = directory.resolve("f");
         FileLease lease = cache.lease(path);
-        cache.forget(path);
+        cache.invalidate(path);
         lease.release();
 
         assertThatThrownBy(lease::release).isInstanceOf(BrokenInvariantException.class);
@@ -102,7 +102,7 @@ class HandleCacheTest {
         var work = new ArrayList<Runnable>();
         cache.closeWith(directory, work::add);
         FileLease lease = cache.lease(directory.resolve("f"));
-        cache.forget(directory.resolve("f"));
+        cache.invalidate(directory.resolve("f"));
 
         TestLoopThread.run(true, lease::release);
 
@@ -137,7 +137,7 @@ class HandleCacheTest {
             entered.join();
 
             Files.move(path, directory.resolve("f.deleted"));
-            blocking.forget(path);
+            blocking.invalidate(path);
             resumed.complete(true);
             late.get().release();
 

@@ -56,7 +56,7 @@ class LocaleTest {
                 full.write(ByteBuffer.allocate(1), 0);
                 return "written";
             } catch (IOException e) {
-                return DiskTrouble.of(e) + " " + e.getMessage();
+                return DiskFailureKind.of(e) + " " + e.getMessage();
             }
         }
     }

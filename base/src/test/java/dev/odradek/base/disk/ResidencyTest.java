@@ -92,7 +92,7 @@ class ResidencyTest {
     void aFileIsReadThoughAnotherHasItsName() throws Exception {
         Path other = path.resolveSibling("other");
         Files.write(other, new byte[] {7, 7, 7, 7});
-        file.losesName();
+        file.invalidatePath();
         Files.move(other, path, StandardCopyOption.REPLACE_EXISTING);
         ByteBuffer target = ByteBuffer.allocateDirect(4);
 

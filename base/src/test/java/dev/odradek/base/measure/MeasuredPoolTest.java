@@ -40,8 +40,8 @@ class MeasuredPoolTest {
         passMs(200);
 
         assertThat(pool.idleShare()).isEqualTo(0.9);
-        assertThat(pool.times().waits().read("Max")).isEqualTo(40.0);
-        assertThat(pool.times().work().read("Max")).isEqualTo(60.0);
+        assertThat(pool.times().queueTimes().read("Max")).isEqualTo(40.0);
+        assertThat(pool.times().processingTimes().read("Max")).isEqualTo(60.0);
     }
 
     @Test

@@ -12,7 +12,7 @@ final class TallyTest {
     }
 
     private long nowNanos;
-    private final Tally<Counter> tally = new Tally<>(Counter.class, nowNanos);
+    private final WindowedCounters<Counter> tally = new WindowedCounters<>(Counter.class, nowNanos);
 
     @Test
     void aYoungTallyHasARateOverHalfAMinute() {

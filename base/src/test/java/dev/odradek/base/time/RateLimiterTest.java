@@ -65,13 +65,13 @@ class RateLimiterTest {
     @Test
     void theRoomIsWhatTheRateGivesInTimeAndWhatIsLeftOfTheBurst() {
         var limiter = new RateLimiter(1_000, Long.MAX_VALUE);
-        assertThat(limiter.room(500, 10, start)).isEqualTo(15);
+        assertThat(limiter.availableWithin(500, 10, start)).isEqualTo(15);
 
         limiter.count(12, 10, start);
-        assertThat(limiter.room(500, 10, start)).isEqualTo(3);
+        assertThat(limiter.availableWithin(500, 10, start)).isEqualTo(3);
 
         limiter.count(12, 10, start);
-        assertThat(limiter.room(500, 10, start)).isZero();
+        assertThat(limiter.availableWithin(500, 10, start)).isZero();
     }
 
     @Test

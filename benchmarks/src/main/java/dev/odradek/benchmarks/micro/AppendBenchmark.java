@@ -101,7 +101,7 @@ public class AppendBenchmark extends PartBenchmark {
 
     @TearDown
     public void release() throws IOException {
-        log.upkeep().close();
+        log.maintenance().close();
         handles.close();
         kafkaLog.close();
         kafkaLocal.close();
@@ -158,6 +158,6 @@ public class AppendBenchmark extends PartBenchmark {
         public void run(Runnable task) {}
 
         @Override
-        public void later(long delayMs, Runnable task) {}
+        public void schedule(long delayMs, Runnable task) {}
     }
 }

@@ -1,6 +1,6 @@
 package dev.odradek.benchmarks.micro;
 
-import dev.odradek.broker.dispatch.Answer;
+import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.RequestFrames;
 import dev.odradek.wire.ResponseFrames;
@@ -115,7 +115,7 @@ public class MessageBenchmark extends PartBenchmark {
                     allocator.directBuffer(BUFFER_BYTES), requestHeader, message);
         }
         short headerVersion = sample.api().responseHeaderVersion(sample.version());
-        return new Answer(CORRELATION_ID, headerVersion, sample.version(), message)
+        return new OutgoingResponse(CORRELATION_ID, headerVersion, sample.version(), message)
                 .encode(allocator);
     }
 

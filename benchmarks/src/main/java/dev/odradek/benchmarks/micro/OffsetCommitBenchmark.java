@@ -12,8 +12,8 @@ import dev.odradek.groups.consumer.MigrationPolicy;
 import dev.odradek.groups.heartbeat.HeartbeatTimes;
 import dev.odradek.groups.offsets.CommittedOffsetSettings;
 import dev.odradek.groups.shard.ClientContext;
+import dev.odradek.groups.shard.CoordinatorOperation;
 import dev.odradek.groups.shard.CoordinatorTimer;
-import dev.odradek.groups.shard.Operation;
 import dev.odradek.groups.shard.ResponseFuture;
 import dev.odradek.groups.shard.ShardContext;
 import dev.odradek.groups.shard.ShardCore;
@@ -62,7 +62,8 @@ public class OffsetCommitBenchmark extends PartBenchmark {
     private final OffsetCommitRequestData[] kafkaRequests = new OffsetCommitRequestData[GROUPS];
     private final Reply reply = new Reply();
     private ShardCore<GroupCoordinatorShard> shard;
-    private Operation<GroupCoordinatorShard, OffsetCommitRequest, OffsetCommitResponse> operation;
+    private CoordinatorOperation<GroupCoordinatorShard, OffsetCommitRequest, OffsetCommitResponse>
+            operation;
     private KafkaGroups kafkaGroups;
     private long endOffset;
     private int next;
@@ -82,11 +83,11 @@ public class OffsetCommitBenchmark extends PartBenchmark {
                         new ShareSettings(200, 30_000, _ -> TIMES),
                         new StreamsSettings(
                                 Integer.MAX_VALUE,
-                                _ -> new StreamsSettings.OfGroup(45_000, 5_000, 1_000, 3_000, 0)),
+                                _ -> new StreamsSettings.PerGroup(45_000, 5_000, 1_000, 3_000, 0)),
                         new CommittedOffsetSettings(4096, RETENTION_MS, 600_000));
         operation = GroupOperations.of(settings).of(Apis.OFFSET_COMMIT);
         var topics = new SingleTopic("orders", TOPIC, partitions);
-        var surroundings = new ConsumerGroups.Surroundings(() -> topics, (_, _, _) -> {});
+        var surroundings = new ConsumerGroups.Dependencies(() -> topics, (_, _, _) -> {});
         var groups =
                 new GroupCoordinatorShard(
                         settings,
@@ -162,8 +163,8 @@ public class OffsetCommitBenchmark extends PartBenchmark {
 
     private OffsetCommitResponse commit(OffsetCommitRequest request, Blackhole hole) {
         long nowMs = System.currentTimeMillis();
-        shard.decide(
-                nowMs, (groups, result) -> operation.decide(groups, reply, request, reply, result));
+        shard.execute(
+                nowMs, (groups, result) -> operation.handle(groups, reply, request, reply, result));
         hole.consume(shard.pending());
         endOffset += shard.pending().size();
         shard.appended(nowMs, endOffset - 1);

@@ -39,21 +39,24 @@ record FeatureLevels(MetadataVersion metadataVersion, Map<String, Short> levels)
     /// Computes the feature levels.
     ///
     /// @param release the value of `--release-version`; null if not given
-    /// @param asked the levels given with `--feature`
+    /// @param requested the levels given with `--feature`
     /// @param dynamicVoters whether `controller.quorum.voters` is empty
     /// @throws StorageException if the levels are incompatible
     static FeatureLevels of(
             @Nullable MetadataVersion release,
-            Map<String, Short> asked,
+            Map<String, Short> requested,
             boolean dynamicVoters,
             boolean unstable) {
-        MetadataVersion version = version(release, asked, unstable);
-        Map<String, Short> levels = new TreeMap<>(asked);
+        MetadataVersion version = version(release, requested, unstable);
+        Map<String, Short> levels = new TreeMap<>(requested);
         levels.put(MetadataVersion.FEATURE_NAME, version.level());
-        for (String name : asked.keySet()) {
+        for (String name : requested.keySet()) {
             if (!name.equals(MetadataVersion.FEATURE_NAME) && Feature.named(name).isEmpty()) {
                 throw new StorageException(
-                        "Unsupported feature: " + name + ". Supported features are: " + known());
+                        "Unsupported feature: "
+                                + name
+                                + ". Supported features are: "
+                                + supportedFeatures());
             }
         }
         for (Feature feature : Feature.values()) {
@@ -63,7 +66,7 @@ record FeatureLevels(MetadataVersion metadataVersion, Map<String, Short> levels)
                             : feature.defaultLevel(version);
             levels.putIfAbsent(feature.featureName(), byDefault);
         }
-        checkKraftVersion(asked.get(Feature.KRAFT_VERSION.featureName()), dynamicVoters);
+        checkKraftVersion(requested.get(Feature.KRAFT_VERSION.featureName()), dynamicVoters);
         for (Feature feature : Feature.values()) {
             checkLevel(feature, levels);
         }
@@ -71,8 +74,8 @@ record FeatureLevels(MetadataVersion metadataVersion, Map<String, Short> levels)
     }
 
     private static MetadataVersion version(
-            @Nullable MetadataVersion release, Map<String, Short> asked, boolean unstable) {
-        Short level = asked.get(MetadataVersion.FEATURE_NAME);
+            @Nullable MetadataVersion release, Map<String, Short> requested, boolean unstable) {
+        Short level = requested.get(MetadataVersion.FEATURE_NAME);
         if (level == null) {
             if (release != null) {
                 return release;
@@ -101,18 +104,18 @@ record FeatureLevels(MetadataVersion metadataVersion, Map<String, Short> levels)
         return version;
     }
 
-    private static void checkKraftVersion(@Nullable Short asked, boolean dynamicVoters) {
-        if (asked != null && asked == 0 && dynamicVoters) {
+    private static void checkKraftVersion(@Nullable Short requested, boolean dynamicVoters) {
+        if (requested != null && requested == 0 && dynamicVoters) {
             throw new StorageException(
                     "Cannot set kraft.version to 0 if controller.quorum.voters is empty and one of"
                             + " the flags --standalone, --initial-controllers, or"
                             + " --no-initial-controllers is used. For dynamic controllers support,"
                             + " try removing the --feature flag for kraft.version.");
         }
-        if (asked != null && asked != 0 && !dynamicVoters) {
+        if (requested != null && requested != 0 && !dynamicVoters) {
             throw new StorageException(
                     "Cannot set kraft.version to "
-                            + asked
+                            + requested
                             + " unless controller.quorum.voters is empty and one of the flags"
                             + " --standalone, --initial-controllers, or --no-initial-controllers is"
                             + " used. For dynamic controllers support, try using one of"
@@ -133,7 +136,7 @@ record FeatureLevels(MetadataVersion metadataVersion, Map<String, Short> levels)
         }
     }
 
-    private static String known() {
+    private static String supportedFeatures() {
         return String.join(
                 ", ", Arrays.stream(Feature.values()).map(Feature::featureName).sorted().toList());
     }

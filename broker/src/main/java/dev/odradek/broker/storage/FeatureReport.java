@@ -21,8 +21,8 @@ final class FeatureReport {
     }
 
     /// Prints the dependencies of each `feature=level` argument.
-    static void dependencies(List<String> asked, PrintStream out) {
-        for (String text : asked) {
+    static void dependencies(List<String> requested, PrintStream out) {
+        for (String text : requested) {
             String[] parts = text.split("=", 2);
             if (parts.length != 2) {
                 throw new StorageException(
@@ -67,13 +67,13 @@ final class FeatureReport {
         }
         out.println(name + "=" + level + " requires:");
         known.dependencies()
-                .forEach((other, least) ->
+                .forEach((other, minLevel) ->
                         out.println(
                                 "    "
                                         + other
                                         + "="
-                                        + least
-                                        + MetadataVersion.ofLevel(least)
+                                        + minLevel
+                                        + MetadataVersion.ofLevel(minLevel)
                                                 .filter(_ ->
                                                         other.equals(MetadataVersion.FEATURE_NAME))
                                                 .map(version -> " (" + version + ")")

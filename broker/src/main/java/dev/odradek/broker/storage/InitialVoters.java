@@ -15,8 +15,8 @@ import java.util.Locale;
 
 /// The initial voters of a cluster with a dynamic quorum. Source: Kafka DynamicVoters, StorageTool.
 final class InitialVoters {
-    private static final short KRAFT_VERSION_LEAST = 0;
-    private static final short KRAFT_VERSION_MOST = 1;
+    private static final short MIN_KRAFT_VERSION = 0;
+    private static final short MAX_KRAFT_VERSION = 1;
 
     private InitialVoters() {}
 
@@ -66,8 +66,8 @@ final class InitialVoters {
                 List.of(
                         new QuorumEndpoint(
                                 listener.toUpperCase(Locale.ROOT), canonical(host), port)),
-                KRAFT_VERSION_LEAST,
-                KRAFT_VERSION_MOST);
+                MIN_KRAFT_VERSION,
+                MAX_KRAFT_VERSION);
     }
 
     /// Returns an IPv6 address in the long form that Kafka's files use. Host names and other

@@ -65,7 +65,10 @@ public record NodeDirectories(
             } catch (AccessDeniedException e) {
                 failed.put(
                         directory,
-                        "permission denied on " + e.getFile() + "; grant read and write access to the user that runs this" + " node");
+                        "permission denied on "
+                                + e.getFile()
+                                + "; grant read and write access to the user that runs this"
+                                + " node");
             } catch (CorruptCheckpointException e) {
                 failed.put(directory, e.getMessage());
             } catch (IOException e) {
@@ -115,17 +118,31 @@ public record NodeDirectories(
             Path file = directory.resolve(MetaProperties.FILE_NAME);
             if (properties.clusterId() != null && !properties.clusterId().equals(expected)) {
                 throw new StorageException(
-                        "Invalid cluster.id: " + file + " has cluster.id=" + properties.clusterId() + ", expected " + expected + ": mount the correct directory, or remove this one from" + " log.dirs");
+                        "Invalid cluster.id: "
+                                + file
+                                + " has cluster.id="
+                                + properties.clusterId()
+                                + ", expected "
+                                + expected
+                                + ": mount the correct directory, or remove this one from"
+                                + " log.dirs");
             }
             if (properties.nodeId() >= 0 && properties.nodeId() != nodeId) {
                 throw new StorageException(
-                        file + " has node.id=" + properties.nodeId() + ", but the configuration has node.id=" + nodeId + ": set node.id=" + properties.nodeId() + ", or use another directory");
+                        file
+                                + " has node.id="
+                                + properties.nodeId()
+                                + ", but the configuration has node.id="
+                                + nodeId
+                                + ": set node.id="
+                                + properties.nodeId()
+                                + ", or use another directory");
             }
-            requireOwnId(directory, properties, owners);
+            requireUniqueId(directory, properties, owners);
         });
     }
 
-    private static void requireOwnId(
+    private static void requireUniqueId(
             Path directory, MetaProperties properties, Map<Uuid, Path> owners) {
         Uuid id = properties.directoryId();
         if (id == null) {
@@ -140,7 +157,12 @@ public record NodeDirectories(
         Path other = owners.putIfAbsent(id, directory);
         if (other != null) {
             throw new StorageException(
-                    directory + " and " + other + " have the same directory.id=" + id + ": one is a copy of the other; remove the copy from log.dirs");
+                    directory
+                            + " and "
+                            + other
+                            + " have the same directory.id="
+                            + id
+                            + ": one is a copy of the other; remove the copy from log.dirs");
         }
     }
 
@@ -164,10 +186,12 @@ public record NodeDirectories(
                     "The metadata directory " + metadata + " cannot be used: " + failure);
         }
         if (!found.empty.isEmpty()) {
-            throw new StorageException(found.howToFormat(config, formatCommand));
+            throw new StorageException(found.notFormattedMessage(config, formatCommand));
         }
-        MetaProperties own = found.formatted.get(metadata);
-        found.requireOneOwner(own == null ? null : own.clusterId(), config.nodeId());
+        MetaProperties metadataProperties = found.formatted.get(metadata);
+        found.requireOneOwner(
+                metadataProperties == null ? null : metadataProperties.clusterId(),
+                config.nodeId());
         Map<Path, MetaProperties> complete = new TreeMap<>();
         for (Map.Entry<Path, MetaProperties> entry : found.formatted.entrySet()) {
             Path directory = entry.getKey();
@@ -189,7 +213,9 @@ public record NodeDirectories(
         String clusterId = properties.clusterId();
         if (clusterId == null || properties.nodeId() < 0) {
             throw new StorageException(
-                    directory.resolve(MetaProperties.FILE_NAME) + " lacks cluster.id or node.id: it belongs to a cluster that ran" + " with ZooKeeper");
+                    directory.resolve(MetaProperties.FILE_NAME)
+                            + " lacks cluster.id or node.id: it belongs to a cluster that ran"
+                            + " with ZooKeeper");
         }
         if (properties.directoryId() != null) {
             return properties;
@@ -204,7 +230,7 @@ public record NodeDirectories(
         return complete;
     }
 
-    private String howToFormat(BrokerConfig config, String formatCommand) {
+    private String notFormattedMessage(BrokerConfig config, String formatCommand) {
         String clusterId = clusterId();
         String voters =
                 config.isController() && config.voters().isEmpty() && clusterId == null
@@ -212,6 +238,15 @@ public record NodeDirectories(
                         : config.isController() && config.voters().isEmpty()
                                 ? " --no-initial-controllers"
                                 : "";
-        return "Log directory " + empty.getFirst() + " is not formatted: no " + MetaProperties.FILE_NAME + " found. If a volume is missing there, mount it; otherwise run: " + formatCommand + voters + (formatted.isEmpty() ? "" : " --ignore-formatted") + " -t " + (clusterId == null ? DirectoryIds.random() : clusterId);
+        return "Log directory "
+                + empty.getFirst()
+                + " is not formatted: no "
+                + MetaProperties.FILE_NAME
+                + " found. If a volume is missing there, mount it; otherwise run: "
+                + formatCommand
+                + voters
+                + (formatted.isEmpty() ? "" : " --ignore-formatted")
+                + " -t "
+                + (clusterId == null ? DirectoryIds.random() : clusterId);
     }
 }

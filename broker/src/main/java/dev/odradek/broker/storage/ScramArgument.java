@@ -130,11 +130,11 @@ final class ScramArgument {
         return decode("saltedPassword", saltedText);
     }
 
-    private static byte[] decode(String what, String text) {
+    private static byte[] decode(String field, String text) {
         try {
             return Base64.getDecoder().decode(text);
         } catch (IllegalArgumentException _) {
-            throw new StorageException("Failed to decode given " + what + ": " + text);
+            throw new StorageException("Failed to decode given " + field + ": " + text);
         }
     }
 }

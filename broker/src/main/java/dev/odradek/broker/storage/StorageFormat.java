@@ -66,7 +66,7 @@ public final class StorageFormat {
     public void quickStart(BrokerConfig config) throws IOException {
         NodeDirectories found = NodeDirectories.load(disk, NodeDirectories.of(config));
         if (isNew(found)) {
-            begin(config, DirectoryIds.random().toString());
+            formatNewCluster(config, DirectoryIds.random().toString());
         }
     }
 
@@ -74,7 +74,7 @@ public final class StorageFormat {
     /// the settings name none.
     ///
     /// @throws StorageException with a one-line message, if formatting fails
-    public void begin(BrokerConfig config, String clusterId) throws IOException {
+    public void formatNewCluster(BrokerConfig config, String clusterId) throws IOException {
         boolean alone = config.voters().isEmpty();
         run(
                 new Plan(
@@ -100,7 +100,10 @@ public final class StorageFormat {
         boolean dynamicVoters = config.voters().isEmpty();
         if (dynamicVoters && config.isController()) {
             throw new StorageException(
-                    "Cannot format " + found.empty().getFirst() + ", because controller.quorum.voters does not name the initial" + " voters: set it, or format with kafka-storage.sh");
+                    "Cannot format "
+                            + found.empty().getFirst()
+                            + ", because controller.quorum.voters does not name the initial"
+                            + " voters: set it, or format with kafka-storage.sh");
         }
         boolean unstable = config.get(NodeSettings.UNSTABLE_FEATURE_VERSIONS_ENABLE);
         run(
@@ -130,13 +133,19 @@ public final class StorageFormat {
             return;
         }
         for (String name : disk.list(directory)) {
-            boolean ours =
+            boolean isFormatLeftover =
                     name.startsWith(BootstrapFile.NAME)
                             || name.startsWith(MetaProperties.FILE_NAME)
                             || name.equals(NodeDirectories.METADATA_PARTITION);
-            if (!ours && !name.equals("lost+found")) {
+            if (!isFormatLeftover && !name.equals("lost+found")) {
                 throw new StorageException(
-                        directory + " is not empty (it contains " + name + ") and has no " + MetaProperties.FILE_NAME + ": move the directory away to start a new cluster, or restore" + " that file");
+                        directory
+                                + " is not empty (it contains "
+                                + name
+                                + ") and has no "
+                                + MetaProperties.FILE_NAME
+                                + ": move the directory away to start a new cluster, or restore"
+                                + " that file");
             }
         }
     }
@@ -175,7 +184,7 @@ public final class StorageFormat {
             return;
         }
         List<VersionedRecord> records = records(plan);
-        out.println("Bootstrap metadata: " + shown(plan));
+        out.println("Bootstrap metadata: " + describe(plan));
         for (Path directory : found.empty()) {
             format(plan, directory, records);
         }
@@ -205,7 +214,10 @@ public final class StorageFormat {
             MetaProperties.of(plan.clusterId(), plan.config().nodeId(), id).write(disk, directory);
         } catch (AccessDeniedException _) {
             throw new StorageException(
-                    "Cannot format " + directory + ": permission denied; grant write access to the user that runs" + " this node");
+                    "Cannot format "
+                            + directory
+                            + ": permission denied; grant write access to the user that runs"
+                            + " this node");
         } catch (IOException e) {
             throw new StorageException("Cannot format " + directory + ": " + e);
         }
@@ -228,12 +240,12 @@ public final class StorageFormat {
         List<VersionedRecord> records = new ArrayList<>();
         records.add(
                 feature(MetadataVersion.FEATURE_NAME, plan.features().metadataVersion().level()));
-        recorded(plan).forEach((name, level) -> records.add(feature(name, level)));
+        recordedLevels(plan).forEach((name, level) -> records.add(feature(name, level)));
         plan.credentials().forEach(credential -> records.add(VersionedRecord.of(credential, 0)));
         return records;
     }
 
-    private static Map<String, Short> recorded(Plan plan) {
+    private static Map<String, Short> recordedLevels(Plan plan) {
         Map<String, Short> levels = new TreeMap<>(plan.features().levels());
         levels.remove(MetadataVersion.FEATURE_NAME);
         levels.remove(Feature.KRAFT_VERSION.featureName());
@@ -245,10 +257,10 @@ public final class StorageFormat {
         return VersionedRecord.of(new FeatureLevelRecord().name(name).featureLevel(level), 0);
     }
 
-    private static String shown(Plan plan) {
+    private static String describe(Plan plan) {
         MetadataVersion version = plan.features().metadataVersion();
         String features =
-                recorded(plan).entrySet().stream()
+                recordedLevels(plan).entrySet().stream()
                         .map(entry -> ", " + entry.getKey() + "=" + entry.getValue())
                         .collect(Collectors.joining());
         String credentials =

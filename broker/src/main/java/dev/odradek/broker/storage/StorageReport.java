@@ -25,12 +25,12 @@ final class StorageReport {
     /// @return the exit status: 0, or 1 if there are problems
     static int print(Disk disk, List<Path> directories, PrintStream out) {
         var report = new StorageReport();
-        directories.forEach(directory -> report.look(disk, directory));
+        directories.forEach(directory -> report.inspect(disk, directory));
         report.print(out);
         return report.problems.isEmpty() ? 0 : 1;
     }
 
-    private void look(Disk disk, Path directory) {
+    private void inspect(Disk disk, Path directory) {
         if (!disk.isDirectory(directory)) {
             problems.add(
                     directory

@@ -81,9 +81,12 @@ public final class StorageTool {
         ArgumentParser parser =
                 ArgumentParsers.newArgumentParser("kafka-storage", true, "-", "@")
                         .description(
-                                "Formats the storage directories of a node, and reports their" + " content.");
+                                "Formats the storage directories of a node, and reports their"
+                                        + " content.");
         Subparsers commands = parser.addSubparsers().dest(COMMAND);
-        addConfig(commands.addParser("info").help("show information about the directories of a node"));
+        addConfig(
+                commands.addParser("info")
+                        .help("show information about the directories of a node"));
         addFormat(commands.addParser("format").help("format the directories of a node"));
         addRelease(
                 commands.addParser("version-mapping").help("print the feature levels of a release"),
@@ -103,7 +106,9 @@ public final class StorageTool {
                 .action(Arguments.append())
                 .setDefault(new ArrayList<>())
                 .help(
-                        "a SCRAM credential to add, such as" + " SCRAM-SHA-256=[name=alice,password=alice-secret] or" + " SCRAM-SHA-512=[name=alice,iterations=8192,salt=N3E=,saltedpassword=YCE=]");
+                        "a SCRAM credential to add, such as"
+                                + " SCRAM-SHA-256=[name=alice,password=alice-secret] or"
+                                + " SCRAM-SHA-512=[name=alice,iterations=8192,salt=N3E=,saltedpassword=YCE=]");
         format.addArgument("--ignore-formatted", "-g")
                 .action(Arguments.storeTrue())
                 .help("skip formatted directories and format the others");
@@ -113,23 +118,31 @@ public final class StorageTool {
         voters.addArgument("--standalone", "-s")
                 .action(Arguments.storeTrue())
                 .help(
-                        "start with this controller as the only voter; controller.quorum.voters" + " must be empty");
+                        "start with this controller as the only voter; controller.quorum.voters"
+                                + " must be empty");
         voters.addArgument("--no-initial-controllers", "-N")
                 .action(Arguments.storeTrue())
                 .help("format without initial voters, to join an existing quorum");
         voters.addArgument("--initial-controllers", "-I")
                 .help(
-                        "the initial voters, as id@host:port:directory,...; must be the same on" + " every node");
+                        "the initial voters, as id@host:port:directory,...; must be the same on"
+                                + " every node");
     }
 
     private static void addConfig(Subparser command) {
-        command.addArgument("--config", "-c").required(true).help("the properties file of the node");
+        command.addArgument("--config", "-c")
+                .required(true)
+                .help("the properties file of the node");
     }
 
     private static void addRelease(Subparser command, String help) {
         command.addArgument("--release-version", "-r")
                 .help(
-                        "%s, %s or later; the default is %s".formatted(help, MetadataVersion.MINIMUM, MetadataVersion.LATEST_PRODUCTION));
+                        "%s, %s or later; the default is %s"
+                                .formatted(
+                                        help,
+                                        MetadataVersion.MINIMUM,
+                                        MetadataVersion.LATEST_PRODUCTION));
     }
 
     private static Argument addFeature(Subparser command) {

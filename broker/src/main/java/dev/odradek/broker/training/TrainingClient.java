@@ -17,7 +17,7 @@ import java.net.Socket;
 
 /// A connection to the node that sends one request at a time, each at its latest stable version.
 final class TrainingClient implements AutoCloseable {
-    private static final int WAIT_MS = 10_000;
+    private static final int TIMEOUT_MS = 10_000;
 
     private final Socket socket = new Socket();
     private final DataInputStream in;
@@ -25,8 +25,8 @@ final class TrainingClient implements AutoCloseable {
 
     /// @param port a port on the loopback address
     TrainingClient(int port) throws IOException {
-        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), WAIT_MS);
-        socket.setSoTimeout(WAIT_MS);
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MS);
+        socket.setSoTimeout(TIMEOUT_MS);
         socket.setTcpNoDelay(true);
         in = new DataInputStream(socket.getInputStream());
     }
@@ -47,12 +47,16 @@ final class TrainingClient implements AutoCloseable {
             }
         }
         socket.getOutputStream().write(out.array(), 0, out.readableBytes());
-        var answer = new byte[in.readInt()];
-        in.readFully(answer);
-        var reader = new MessageReader(Unpooled.wrappedBuffer(answer));
-        int answered = ResponseFrames.readHeader(reader, api, version).correlationId();
-        if (answered != correlationId) {
-            throw new IOException("Received a response with correlation ID " + answered + " instead of " + correlationId);
+        var response = new byte[in.readInt()];
+        in.readFully(response);
+        var reader = new MessageReader(Unpooled.wrappedBuffer(response));
+        int responseCorrelationId = ResponseFrames.readHeader(reader, api, version).correlationId();
+        if (responseCorrelationId != correlationId) {
+            throw new IOException(
+                    "Received a response with correlation ID "
+                            + responseCorrelationId
+                            + " instead of "
+                            + correlationId);
         }
         return api.readResponse(reader, version);
     }

@@ -45,7 +45,7 @@ public final class TrainingRun {
                 try (var client = new TrainingClient(port)) {
                     new TrainingTraffic(client, ROUNDS).send();
                 }
-                TrainingVisit.make(httpPort);
+                TrainingHttpTraffic.send(httpPort);
             }
         } catch (IOException | InterruptedException e) {
             System.out.println("The training run failed: " + e);

@@ -37,8 +37,8 @@ final class TrainingTraffic {
     private static final String GROUP = "training";
     private static final int RECORDS_PER_BATCH = 20;
     private static final int RECORD_BYTES = 100;
-    private static final int TRIES_MAX = 500;
-    private static final int WAIT_MS = 5_000;
+    private static final int MAX_ATTEMPTS = 500;
+    private static final int TIMEOUT_MS = 5_000;
     private static final int SESSION_TIMEOUT_MS = 30_000;
     private static final long EARLIEST = -2;
     private static final long LATEST = -1;
@@ -57,11 +57,11 @@ final class TrainingTraffic {
                 Apis.API_VERSIONS,
                 new ApiVersionsRequest().clientSoftwareName("odradek").clientSoftwareVersion("1"));
         client.call(Apis.GET_TELEMETRY_SUBSCRIPTIONS, new GetTelemetrySubscriptionsRequest());
-        Uuid topicId = createdByItsFirstMention();
+        Uuid topicId = autoCreateTopic();
         client.call(
                 Apis.CREATE_TOPICS,
                 new CreateTopicsRequest()
-                        .timeoutMs(WAIT_MS)
+                        .timeoutMs(TIMEOUT_MS)
                         .topics(
                                 List.of(
                                         new CreateTopicsRequest.CreatableTopic()
@@ -74,8 +74,8 @@ final class TrainingTraffic {
         group(topicId);
     }
 
-    private Uuid createdByItsFirstMention() throws IOException {
-        for (int tries = 0; tries < TRIES_MAX; tries++) {
+    private Uuid autoCreateTopic() throws IOException {
+        for (int tries = 0; tries < MAX_ATTEMPTS; tries++) {
             MetadataResponseTopic topic =
                     client.call(
                                     Apis.METADATA,
@@ -99,7 +99,7 @@ final class TrainingTraffic {
         var producer =
                 client.call(
                         Apis.INIT_PRODUCER_ID,
-                        new InitProducerIdRequest().transactionTimeoutMs(WAIT_MS));
+                        new InitProducerIdRequest().transactionTimeoutMs(TIMEOUT_MS));
         var codecs = Compression.values();
         long offset = 0;
         for (int round = 0; round < rounds; round++) {
@@ -110,7 +110,7 @@ final class TrainingTraffic {
                     Apis.PRODUCE,
                     new ProduceRequest()
                             .acks((short) -1)
-                            .timeoutMs(WAIT_MS)
+                            .timeoutMs(TIMEOUT_MS)
                             .topicData(
                                     List.of(
                                             new ProduceRequest.TopicProduceData()
@@ -147,7 +147,7 @@ final class TrainingTraffic {
         client.call(
                 Apis.FETCH,
                 new FetchRequest()
-                        .maxWaitMs(WAIT_MS)
+                        .maxWaitMs(TIMEOUT_MS)
                         .minBytes(1)
                         .maxBytes(1 << 20)
                         .sessionEpoch(-1)
@@ -169,7 +169,7 @@ final class TrainingTraffic {
                 Apis.LIST_OFFSETS,
                 new ListOffsetsRequest()
                         .replicaId(-1)
-                        .timeoutMs(WAIT_MS)
+                        .timeoutMs(TIMEOUT_MS)
                         .topics(
                                 List.of(
                                         new ListOffsetsRequest.ListOffsetsTopic()
@@ -182,7 +182,7 @@ final class TrainingTraffic {
     }
 
     private void group(Uuid topicId) throws IOException {
-        for (int tries = 0; tries < TRIES_MAX; tries++) {
+        for (int tries = 0; tries < MAX_ATTEMPTS; tries++) {
             var coordinator =
                     client.call(
                                     Apis.FIND_COORDINATOR,
@@ -195,7 +195,7 @@ final class TrainingTraffic {
         }
         String member = "";
         int generation = -1;
-        for (int tries = 0; tries < TRIES_MAX && generation < 0; tries++) {
+        for (int tries = 0; tries < MAX_ATTEMPTS && generation < 0; tries++) {
             var joined = client.call(Apis.JOIN_GROUP, join(member));
             member = joined.memberId();
             generation = joined.generationId();

@@ -11,7 +11,7 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import dev.odradek.ProductClasses;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
-import dev.odradek.broker.config.setting.Standing;
+import dev.odradek.broker.config.setting.SupportLevel;
 import dev.odradek.broker.config.table.Settings;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -43,13 +43,13 @@ class SettingReadersTest {
                     "MetadataOutline",
                     "StartWarnings");
 
-    private static final Set<Standing> ACTS =
+    private static final Set<SupportLevel> ACTS =
             EnumSet.of(
-                    Standing.ACTED_ON,
-                    Standing.ACTED_ON_AT_START,
-                    Standing.ACTED_ON_BY_CONTROLLERS,
-                    Standing.FOR_SASL_LISTENERS,
-                    Standing.FOR_TLS_LISTENERS);
+                    SupportLevel.SUPPORTED,
+                    SupportLevel.READ_AT_STARTUP,
+                    SupportLevel.FOR_CONTROLLERS,
+                    SupportLevel.FOR_SASL_LISTENERS,
+                    SupportLevel.FOR_TLS_LISTENERS);
 
     private static final Pattern SECURITY =
             Pattern.compile(
@@ -122,7 +122,7 @@ class SettingReadersTest {
         Map<String, String> wrong = new TreeMap<>();
         for (Setting<?> setting : Settings.all()) {
             Set<String> actors = actors(setting);
-            boolean isSaidToAct = ACTS.contains(setting.standing());
+            boolean isSaidToAct = ACTS.contains(setting.supportLevel());
             if (isSaidToAct == actors.isEmpty()) {
                 wrong.put(
                         setting.scope() + " " + setting,
@@ -131,7 +131,7 @@ class SettingReadersTest {
                                 : "is read by "
                                         + actors
                                         + ": its row must not say "
-                                        + setting.standing());
+                                        + setting.supportLevel());
             }
         }
         assertThat(wrong).isEmpty();
@@ -151,7 +151,7 @@ class SettingReadersTest {
                     Setting<?> setting = Settings.find(Scope.BROKER, name);
                     assertThat(
                                     setting != null
-                                            && (setting.standing() == Standing.PROTECTS
+                                            && (setting.supportLevel() == SupportLevel.UNSUPPORTED
                                                     || !actors(setting).isEmpty()))
                             .as("%s is read, or stops the start", name)
                             .isTrue();

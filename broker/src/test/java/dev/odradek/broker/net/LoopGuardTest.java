@@ -113,7 +113,7 @@ class LoopGuardTest {
 
             onLoop(append);
             assertThat(LoopGuard.takeViolation()).hasMessageEndingWith("write lock of orders-0");
-            onLoop(() -> partition.log().upkeep().expireProducers());
+            onLoop(() -> partition.log().maintenance().expireProducers());
             assertThat(LoopGuard.takeViolation())
                     .hasMessageEndingWith("write lock of " + partition.log().directory());
         }

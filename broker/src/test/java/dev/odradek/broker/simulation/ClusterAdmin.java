@@ -102,7 +102,7 @@ final class ClusterAdmin {
                 Apis.CREATE_TOPICS,
                 _ -> new CreateTopicsRequest().timeoutMs(TIMEOUT_MS).topics(List.of(topic)),
                 outcome -> {
-                    if (outcome instanceof PeerOutcome.Answered<CreateTopicsResponse> answer
+                    if (outcome instanceof PeerOutcome.Responded<CreateTopicsResponse> answer
                             && isThere(answer.response().topics().getFirst().errorCode())) {
                         grown(name, partitionCount);
                     } else {
@@ -213,7 +213,7 @@ final class ClusterAdmin {
                                                         .count(count)
                                                         .assignments(null))),
                 outcome -> {
-                    if (outcome instanceof PeerOutcome.Answered<CreatePartitionsResponse> answer
+                    if (outcome instanceof PeerOutcome.Responded<CreatePartitionsResponse> answer
                             && isThere(answer.response().results().getFirst().errorCode())
                             && partitionCounts.get(name) < count) {
                         grown(name, count);

@@ -77,7 +77,7 @@ final class ClusterClient {
     <Q extends Message, R extends Message> void send(
             PeerAddress to,
             Api<Q, R> api,
-            PeerChannel.RequestForm<Q> request,
+            PeerChannel.RequestBuilder<Q> request,
             Consumer<PeerOutcome<R>> onDone) {
         opened.computeIfAbsent(to, address -> channels.open("client", address, loop, cap))
                 .send(api, request, REQUEST_TIMEOUT_MS, onDone);
@@ -101,7 +101,7 @@ final class ClusterClient {
                 _ -> new MetadataRequest().topics(null).allowAutoTopicCreation(false),
                 outcome -> {
                     refreshing = false;
-                    if (outcome instanceof PeerOutcome.Answered<MetadataResponse> answer) {
+                    if (outcome instanceof PeerOutcome.Responded<MetadataResponse> answer) {
                         take(answer.response());
                     }
                 });

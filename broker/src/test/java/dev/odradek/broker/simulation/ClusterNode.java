@@ -221,7 +221,7 @@ final class ClusterNode {
         TaskQueue shutdown = process.queue("shutdown", Integer.MAX_VALUE);
         shutdown.execute(() -> {
             var _ =
-                    leaving.leave()
+                    leaving.controlledShutdown()
                             .whenComplete((_, _) -> shutdown.offer(() -> close(leaving, process)));
         });
     }

@@ -65,7 +65,7 @@ final class CoordinatorClient {
                 question.api(),
                 _ -> question.request().get(),
                 outcome -> {
-                    if (!(outcome instanceof PeerOutcome.Answered<R> answer)) {
+                    if (!(outcome instanceof PeerOutcome.Responded<R> answer)) {
                         again.run();
                         return;
                     }
@@ -87,7 +87,7 @@ final class CoordinatorClient {
                                 .keyType((byte) key.type().id())
                                 .coordinatorKeys(List.of(key.id())),
                 outcome -> {
-                    if (outcome instanceof PeerOutcome.Answered<FindCoordinatorResponse> answer) {
+                    if (outcome instanceof PeerOutcome.Responded<FindCoordinatorResponse> answer) {
                         var found = answer.response().coordinators().getFirst();
                         if (found.errorCode() == ErrorCode.NONE.code()) {
                             known.put(key, new PeerAddress(found.host(), found.port()));

@@ -53,7 +53,7 @@ final class IdempotentProducer {
                 Apis.INIT_PRODUCER_ID,
                 _ -> new InitProducerIdRequest().transactionalId(null).transactionTimeoutMs(-1),
                 outcome -> {
-                    if (outcome instanceof PeerOutcome.Answered<InitProducerIdResponse> answer
+                    if (outcome instanceof PeerOutcome.Responded<InitProducerIdResponse> answer
                             && answer.response().errorCode() == ErrorCode.NONE.code()) {
                         id = answer.response().producerId();
                         epoch = answer.response().producerEpoch();
@@ -197,7 +197,7 @@ final class IdempotentProducer {
 
         private void onOutcome(
                 Batch batch, PeerAddress broker, PeerOutcome<ProduceResponse> outcome) {
-            if (!(outcome instanceof PeerOutcome.Answered<ProduceResponse> answer)) {
+            if (!(outcome instanceof PeerOutcome.Responded<ProduceResponse> answer)) {
                 client.refresh();
                 pumpLater();
                 return;

@@ -72,7 +72,7 @@ abstract class LatencyProbe {
                 _ -> request,
                 outcome -> {
                     deadline.cancel();
-                    if (outcome instanceof PeerOutcome.Answered<R> answered) {
+                    if (outcome instanceof PeerOutcome.Responded<R> answered) {
                         ErrorCode error =
                                 ErrorCode.of((short) errorOf.applyAsInt(answered.response()));
                         check(!isHealthy || error == ErrorCode.NONE, name, error);

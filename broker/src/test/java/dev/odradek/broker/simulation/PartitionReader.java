@@ -87,7 +87,7 @@ final class PartitionReader {
     }
 
     private void onOutcome(PeerOutcome<FetchResponse> outcome) {
-        if (!(outcome instanceof PeerOutcome.Answered<FetchResponse> answer)
+        if (!(outcome instanceof PeerOutcome.Responded<FetchResponse> answer)
                 || answer.response().errorCode() != ErrorCode.NONE.code()) {
             client.refresh();
             readLater();

@@ -33,7 +33,7 @@ final class PlantedClusterBugs {
                                     replaceCall(
                                             "broker.replica.FollowedPartition",
                                             "truncate",
-                                            "commonEnd",
+                                            "truncationOffset",
                                             "broker.replica.PlantedReplica#ownEnd"))
                             .foundBy(ClusterWorld.PROGRESS, 1, LONG),
                     bug(3, "FOREIGN_TAIL_KEPT")
@@ -63,7 +63,7 @@ final class PlantedClusterBugs {
                             .plantedBy(
                                     replaceCall(
                                             "broker.replica.ReplicaFetcher",
-                                            "onAnswer",
+                                            "onPartitionResponse",
                                             "truncate",
                                             "broker.replica.PlantedReplica#commitThenTruncate"))
                             .foundBy(ReplicationLedger.COMMITTED_EPOCHS_AGREE, 146, SEARCH),
@@ -73,12 +73,12 @@ final class PlantedClusterBugs {
                             .plantedBy(
                                     replaceCall(
                                             "broker.partition.Followers",
-                                            "commonEnd",
+                                            "minEndOffset",
                                             "maximalIsr",
                                             "broker.partition.PlantedPartition#surelyInSync"),
                                     dropCall(
                                             "broker.partition.Followers",
-                                            "commonEnd",
+                                            "minEndOffset",
                                             "isAboutToJoin"))
                             .foundBy(ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC, 79, SEARCH),
                     bug(17, "UNFLUSHED_RECORDS_FETCHED")
@@ -153,7 +153,7 @@ final class PlantedClusterBugs {
                             .describedAs(
                                     "Redpanda #9711: recovery skips offsets that were truncated and rewritten")
                             .plantedBy(
-                                    dropCall("log.LogTrimmer", "truncateTo", "atMost"),
+                                    dropCall("log.LogTrimmer", "truncateTo", "truncateTo"),
                                     dropCall("log.node.LogDirectory", "truncated", "lower"))
                             .foundBy(ReplicationLedger.COMMITTED_ON_ALL_IN_SYNC, 407, SEARCH)
                             .missedByUnitTests());

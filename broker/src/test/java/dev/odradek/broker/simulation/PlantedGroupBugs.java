@@ -26,13 +26,16 @@ final class PlantedGroupBugs {
                     bug(REBALANCES, "REVOCATION_NOT_WAITED_FOR")
                             .describedAs(
                                     "KIP-848: a revocation counts before the member confirms it")
-                            .plantedBy(dropCall(RECONCILIATION, "advance", "mayHave"))
+                            .plantedBy(dropCall(RECONCILIATION, "advance", "mayOwnAny"))
                             .foundBy(GroupHistory.ONE_OWNER, 35, SEARCH),
                     bug(MOVED_COORDINATORS, "SESSIONS_FORGOTTEN")
                             .describedAs(
                                     "KAFKA-12890: a new coordinator never expires dead members")
                             .plantedBy(
-                                    dropCall("groups.consumer.ConsumerGroups", "onLoaded", "await"))
+                                    dropCall(
+                                            "groups.consumer.ConsumerGroups",
+                                            "onLoaded",
+                                            "startTimers"))
                             .foundBy(GroupHistory.GROUPS_SETTLE, 1, LONG),
                     bug(MOVED_COORDINATORS, "CLASSIC_SESSIONS_FORGOTTEN")
                             .describedAs(
@@ -44,7 +47,8 @@ final class PlantedGroupBugs {
                     bug(REBALANCES, "PARTITIONS_OF_THE_GONE_KEPT")
                             .describedAs(
                                     "KAFKA-8069: the partitions of a removed member are not reassigned")
-                            .plantedBy(dropCall("groups.consumer.Members", "remove", "raiseEpoch"))
+                            .plantedBy(
+                                    dropCall("groups.consumer.Members", "remove", "maybeBumpEpoch"))
                             .foundBy(GroupHistory.GROUPS_SETTLE, 1, LONG),
                     bug(REBALANCES, "PARTITIONS_OF_THE_SILENT_KEPT")
                             .describedAs(
@@ -60,9 +64,9 @@ final class PlantedGroupBugs {
                             .plantedBy(
                                     dropCall(
                                             "groups.consumer.TargetAssignments",
-                                            "raiseEpoch",
+                                            "maybeBumpEpoch",
                                             "of",
-                                            "dev.odradek.groups.heartbeat.KnownTopicHashes"))
+                                            "dev.odradek.groups.heartbeat.TopicHashCache"))
                             .foundBy(GroupHistory.GROUPS_SETTLE, 25, SEARCH),
                     bug(REBALANCES, "CLASSIC_MEMBERS_NOT_TOLD")
                             .describedAs("KIP-848: classic members are not notified of a rebalance")
@@ -70,7 +74,7 @@ final class PlantedGroupBugs {
                                     dropCall(
                                             "groups.consumer.ClassicMembers",
                                             "heartbeat",
-                                            "mustJoin"))
+                                            "mustRejoin"))
                             .foundBy(GroupHistory.GROUPS_SETTLE, 1, LONG),
                     bug(MOVED_COORDINATORS, "GROUPS_NOT_LOADED")
                             .describedAs(
@@ -84,7 +88,7 @@ final class PlantedGroupBugs {
                     bug(REBALANCES, "TASK_GIVEN_BEFORE_IT_IS_REVOKED")
                             .describedAs(
                                     "KIP-1071: a task is assigned while another member still runs it")
-                            .plantedBy(dropCall(TASK_RECONCILIATION, "withNew", "isActive"))
+                            .plantedBy(dropCall(TASK_RECONCILIATION, "withNewTasks", "isActive"))
                             .foundBy(GroupHistory.ONE_OWNER, 6, LONG),
                     bug(REBALANCES, "TASK_REVOCATION_NOT_WAITED_FOR")
                             .describedAs(
@@ -92,14 +96,14 @@ final class PlantedGroupBugs {
                             .plantedBy(
                                     replaceCall(
                                             "groups.streams.TaskOwners",
-                                            "changed",
+                                            "onMemberChanged",
                                             "revoking",
                                             "groups.streams.PlantedTasks#givenUpAtOnce"))
                             .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 6, SEARCH),
                     bug(REBALANCES, "TASK_TWICE_IN_A_PROCESS")
                             .describedAs(
                                     "KAFKA-4175: threads of one process have the same standby task")
-                            .plantedBy(dropCall(TASK_RECONCILIATION, "withFree", "has"))
+                            .plantedBy(dropCall(TASK_RECONCILIATION, "withAvailable", "has"))
                             .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 41, SEARCH),
                     bug(REBALANCES, "STANDBY_TASKS_WITHOUT_A_HOST")
                             .describedAs(
@@ -108,7 +112,7 @@ final class PlantedGroupBugs {
                                     dropCall(
                                             "groups.streams.StickyTaskAssignor",
                                             "assignStandby",
-                                            "copyToLeastLoaded"))
+                                            "assignStandbyToLeastLoaded"))
                             .foundBy(GroupHistory.GROUPS_SETTLE, 19, SEARCH),
                     bug(REBALANCES, "TASKS_OF_THE_GONE_KEPT")
                             .describedAs(
@@ -120,14 +124,17 @@ final class PlantedGroupBugs {
                             .describedAs(
                                     "KAFKA-12890: a new coordinator never expires dead threads")
                             .plantedBy(
-                                    dropCall("groups.streams.StreamsGroups", "onLoaded", "await"))
+                                    dropCall(
+                                            "groups.streams.StreamsGroups",
+                                            "onLoaded",
+                                            "startTimers"))
                             .foundBy(GroupHistory.GROUPS_SETTLE, 1, LONG),
                     bug(REBALANCES, "NEW_TASKS_NOT_SEEN")
                             .describedAs(
                                     "KIP-1071: the tasks of added partitions are never assigned")
                             .plantedBy(
                                     dropCall(
-                                            "groups.streams.MemberReport",
+                                            "groups.streams.HeartbeatProcessor",
                                             "configure",
                                             "of",
                                             "dev.odradek.groups.heartbeat.TopicsHash"))

@@ -14,8 +14,8 @@ import java.util.List;
 final class PlantedShareBugs {
     private static final int SHARE_GROUPS = 46;
     private static final int LOST_POSITIONS = 47;
-    private static final String DECISIONS = "groups.sharestate.ShareStateDecisions";
-    private static final String KEEPING = "groups.share.StateKeeping";
+    private static final String DECISIONS = "groups.sharestate.ShareStateHandlers";
+    private static final String KEEPING = "groups.share.ShareStateLifecycle";
     private static final String IN_FLIGHT = "broker.share.InFlightRecords";
 
     static final List<PlantedBug> ALL =
@@ -28,7 +28,8 @@ final class PlantedShareBugs {
                     bug(SHARE_GROUPS, "HANDED_OUT_WHILE_IT_IS_WRITTEN")
                             .describedAs(
                                     "KAFKA-18084: released records are delivered before the release is persisted")
-                            .plantedBy(dropLoad("broker.share.Stretch", "isAvailable", "change"))
+                            .plantedBy(
+                                    dropLoad("broker.share.RecordRange", "isAvailable", "change"))
                             .foundBy(Law.ONE_HOLDER.toString(), 2, LONG),
                     bug(SHARE_GROUPS, "HELD_WITHOUT_A_TIME_LIMIT")
                             .describedAs("KAFKA-18084: acquisition locks never expire")
@@ -44,17 +45,17 @@ final class PlantedShareBugs {
                             .describedAs(
                                     "KAFKA-19972: deliveries are not counted, so a poison record never expires")
                             .plantedBy(
-                                    dropStore("broker.share.Acquisition", "give", "deliveryCount"))
+                                    dropStore("broker.share.Acquisition", "lock", "deliveryCount"))
                             .foundBy(Law.DELIVERY_LIMIT.toString(), 1, LONG),
                     bug(LOST_POSITIONS, "ADDED_PARTITION_STARTS_AT_THE_END")
                             .describedAs(
                                     "KAFKA-20742: a group skips the records that an added partition gets before the first fetch")
-                            .plantedBy(dropCall(KEEPING, "begin", "isAdded"))
+                            .plantedBy(dropCall(KEEPING, "initialize", "isAdded"))
                             .foundBy(Law.NOTHING_SKIPPED.toString(), 1, LONG),
                     bug(LOST_POSITIONS, "DELETED_RECORDS_AWAITED")
                             .describedAs(
                                     "Kafka 4.3: a new leader keeps reading before the log start offset")
-                            .plantedBy(dropCall(IN_FLIGHT, "onLogStart", "skipUnknown"))
+                            .plantedBy(dropCall(IN_FLIGHT, "onLogStart", "skipUnknownGaps"))
                             .foundBy(Law.NOTHING_SKIPPED.toString(), 9, LONG),
                     bug(LOST_POSITIONS, "LATE_WRITE_LOWERS_THE_START")
                             .describedAs("Kafka 4.3: a late write lowers the start offset")
@@ -74,7 +75,10 @@ final class PlantedShareBugs {
                             .describedAs(
                                     "a late deletion leaves an assigned partition without state")
                             .plantedBy(
-                                    dropCall("groups.share.ShareGroupHeartbeat", "report", "audit"))
+                                    dropCall(
+                                            "groups.share.ShareGroupHeartbeat",
+                                            "handleHeartbeat",
+                                            "audit"))
                             .foundBy(ShareGroupLifecycle.RECREATED_GROUPS_SERVED, 1, LONG));
 
     private PlantedShareBugs() {}

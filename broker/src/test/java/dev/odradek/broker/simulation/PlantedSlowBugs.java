@@ -73,7 +73,7 @@ final class PlantedSlowBugs {
                             .plantedBy(
                                     replaceCall(
                                             "broker.replica.local.DirectoryHandover",
-                                            "review",
+                                            "check",
                                             "contains",
                                             STAND_INS + "containsAnyDirectory"))
                             .foundBy(IsolationChecks.HEALTHY_REPLICAS_STAY, 8, LONG),
@@ -82,7 +82,7 @@ final class PlantedSlowBugs {
                             .plantedBy(
                                     dropCall(
                                             "broker.replica.local.DirectoryHandover",
-                                            "review",
+                                            "check",
                                             "mayWithdraw"))
                             .foundBy(IsolationChecks.STALLED_DIRECTORY_FAILS, 4, LONG),
                     bug(ENTRY, "LAST_REPLICA_FAILED")
@@ -99,7 +99,7 @@ final class PlantedSlowBugs {
                                     "a produce request keeps its memory while it waits for a slow follower")
                             .plantedBy(
                                     dropCall(
-                                            "broker.request.produce.ProduceAnswer",
+                                            "broker.request.produce.DelayedProduce",
                                             "countDown",
                                             "finished"))
                             .foundBy(IsolationChecks.REQUEST_MEMORY_RELEASED, 1, BUILD),

@@ -20,19 +20,18 @@ final class PlantedTransactionBugs {
                             .describedAs("KAFKA-14402: late records open a new transaction")
                             .plantedBy(
                                     dropCall(
-                                            PRODUCERS,
-                                            "refusalOfVerification",
-                                            "verifiesTransactions"),
+                                            PRODUCERS, "checkVerification", "verifiesTransactions"),
                                     dropCall(
                                             "broker.request.produce.TransactionVerifier$Verification",
-                                            "answered",
+                                            "onResults",
                                             "get",
                                             "java.util.Map"))
                             .foundBy(TransactionHistory.FENCED_WRITE_NOTHING, 3, LONG),
                     bug(27, "UNSTABLE_OFFSETS_READ")
                             .describedAs(
                                     "KIP-447: OffsetFetch returns an offset that a pending transaction changes")
-                            .plantedBy(dropCall("groups.offsets.OffsetFetch", "fetchAsked", "has"))
+                            .plantedBy(
+                                    dropCall("groups.offsets.OffsetFetch", "fetchRequested", "has"))
                             .foundBy(TransactionHistory.OFFSETS_MATCH_OUTPUT, 25, SEARCH),
                     bug(27, "REPLACED_PRODUCER_ADDS_PARTITIONS")
                             .describedAs(
@@ -59,20 +58,23 @@ final class PlantedTransactionBugs {
                                     dropCall(
                                             "groups.transaction.TransactionMetadata",
                                             "prepared",
-                                            "epochAbove"))
+                                            "nextEpoch"))
                             .foundBy(TransactionHistory.EPOCHS_MONOTONE, 1, LONG),
                     bug(33, "MARKERS_SENT_ONCE")
                             .describedAs("KAFKA-16352: a rejected marker is not retried")
                             .plantedBy(
-                                    dropCall("groups.transaction.Endings", "onAnswer", "schedule"))
+                                    dropCall(
+                                            "groups.transaction.TransactionCompleter",
+                                            "onMarkerResults",
+                                            "schedule"))
                             .foundBy(ClusterWorld.TRANSACTIONS_END, 6, LONG),
                     bug(33, "MARKERS_COUNTED_THOUGH_REFUSED")
                             .describedAs(
                                     "KAFKA-10080: a transaction is completed without its markers")
                             .plantedBy(
                                     replaceCall(
-                                            "groups.transaction.Endings",
-                                            "onAnswer",
+                                            "groups.transaction.TransactionCompleter",
+                                            "onMarkerResults",
                                             "isSettled",
                                             "groups.transaction.PlantedTransactions#isAnswered"))
                             .foundBy(TransactionHistory.ABORTED_UNREAD, 9, LONG),
@@ -81,7 +83,7 @@ final class PlantedTransactionBugs {
                                     "KAFKA-10080: markers are written before the decision is replicated")
                             .plantedBy(
                                     replaceCall(
-                                            "groups.transaction.Endings",
+                                            "groups.transaction.TransactionCompleter",
                                             "prepare",
                                             "whenCommitted",
                                             "groups.transaction.PlantedTransactions#atOnce"))
@@ -94,7 +96,7 @@ final class PlantedTransactionBugs {
                     bug(34, "TIMEOUTS_FORGOTTEN")
                             .describedAs(
                                     "KAFKA-8803: a new coordinator does not time out open transactions")
-                            .plantedBy(dropCall(COORDINATOR, "onLoaded", "watch"))
+                            .plantedBy(dropCall(COORDINATOR, "onLoaded", "scheduleTimeout"))
                             .foundBy(ClusterWorld.TRANSACTIONS_END, 3, SEARCH),
                     bug(34, "NO_TIMEOUT")
                             .describedAs("KAFKA-8803: transactions never time out")
@@ -102,7 +104,7 @@ final class PlantedTransactionBugs {
                                     dropCall(
                                             "groups.transaction.AddPartitionsToTxn",
                                             "add",
-                                            "watch"))
+                                            "scheduleTimeout"))
                             .foundBy(ClusterWorld.TRANSACTIONS_END, 3, LONG),
                     bug(34, "ABORTED_TRANSACTIONS_NOT_TOLD")
                             .describedAs(

@@ -2,7 +2,7 @@ package dev.odradek.broker.simulation;
 
 import dev.odradek.base.net.PeerAddress;
 import dev.odradek.broker.peer.PeerOutcome;
-import dev.odradek.broker.peer.PeerOutcome.Answered;
+import dev.odradek.broker.peer.PeerOutcome.Responded;
 import dev.odradek.broker.share.ShareHistory;
 import dev.odradek.broker.share.ShareHistory.Exchange;
 import dev.odradek.broker.share.ShareHistory.Law;
@@ -239,7 +239,7 @@ final class ShareFetcher {
         }
 
         private void onFetched(PeerOutcome<ShareFetchResponse> outcome) {
-            if (!(outcome instanceof Answered<ShareFetchResponse>(var response, _))) {
+            if (!(outcome instanceof Responded<ShareFetchResponse>(var response, _))) {
                 epochs.keySet().forEach(partition -> history.of(partition).lost(member.nowMs()));
                 onLost();
                 return;
@@ -344,7 +344,7 @@ final class ShareFetcher {
         }
 
         private void onAcknowledged(PeerOutcome<ShareAcknowledgeResponse> outcome) {
-            if (!(outcome instanceof Answered<ShareAcknowledgeResponse>(var response, _))) {
+            if (!(outcome instanceof Responded<ShareAcknowledgeResponse>(var response, _))) {
                 onLost();
                 return;
             }

@@ -168,7 +168,7 @@ final class ShareGroupLifecycle {
                             response -> {
                                 var summary =
                                         ShareStateApis.SUMMARIZE
-                                                .answers(response)
+                                                .results(response)
                                                 .getFirst()
                                                 .content();
                                 hasState |=

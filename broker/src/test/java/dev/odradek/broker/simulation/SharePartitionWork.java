@@ -143,7 +143,7 @@ final class SharePartitionWork {
                     response -> {
                         short error =
                                 ShareStateApis.INITIALIZE
-                                        .answers(response)
+                                        .results(response)
                                         .getFirst()
                                         .content()
                                         .errorCode();
@@ -167,7 +167,7 @@ final class SharePartitionWork {
             states.read(
                     request,
                     response -> {
-                        var answer = ShareStateApis.READ.answers(response).getFirst().content();
+                        var answer = ShareStateApis.READ.results(response).getFirst().content();
                         if (answer.errorCode() == ErrorCode.NONE.code()) {
                             readEpoch = Math.max(readEpoch, epoch);
                             check(keptBefore, answer);
@@ -233,7 +233,7 @@ final class SharePartitionWork {
                     response -> {
                         short error =
                                 ShareStateApis.WRITE
-                                        .answers(response)
+                                        .results(response)
                                         .getFirst()
                                         .content()
                                         .errorCode();

@@ -135,12 +135,12 @@ final class SimNodeNetwork implements NodeNetwork {
     }
 
     @Override
-    public void slowAfterMs(long ms) {
+    public void slowRequestThresholdMs(long ms) {
         // The simulation measures latencies itself.
     }
 
     @Override
-    public void turnAway(ListenerRole role) {
+    public void rejectConnections(ListenerRole role) {
         // The simulated clients give up by themselves.
     }
 

@@ -4,15 +4,15 @@ import dev.odradek.base.net.PeerConnection;
 import dev.odradek.base.net.PeerEvents;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.dispatch.Answer;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.dispatch.ResponseSlot;
 import dev.odradek.broker.net.listener.ListenerBinding;
-import dev.odradek.broker.net.response.WholeAnswer;
+import dev.odradek.broker.net.response.InMemoryResponse;
 import dev.odradek.sim.SimHost;
 import dev.odradek.sim.SimProcess;
 import dev.odradek.sim.ViolationException;
@@ -86,7 +86,7 @@ final class SimRequestFlow implements PeerEvents {
         unstarted.clear();
         if (state.isOpen()) {
             connection.close();
-            onClosed(Ending.RESET);
+            onClosed(DisconnectCause.RESET);
         }
     }
 
@@ -130,7 +130,7 @@ final class SimRequestFlow implements PeerEvents {
     }
 
     @Override
-    public void onClosed(Ending ending) {
+    public void onClosed(DisconnectCause ending) {
         state.closed();
         for (Slot slot : slots) {
             slot.drop();
@@ -145,7 +145,7 @@ final class SimRequestFlow implements PeerEvents {
                 end();
                 return;
             }
-            Answer answer = slot.answer;
+            OutgoingResponse answer = slot.answer;
             if (answer != null) {
                 // AnswerStream has cold reads done by workers.
                 process.withoutBlocking(() -> send(answer));
@@ -174,9 +174,9 @@ final class SimRequestFlow implements PeerEvents {
     }
 
     /// An answer whose records cannot be read ends the connection, as a part of it may have left.
-    private void send(Answer answer) {
+    private void send(OutgoingResponse answer) {
         try {
-            connection.send(WholeAnswer.read(answer));
+            connection.send(InMemoryResponse.read(answer));
         } catch (IOException _) {
             end();
         }
@@ -186,7 +186,7 @@ final class SimRequestFlow implements PeerEvents {
         private final RequestMemory.Frame frame;
         private boolean ended;
         private boolean closes;
-        private @Nullable Answer answer;
+        private @Nullable OutgoingResponse answer;
         private boolean dropped;
         private boolean isBeingRead;
         private boolean isRead;
@@ -196,7 +196,7 @@ final class SimRequestFlow implements PeerEvents {
         }
 
         @Override
-        public void begins(RequestContext context, Message request) {
+        public void onRequestStart(RequestContext context, Message request) {
             frame.parsed(request);
         }
 
@@ -210,12 +210,12 @@ final class SimRequestFlow implements PeerEvents {
         }
 
         @Override
-        public void answer(Answer answer) {
+        public void respond(OutgoingResponse answer) {
             end(answer, false);
         }
 
         @Override
-        public void nothing() {
+        public void completeWithoutResponse() {
             end(null, false);
         }
 
@@ -225,7 +225,7 @@ final class SimRequestFlow implements PeerEvents {
             end(null, true);
         }
 
-        private void end(@Nullable Answer how, boolean close) {
+        private void end(@Nullable OutgoingResponse how, boolean close) {
             boolean taken =
                     loop.offer(() -> {
                         ended = true;

@@ -364,7 +364,7 @@ final class TransactionalProducer {
                     Apis.PRODUCE,
                     _ -> batch.request(partition, client.topicId(partition.topic())),
                     outcome -> {
-                        if (outcome instanceof PeerOutcome.Answered<ProduceResponse> answer) {
+                        if (outcome instanceof PeerOutcome.Responded<ProduceResponse> answer) {
                             var told =
                                     answer.response()
                                             .responses()

@@ -25,7 +25,7 @@ final class LoadOrder {
     private int lastHeaviest;
 
     /// Members from this index on have no partition to give up.
-    private int giversEnd;
+    private int donorsEnd;
 
     /// @param members indexes into `loads`, ascending
     /// @param loads partition count by member; owned and updated by the caller
@@ -37,7 +37,7 @@ final class LoadOrder {
                         .mapToInt(Integer::intValue)
                         .toArray();
         this.loads = loads;
-        giversEnd = members.length;
+        donorsEnd = members.length;
         heavier = members.length - 1;
     }
 
@@ -54,13 +54,13 @@ final class LoadOrder {
         return members[at];
     }
 
-    boolean hasGiver() {
-        return giversEnd > 0;
+    boolean hasDonor() {
+        return donorsEnd > 0;
     }
 
     int heaviest() {
-        boolean isHeavier = heavier >= 0 && load(heavier) > load(giversEnd - 1);
-        lastHeaviest = isHeavier ? heavier : giversEnd - 1;
+        boolean isHeavier = heavier >= 0 && load(heavier) > load(donorsEnd - 1);
+        lastHeaviest = isHeavier ? heavier : donorsEnd - 1;
         heavier = lastHeaviest - 1;
         return members[lastHeaviest];
     }
@@ -68,10 +68,10 @@ final class LoadOrder {
     /// Removes the member last returned by [#heaviest] from the donors because it has no partition
     /// to give up. The last donor takes its place.
     void dropHeaviest() {
-        giversEnd--;
+        donorsEnd--;
         int dropped = members[lastHeaviest];
-        members[lastHeaviest] = members[giversEnd];
-        members[giversEnd] = dropped;
+        members[lastHeaviest] = members[donorsEnd];
+        members[donorsEnd] = dropped;
     }
 
     private int load(int at) {

@@ -31,24 +31,25 @@ public final class RangeAssignor implements Assignor {
 
     @Override
     public Map<String, Map<Uuid, Set<Integer>>> assign(GroupSpec group) {
-        var readers = new HashMap<Uuid, List<String>>();
+        var subscribers = new HashMap<Uuid, List<String>>();
         var assignments = new HashMap<String, Map<Uuid, Set<Integer>>>();
         group.members().entrySet().stream()
                 .sorted(ORDER)
                 .forEach(member -> {
                     assignments.put(member.getKey(), new HashMap<>());
                     for (Uuid topicId : member.getValue().topicIds()) {
-                        readers.computeIfAbsent(topicId, _ -> new ArrayList<>())
+                        subscribers
+                                .computeIfAbsent(topicId, _ -> new ArrayList<>())
                                 .add(member.getKey());
                     }
                 });
-        readers.forEach((topicId, memberIds) -> {
+        subscribers.forEach((topicId, memberIds) -> {
             int partitions = group.partitionCount().applyAsInt(topicId);
             int share = partitions / memberIds.size();
-            int larger = partitions % memberIds.size();
+            int extraPartitions = partitions % memberIds.size();
             int from = 0;
             for (int i = 0; i < memberIds.size(); i++) {
-                int until = from + share + (i < larger ? 1 : 0);
+                int until = from + share + (i < extraPartitions ? 1 : 0);
                 if (from < until) {
                     Map<Uuid, Set<Integer>> assignment = assignments.get(memberIds.get(i));
                     if (assignment != null) {

@@ -21,7 +21,7 @@ final class SharedPartitions<P> {
     private final Collection<P> partitions;
 
     /// The target number of members per partition.
-    private final int sharing;
+    private final int membersPerPartition;
 
     /// The target number of partitions per member, by member index.
     private final int[] quotas;
@@ -30,15 +30,15 @@ final class SharedPartitions<P> {
     private final List<Set<P>> held = new ArrayList<>();
 
     /// @param memberCount the number of members, which are indexed from 0
-    /// @param readers the indexes of the members eligible for these partitions, ascending
-    SharedPartitions(int memberCount, List<Integer> readers, Collection<P> partitions) {
+    /// @param subscribers the indexes of the members eligible for these partitions, ascending
+    SharedPartitions(int memberCount, List<Integer> subscribers, Collection<P> partitions) {
         this.partitions = partitions;
         int count = partitions.size();
-        sharing = count == 0 ? 0 : (readers.size() + count - 1) / count;
+        membersPerPartition = count == 0 ? 0 : (subscribers.size() + count - 1) / count;
         quotas = new int[memberCount];
-        double quota = sharing * count / (double) readers.size();
-        for (int i = 0; i < readers.size(); i++) {
-            quotas[readers.get(i)] = (int) (Math.ceil(quota * (i + 1)) - Math.ceil(quota * i));
+        double quota = membersPerPartition * count / (double) subscribers.size();
+        for (int i = 0; i < subscribers.size(); i++) {
+            quotas[subscribers.get(i)] = (int) (Math.ceil(quota * (i + 1)) - Math.ceil(quota * i));
         }
         holders = new HashMap<>((int) ((count + 1) / 0.75f + 1));
         for (int i = 0; i < memberCount; i++) {
@@ -47,24 +47,24 @@ final class SharedPartitions<P> {
     }
 
     /// Records that the member had the partition in the previous assignment.
-    void hold(int member, P partition) {
+    void addExisting(int member, P partition) {
         held.get(member).add(partition);
         holders.computeIfAbsent(partition, _ -> new HashSet<>()).add(member);
     }
 
     /// @return the new partitions of each member, by member index
-    List<Set<P>> share() {
+    List<Set<P>> assign() {
         for (int member = 0; member < quotas.length; member++) {
-            takeBack(member);
+            revokeExcess(member);
         }
-        holders.forEach(this::takeBack);
+        holders.forEach(this::revokeExcess);
         partitions.forEach(partition -> holders.computeIfAbsent(partition, _ -> Set.of()));
-        handOut();
+        fillQuotas();
         return held;
     }
 
     /// Revokes the partitions that exceed the member's quota.
-    private void takeBack(int member) {
+    private void revokeExcess(int member) {
         Iterator<P> all = held.get(member).iterator();
         for (int more = held.get(member).size() - quotas[member]; more > 0; more--) {
             Objects.requireNonNull(holders.get(all.next())).remove(member);
@@ -73,9 +73,9 @@ final class SharedPartitions<P> {
     }
 
     /// Revokes the partition from the members that exceed the target number per partition.
-    private void takeBack(P partition, Set<Integer> members) {
+    private void revokeExcess(P partition, Set<Integer> members) {
         Iterator<Integer> all = members.iterator();
-        for (int more = members.size() - sharing; more > 0; more--) {
+        for (int more = members.size() - membersPerPartition; more > 0; more--) {
             held.get(all.next()).remove(partition);
             all.remove();
         }
@@ -84,34 +84,34 @@ final class SharedPartitions<P> {
     /// Assigns partitions round-robin to members below their quota. Stops when all of these members
     /// already have the current partition, even if other partitions still have too few members. A
     /// different order could do only slightly better.
-    private void handOut() {
-        List<Integer> takers = new ArrayList<>();
+    private void fillQuotas() {
+        List<Integer> unfilledMembers = new ArrayList<>();
         for (int member = 0; member < quotas.length; member++) {
             if (held.get(member).size() < quotas[member]) {
-                takers.add(member);
+                unfilledMembers.add(member);
             }
         }
         int next = 0;
         boolean isStuck = true;
         for (var partition : holders.entrySet()) {
-            int missing = sharing - partition.getValue().size();
+            int missing = membersPerPartition - partition.getValue().size();
             while (missing > 0) {
-                if (next == takers.size()) {
-                    if (isStuck || takers.isEmpty()) {
+                if (next == unfilledMembers.size()) {
+                    if (isStuck || unfilledMembers.isEmpty()) {
                         return;
                     }
                     next = 0;
                     isStuck = true;
                 }
-                int taker = takers.get(next);
+                int receiver = unfilledMembers.get(next);
                 next++;
-                if (!partition.getValue().contains(taker)) {
-                    held.get(taker).add(partition.getKey());
+                if (!partition.getValue().contains(receiver)) {
+                    held.get(receiver).add(partition.getKey());
                     missing--;
                     isStuck = false;
-                    if (held.get(taker).size() >= quotas[taker]) {
+                    if (held.get(receiver).size() >= quotas[receiver]) {
                         next--;
-                        takers.remove(next);
+                        unfilledMembers.remove(next);
                     }
                 }
             }

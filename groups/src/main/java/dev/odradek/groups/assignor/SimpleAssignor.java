@@ -44,7 +44,7 @@ public final class SimpleAssignor {
             return Map.of();
         }
         if (group.isHomogeneous()) {
-            assignTogether(topicIds);
+            assignHomogeneous(topicIds);
         } else {
             members.forEach(member -> assignments.add(new HashMap<>(member.assigned())));
             topicIds.forEach(this::assign);
@@ -59,25 +59,25 @@ public final class SimpleAssignor {
     }
 
     /// Handles homogeneous subscriptions by balancing the partitions of all topics together.
-    private void assignTogether(Set<Uuid> topicIds) {
+    private void assignHomogeneous(Set<Uuid> topicIds) {
         var partitions = new ArrayList<Partition>();
         topicIds.forEach(id -> assignable(id).forEach(p -> partitions.add(new Partition(id, p))));
-        List<Integer> everyone = IntStream.range(0, members.size()).boxed().toList();
-        var shared = new SharedPartitions<>(members.size(), everyone, partitions);
-        for (int member : everyone) {
+        List<Integer> allMembers = IntStream.range(0, members.size()).boxed().toList();
+        var shared = new SharedPartitions<>(members.size(), allMembers, partitions);
+        for (int member : allMembers) {
             var assignment = new HashMap<Uuid, Set<Integer>>();
             members.get(member)
                     .assigned()
                     .forEach((id, before) -> {
                         if (topicIds.contains(id)) {
                             assignment.put(id, new HashSet<>());
-                            before.forEach(p -> shared.hold(member, new Partition(id, p)));
+                            before.forEach(p -> shared.addExisting(member, new Partition(id, p)));
                         }
                     });
             assignments.add(assignment);
         }
-        List<Set<Partition>> held = shared.share();
-        for (int member : everyone) {
+        List<Set<Partition>> held = shared.assign();
+        for (int member : allMembers) {
             for (Partition partition : held.get(member)) {
                 assignments
                         .get(member)
@@ -89,18 +89,18 @@ public final class SimpleAssignor {
 
     /// Assigns a single topic to its subscribers, for heterogeneous subscriptions.
     private void assign(Uuid topicId) {
-        List<Integer> readers =
+        List<Integer> subscribers =
                 IntStream.range(0, members.size())
                         .filter(member -> members.get(member).topicIds().contains(topicId))
                         .boxed()
                         .toList();
-        var shared = new SharedPartitions<>(members.size(), readers, assignable(topicId));
+        var shared = new SharedPartitions<>(members.size(), subscribers, assignable(topicId));
         for (int member = 0; member < members.size(); member++) {
             for (int p : members.get(member).assigned().getOrDefault(topicId, Set.of())) {
-                shared.hold(member, p);
+                shared.addExisting(member, p);
             }
         }
-        List<Set<Integer>> held = shared.share();
+        List<Set<Integer>> held = shared.assign();
         for (int member = 0; member < members.size(); member++) {
             Map<Uuid, Set<Integer>> assignment = assignments.get(member);
             if (assignment.containsKey(topicId) || !held.get(member).isEmpty()) {

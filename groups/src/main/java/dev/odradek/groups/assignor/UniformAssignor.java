@@ -22,7 +22,7 @@ public final class UniformAssignor implements Assignor {
             return Map.of();
         }
         return group.isHomogeneous()
-                ? new EqualShares(group).assign()
-                : new BalancedLoads(group).assign();
+                ? new HomogeneousAssignment(group).assign()
+                : new HeterogeneousAssignment(group).assign();
     }
 }

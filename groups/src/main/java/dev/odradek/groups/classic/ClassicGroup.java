@@ -139,9 +139,13 @@ public final class ClassicGroup implements Group {
         return memberId.equals(leaderId);
     }
 
-    void become(GroupState next, long nowMs) {
+    void transitionTo(GroupState next, long nowMs) {
         Invariant.check(
-                state.mayBecome(next), "group %s cannot transition from %s to %s", groupId, state, next);
+                state.canTransitionTo(next),
+                "group %s cannot transition from %s to %s",
+                groupId,
+                state,
+                next);
         previousState = state;
         state = next;
         stateSinceMs = nowMs;
@@ -163,22 +167,22 @@ public final class ClassicGroup implements Group {
 
     /// Restores the members and assignments of a converted group. The group becomes stable at
     /// `generation`.
-    void restore(int generation, List<Membership> memberships, long nowMs) {
+    void restore(int generation, List<MemberSnapshot> memberships, long nowMs) {
         this.generation = generation;
-        for (Membership membership : memberships) {
+        for (MemberSnapshot membership : memberships) {
             add(membership.toMember(), CONSUMER_PROTOCOL_TYPE, null);
         }
         state = GroupState.STABLE;
         stateSinceMs = nowMs;
         protocolName = selectProtocol();
-        learnSubscriptions();
+        computeSubscribedTopics();
     }
 
     // Members
 
     /// Returns a snapshot of all members, for conversion to another group type.
-    public List<Membership> memberships() {
-        return members.values().stream().map(Membership::of).toList();
+    public List<MemberSnapshot> memberships() {
+        return members.values().stream().map(MemberSnapshot::of).toList();
     }
 
     /// Returns the protocol of the current generation or, before the first generation, the protocol
@@ -223,7 +227,7 @@ public final class ClassicGroup implements Group {
             leaderId = member.memberId();
         }
         members.put(member.memberId(), member);
-        count(member, 1);
+        updateProtocolCounts(member, 1);
         awaitJoin(member, join);
         pendingJoin.remove(member.memberId());
     }
@@ -233,7 +237,7 @@ public final class ClassicGroup implements Group {
     void remove(String memberId) {
         ClassicMember member = members.remove(memberId);
         if (member != null) {
-            count(member, -1);
+            updateProtocolCounts(member, -1);
             if (member.awaitsJoin()) {
                 awaitingJoin--;
             }
@@ -282,9 +286,9 @@ public final class ClassicGroup implements Group {
             ClassicMember member,
             ClassicMember.JoinOptions joinOptions,
             @Nullable ResponseFuture<JoinGroupResponse> join) {
-        count(member, -1);
+        updateProtocolCounts(member, -1);
         member.joinOptions(joinOptions);
-        count(member, 1);
+        updateProtocolCounts(member, 1);
         awaitJoin(member, join);
     }
 
@@ -380,7 +384,8 @@ public final class ClassicGroup implements Group {
     /// Returns the protocol with the most votes among those that all members support. On a tie, the
     /// protocol that was voted for first wins.
     String selectProtocol() {
-        Invariant.check(!members.isEmpty(), "group %s has no members to select a protocol", groupId);
+        Invariant.check(
+                !members.isEmpty(), "group %s has no members to select a protocol", groupId);
         var candidates = new HashSet<String>();
         membersByProtocol.forEach((name, count) -> {
             if (count == members.size()) {
@@ -398,8 +403,8 @@ public final class ClassicGroup implements Group {
     void beginGeneration(long nowMs) {
         generation++;
         protocolName = members.isEmpty() ? null : selectProtocol();
-        learnSubscriptions();
-        become(members.isEmpty() ? GroupState.EMPTY : GroupState.COMPLETING_REBALANCE, nowMs);
+        computeSubscribedTopics();
+        transitionTo(members.isEmpty() ? GroupState.EMPTY : GroupState.COMPLETING_REBALANCE, nowMs);
         pendingSync.clear();
         assigning = false;
     }
@@ -412,7 +417,7 @@ public final class ClassicGroup implements Group {
         assigning = value;
     }
 
-    void learnSubscriptions() {
+    void computeSubscribedTopics() {
         subscribedTopics = null;
         if (!CONSUMER_PROTOCOL_TYPE.equals(protocolType)) {
             return;
@@ -459,24 +464,26 @@ public final class ClassicGroup implements Group {
     }
 
     @Override
-    public ErrorCode checkCommit(ClaimedMember who) {
+    public ErrorCode checkCommit(ClaimedMember caller) {
         if (state == GroupState.DEAD) {
             return ErrorCode.COORDINATOR_NOT_AVAILABLE;
         }
-        if (who.generationOrEpoch() < 0 && isEmpty()) {
+        if (caller.generationOrEpoch() < 0 && isEmpty()) {
             return ErrorCode.NONE;
         }
-        if (!who.claimsMembership()) {
-            return isEmpty() || who.inTransaction() ? ErrorCode.NONE : ErrorCode.UNKNOWN_MEMBER_ID;
+        if (!caller.claimsMembership()) {
+            return isEmpty() || caller.inTransaction()
+                    ? ErrorCode.NONE
+                    : ErrorCode.UNKNOWN_MEMBER_ID;
         }
-        ErrorCode error = checkMember(who.memberId(), who.groupInstanceId());
+        ErrorCode error = checkMember(caller.memberId(), caller.groupInstanceId());
         if (error != ErrorCode.NONE) {
             return error;
         }
-        if (who.generationOrEpoch() != generation) {
+        if (caller.generationOrEpoch() != generation) {
             return ErrorCode.ILLEGAL_GENERATION;
         }
-        return state == GroupState.COMPLETING_REBALANCE && !who.inTransaction()
+        return state == GroupState.COMPLETING_REBALANCE && !caller.inTransaction()
                 ? ErrorCode.REBALANCE_IN_PROGRESS
                 : ErrorCode.NONE;
     }
@@ -486,12 +493,12 @@ public final class ClassicGroup implements Group {
         ClassicMember member = members.get(memberId);
         if (member != null
                 && (state == GroupState.STABLE || state == GroupState.PREPARING_REBALANCE)) {
-            Sessions.extend(this, member, result);
+            ClassicSessions.extend(this, member, result);
         }
     }
 
     @Override
-    public ErrorCode checkFetch(ClaimedMember who) {
+    public ErrorCode checkFetch(ClaimedMember caller) {
         return state == GroupState.DEAD ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.NONE;
     }
 
@@ -526,8 +533,8 @@ public final class ClassicGroup implements Group {
                     ? new RetentionStart.Commit()
                     : new RetentionStart.Since(stateSinceMs);
         }
-        boolean readersAreKnown = subscribedTopics != null && state == GroupState.STABLE;
-        return readersAreKnown ? new RetentionStart.Commit() : new RetentionStart.Never();
+        boolean subscriptionsAreKnown = subscribedTopics != null && state == GroupState.STABLE;
+        return subscriptionsAreKnown ? new RetentionStart.Commit() : new RetentionStart.Never();
     }
 
     @Override
@@ -554,12 +561,14 @@ public final class ClassicGroup implements Group {
         return true;
     }
 
-    private void count(ClassicMember member, int by) {
+    private void updateProtocolCounts(ClassicMember member, int delta) {
         var names = new HashSet<String>();
         for (AssignmentProtocol protocol : member.joinOptions().protocols()) {
             if (names.add(protocol.name())) {
                 membersByProtocol.merge(
-                        protocol.name(), by, (a, b) -> a + b == 0 ? null : Integer.valueOf(a + b));
+                        protocol.name(),
+                        delta,
+                        (a, b) -> a + b == 0 ? null : Integer.valueOf(a + b));
             }
         }
     }

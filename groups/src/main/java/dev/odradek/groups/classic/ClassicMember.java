@@ -112,7 +112,7 @@ final class ClassicMember {
 
     /// Returns whether the member is blocked on a response from the coordinator and therefore
     /// cannot send heartbeats.
-    boolean isKeptWaiting() {
+    boolean isAwaitingResponse() {
         return !isNew && (join != null || sync != null);
     }
 
@@ -134,7 +134,8 @@ final class ClassicMember {
                 return protocol.name();
             }
         }
-        Invariant.check(false, "member %s supports none of the protocols %s", memberId(), candidates);
+        Invariant.check(
+                false, "member %s supports none of the protocols %s", memberId(), candidates);
         return "";
     }
 }

@@ -77,7 +77,7 @@ public final class ClassicProtocol {
         if (request.generationId() != group.generation()) {
             return ErrorCode.ILLEGAL_GENERATION;
         }
-        Sessions.extend(group, member, result);
+        ClassicSessions.extend(group, member, result);
         return group.isIn(GroupState.PREPARING_REBALANCE)
                 ? ErrorCode.REBALANCE_IN_PROGRESS
                 : ErrorCode.NONE;
@@ -95,7 +95,8 @@ public final class ClassicProtocol {
     public void onLoaded(CoordinatorResult result) {
         for (var group : directory.all()) {
             if (group instanceof ClassicGroup classic) {
-                classic.members().forEach(member -> Sessions.extend(classic, member, result));
+                classic.members()
+                        .forEach(member -> ClassicSessions.extend(classic, member, result));
                 if (classic.size() > settings.maxSize()) {
                     // The maximum group size was lowered. The rebalance evicts the members that
                     // rejoin last.
@@ -115,14 +116,14 @@ public final class ClassicProtocol {
     public void onUnloaded(CoordinatorResult result) {
         for (var group : directory.all()) {
             if (group instanceof ClassicGroup classic) {
-                classic.become(GroupState.DEAD, result.nowMs());
+                classic.transitionTo(GroupState.DEAD, result.nowMs());
                 for (ClassicMember member : classic.members()) {
-                    Rebalances.answerJoin(
+                    Rebalances.respondToJoin(
                             classic,
                             member,
-                            JoinGroup.refusal(member.memberId(), ErrorCode.NOT_COORDINATOR),
+                            JoinGroup.errorResponse(member.memberId(), ErrorCode.NOT_COORDINATOR),
                             result);
-                    Rebalances.answerSync(
+                    Rebalances.respondToSync(
                             member,
                             new SyncGroupResponse().errorCode(ErrorCode.NOT_COORDINATOR.code()),
                             result);
@@ -134,14 +135,14 @@ public final class ClassicProtocol {
     /// Removes a group that is being converted to another type. Pending requests fail with
     /// REBALANCE_IN_PROGRESS so that members rejoin. The caller adds the converted group in its
     /// place.
-    public void leaveToAnother(ClassicGroup group, CoordinatorResult result) {
+    public void removeForConversion(ClassicGroup group, CoordinatorResult result) {
         for (ClassicMember member : group.members()) {
-            Rebalances.answerJoin(
+            Rebalances.respondToJoin(
                     group,
                     member,
-                    JoinGroup.refusal(member.memberId(), ErrorCode.REBALANCE_IN_PROGRESS),
+                    JoinGroup.errorResponse(member.memberId(), ErrorCode.REBALANCE_IN_PROGRESS),
                     result);
-            Rebalances.answerSync(
+            Rebalances.respondToSync(
                     member,
                     new SyncGroupResponse().errorCode(ErrorCode.REBALANCE_IN_PROGRESS.code()),
                     result);
@@ -153,28 +154,29 @@ public final class ClassicProtocol {
     /// Creates a classic group from a converted group whose members all use the classic protocol.
     ///
     /// @param members at least one member; all must have a protocol in common
-    /// @param held the current assignments of the members that own something other than their
-    ///   target until they rejoin
+    /// @param currentAssignments the current assignments of the members that own something other
+    ///   than their target until they rejoin
     /// @param rebalances whether the members must rejoin because their current assignments differ
     ///   from the target
-    public void takeFromAnother(
+    public void createFromConversion(
             String groupId,
             int generation,
-            List<Membership> members,
-            Map<String, byte[]> held,
+            List<MemberSnapshot> members,
+            Map<String, byte[]> currentAssignments,
             boolean rebalances,
             CoordinatorResult result) {
         var group = new ClassicGroup(groupId, result.nowMs());
         group.restore(generation, members, result.nowMs());
         directory.put(group);
         result.appendWithoutReplay(ClassicRecords.group(group, group.assignments()));
-        result.whenCommitted((error, next) -> JoinGroup.dismissIfNotCommitted(group, error, next));
+        result.whenCommitted(
+                (error, next) -> JoinGroup.failMembersIfNotCommitted(group, error, next));
         for (ClassicMember member : group.members()) {
-            byte[] has = held.get(member.memberId());
-            if (has != null) {
-                member.assignment(has);
+            byte[] current = currentAssignments.get(member.memberId());
+            if (current != null) {
+                member.assignment(current);
             }
-            Sessions.extend(group, member, result);
+            ClassicSessions.extend(group, member, result);
         }
         if (rebalances) {
             this.rebalances.prepare(group, result);

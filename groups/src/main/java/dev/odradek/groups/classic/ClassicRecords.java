@@ -20,7 +20,7 @@ public final class ClassicRecords {
     ///
     /// @param assignments assignments by member ID, with an entry for every member
     static CoordinatorRecord group(ClassicGroup group, Map<String, byte[]> assignments) {
-        var value = head(group).protocol(group.protocolName()).leader(group.leaderId());
+        var value = baseValue(group).protocol(group.protocolName()).leader(group.leaderId());
         value.generation(group.generation());
         for (ClassicMember member : group.members()) {
             String protocolName = group.protocolName();
@@ -53,7 +53,7 @@ public final class ClassicRecords {
     static CoordinatorRecord empty(ClassicGroup group) {
         return record(
                 group.groupId(),
-                head(group).protocolType("").protocol(null).leader(null).generation(0));
+                baseValue(group).protocolType("").protocol(null).leader(null).generation(0));
     }
 
     static CoordinatorRecord tombstone(String groupId) {
@@ -91,11 +91,11 @@ public final class ClassicRecords {
             member.assignment(stored.assignment());
             group.add(member, value.protocolType(), null);
         }
-        group.learnSubscriptions();
+        group.computeSubscribedTopics();
         return group;
     }
 
-    private static GroupMetadataValue head(ClassicGroup group) {
+    private static GroupMetadataValue baseValue(ClassicGroup group) {
         return new GroupMetadataValue()
                 .protocolType(group.protocolType())
                 .currentStateTimestamp(group.stateSinceMs());

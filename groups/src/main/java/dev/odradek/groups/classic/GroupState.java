@@ -29,7 +29,7 @@ public enum GroupState {
         return wireName;
     }
 
-    boolean mayBecome(GroupState next) {
+    boolean canTransitionTo(GroupState next) {
         return switch (next) {
             case EMPTY, COMPLETING_REBALANCE -> this == PREPARING_REBALANCE;
             case PREPARING_REBALANCE ->

@@ -36,8 +36,8 @@ public final class JoinGroup {
             List<AssignmentProtocol> protocols,
             ResponseFuture<JoinGroupResponse> future,
             CoordinatorResult result) {
-        void refuse(String memberId, ErrorCode error) {
-            result.complete(future, refusal(memberId, error));
+        void reject(String memberId, ErrorCode error) {
+            result.complete(future, errorResponse(memberId, error));
         }
 
         ClassicMember.JoinOptions joinOptions() {
@@ -80,37 +80,40 @@ public final class JoinGroup {
                 var group = new ClassicGroup(request.groupId(), result.nowMs());
                 if (!isUnknownMember) {
                     result.complete(
-                            future, refusal(request.memberId(), ErrorCode.UNKNOWN_MEMBER_ID));
+                            future, errorResponse(request.memberId(), ErrorCode.UNKNOWN_MEMBER_ID));
                 } else if (!group.supports(request.protocolType(), protocols)) {
-                    result.complete(future, refusal("", ErrorCode.INCONSISTENT_GROUP_PROTOCOL));
+                    result.complete(
+                            future, errorResponse("", ErrorCode.INCONSISTENT_GROUP_PROTOCOL));
                 } else {
                     directory.put(group);
                     join(new Join(client, group, request, protocols, future, result));
                     result.appendWithoutReplay(ClassicRecords.empty(group));
                     result.whenCommitted(
-                            (error, next) -> dismissIfNotCommitted(group, error, next));
+                            (error, next) -> failMembersIfNotCommitted(group, error, next));
                 }
             }
-            default -> result.complete(future, refusal("", ErrorCode.INCONSISTENT_GROUP_PROTOCOL));
+            default ->
+                    result.complete(
+                            future, errorResponse("", ErrorCode.INCONSISTENT_GROUP_PROTOCOL));
         }
     }
 
-    static JoinGroupResponse refusal(String memberId, ErrorCode error) {
+    static JoinGroupResponse errorResponse(String memberId, ErrorCode error) {
         return new JoinGroupResponse().memberId(memberId).errorCode(error.code());
     }
 
     private void join(Join join) {
         ClassicGroup group = join.group();
         String memberId = join.request().memberId();
-        if (!hasRoom(group, knownMember(group, join.request()))) {
+        if (!canAccept(group, knownMember(group, join.request()))) {
             group.remove(memberId);
-            join.refuse("", ErrorCode.GROUP_MAX_SIZE_REACHED);
+            join.reject("", ErrorCode.GROUP_MAX_SIZE_REACHED);
             // The rebalance may have been waiting for this member only.
-            rebalances.completeJoinIfAllCame(group, join.result());
+            rebalances.completeJoinIfAllJoined(group, join.result());
         } else if (group.isIn(GroupState.DEAD)) {
-            join.refuse(memberId, ErrorCode.COORDINATOR_NOT_AVAILABLE);
+            join.reject(memberId, ErrorCode.COORDINATOR_NOT_AVAILABLE);
         } else if (!group.supports(join.request().protocolType(), join.protocols())) {
-            join.refuse(memberId, ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+            join.reject(memberId, ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
         } else if (memberId.isEmpty()) {
             joinWithoutId(join);
         } else {
@@ -121,20 +124,21 @@ public final class JoinGroup {
     private void joinWithoutId(Join join) {
         ClassicGroup group = join.group();
         String instanceId = join.request().groupInstanceId();
-        String stem = instanceId != null ? instanceId : join.client().clientId();
-        String newMemberId = stem + "-" + memberIdSuffix.get();
+        String prefix = instanceId != null ? instanceId : join.client().clientId();
+        String newMemberId = prefix + "-" + memberIdSuffix.get();
         if (instanceId != null) {
             String holder = group.memberIdOfInstance(instanceId);
             ClassicMember old = holder == null ? null : group.member(holder);
             if (old != null) {
-                takeOver(join, old, newMemberId);
+                replaceStaticMember(join, old, newMemberId);
             } else {
                 add(join, newMemberId);
             }
         } else if (join.client().apiVersion() >= MEMBER_ID_REQUIRED_SINCE) {
             group.addPendingJoin(newMemberId);
-            Sessions.extend(group, newMemberId, join.request().sessionTimeoutMs(), join.result());
-            join.refuse(newMemberId, ErrorCode.MEMBER_ID_REQUIRED);
+            ClassicSessions.extend(
+                    group, newMemberId, join.request().sessionTimeoutMs(), join.result());
+            join.reject(newMemberId, ErrorCode.MEMBER_ID_REQUIRED);
         } else {
             add(join, newMemberId);
         }
@@ -147,7 +151,7 @@ public final class JoinGroup {
         if (group.isPendingJoin(memberId)) {
             if (instanceId != null) {
                 // Pending IDs are only issued to dynamic members.
-                join.refuse(memberId, ErrorCode.UNKNOWN_MEMBER_ID);
+                join.reject(memberId, ErrorCode.UNKNOWN_MEMBER_ID);
             } else {
                 add(join, memberId);
             }
@@ -156,7 +160,7 @@ public final class JoinGroup {
         ErrorCode error = group.checkMember(memberId, instanceId);
         ClassicMember member = group.member(memberId);
         if (error != ErrorCode.NONE || member == null) {
-            join.refuse(memberId, error == ErrorCode.NONE ? ErrorCode.UNKNOWN_MEMBER_ID : error);
+            join.reject(memberId, error == ErrorCode.NONE ? ErrorCode.UNKNOWN_MEMBER_ID : error);
             return;
         }
         boolean isUnchanged = member.joinOptions().protocols().equals(join.protocols());
@@ -165,7 +169,8 @@ public final class JoinGroup {
             // An unchanged request means that the member missed the response, so resend it.
             case COMPLETING_REBALANCE -> {
                 if (isUnchanged) {
-                    join.result().complete(join.future(), Rebalances.joined(group, member, false));
+                    join.result()
+                            .complete(join.future(), Rebalances.joinResponse(group, member, false));
                 } else {
                     rejoin(join, member);
                 }
@@ -174,12 +179,13 @@ public final class JoinGroup {
             // partition count.
             case STABLE -> {
                 if (isUnchanged && !group.isLeader(memberId)) {
-                    join.result().complete(join.future(), Rebalances.joined(group, member, false));
+                    join.result()
+                            .complete(join.future(), Rebalances.joinResponse(group, member, false));
                 } else {
                     rejoin(join, member);
                 }
             }
-            case EMPTY, DEAD -> join.refuse(memberId, ErrorCode.UNKNOWN_MEMBER_ID);
+            case EMPTY, DEAD -> join.reject(memberId, ErrorCode.UNKNOWN_MEMBER_ID);
         }
     }
 
@@ -199,47 +205,47 @@ public final class JoinGroup {
             group.newMemberAdded(true);
         }
         group.add(member, request.protocolType(), join.future());
-        Sessions.extend(
+        ClassicSessions.extend(
                 group, memberId, ClassicGroupSettings.NEW_MEMBER_JOIN_TIMEOUT_MS, join.result());
         rebalances.advance(group, join.result());
     }
 
     private void rejoin(Join join, ClassicMember member) {
         // Complete any earlier JoinGroup that this member abandoned.
-        Rebalances.answerJoin(
+        Rebalances.respondToJoin(
                 join.group(),
                 member,
-                refusal(member.memberId(), ErrorCode.REBALANCE_IN_PROGRESS),
+                errorResponse(member.memberId(), ErrorCode.REBALANCE_IN_PROGRESS),
                 join.result());
         join.group().update(member, join.joinOptions(), join.future());
         rebalances.advance(join.group(), join.result());
     }
 
     /// Handles a static member that rejoins under a new member ID, and fences the old ID.
-    private void takeOver(Join join, ClassicMember old, String newMemberId) {
+    private void replaceStaticMember(Join join, ClassicMember old, String newMemberId) {
         ClassicGroup group = join.group();
         CoordinatorResult result = join.result();
         String leaderBefore = group.leaderId();
         ClassicMember.JoinOptions optionsBefore = old.joinOptions();
         fence(group, old, result);
-        Sessions.end(group, old.memberId(), result);
+        ClassicSessions.cancel(group, old.memberId(), result);
         ClassicMember member = group.replace(old, newMemberId);
-        Sessions.extend(group, member, result);
+        ClassicSessions.extend(group, member, result);
         group.update(member, join.joinOptions(), join.future());
         switch (group.state()) {
             case STABLE -> {
                 String protocol = group.selectProtocol();
                 if (protocol.equals(group.protocolName())
                         && !changesTopics(join, optionsBefore.protocols(), protocol)) {
-                    persistTakeOver(join, old.memberId(), optionsBefore, member, leaderBefore);
+                    persistReplacement(join, old.memberId(), optionsBefore, member, leaderBefore);
                 } else {
                     rebalances.prepare(group, result);
                 }
             }
             // The leader may be computing an assignment for the old member ID.
             case COMPLETING_REBALANCE -> rebalances.prepare(group, result);
-            case PREPARING_REBALANCE -> rebalances.completeJoinIfAllCame(group, result);
-            case EMPTY, DEAD -> join.refuse("", ErrorCode.UNKNOWN_MEMBER_ID);
+            case PREPARING_REBALANCE -> rebalances.completeJoinIfAllJoined(group, result);
+            case EMPTY, DEAD -> join.reject("", ErrorCode.UNKNOWN_MEMBER_ID);
         }
     }
 
@@ -255,7 +261,7 @@ public final class JoinGroup {
         return topicsBefore != null && topics != null && !topics.equals(topicsBefore);
     }
 
-    private void persistTakeOver(
+    private void persistReplacement(
             Join join,
             String oldMemberId,
             ClassicMember.JoinOptions optionsBefore,
@@ -275,36 +281,40 @@ public final class JoinGroup {
                         }
                         group.update(member, optionsBefore, member.join());
                         if (!member.awaitsJoin() && member.sync() == null) {
-                            Sessions.end(group, member.memberId(), next);
-                            Sessions.extend(group, group.replace(member, oldMemberId), next);
+                            ClassicSessions.cancel(group, member.memberId(), next);
+                            ClassicSessions.extend(group, group.replace(member, oldMemberId), next);
                         }
                     } else if (join.client().apiVersion() >= SKIP_ASSIGNMENT_SINCE) {
-                        boolean leads = group.isLeader(member.memberId());
-                        Rebalances.answerJoin(
-                                group, member, Rebalances.joined(group, member, leads), next);
+                        boolean isLeader = group.isLeader(member.memberId());
+                        Rebalances.respondToJoin(
+                                group,
+                                member,
+                                Rebalances.joinResponse(group, member, isLeader),
+                                next);
                     } else {
                         // Reporting the old member ID as the leader keeps the client from computing
                         // an assignment.
                         var response =
-                                Rebalances.joined(
+                                Rebalances.joinResponse(
                                         group, member.memberId(), new ArrayList<>(), false);
                         response.leader(leaderBefore == null ? "" : leaderBefore);
-                        Rebalances.answerJoin(group, member, response, next);
+                        Rebalances.respondToJoin(group, member, response, next);
                     }
                 });
     }
 
     private static void fence(ClassicGroup group, ClassicMember old, CoordinatorResult result) {
-        Rebalances.answerJoin(
-                group, old, refusal(old.memberId(), ErrorCode.FENCED_INSTANCE_ID), result);
-        Rebalances.answerSync(
+        Rebalances.respondToJoin(
+                group, old, errorResponse(old.memberId(), ErrorCode.FENCED_INSTANCE_ID), result);
+        Rebalances.respondToSync(
                 old,
                 new SyncGroupResponse().errorCode(ErrorCode.FENCED_INSTANCE_ID.code()),
                 result);
     }
 
     /// Fails the pending joins and ends the sessions of a group whose record could not be written.
-    static void dismissIfNotCommitted(ClassicGroup group, ErrorCode error, CoordinatorResult next) {
+    static void failMembersIfNotCommitted(
+            ClassicGroup group, ErrorCode error, CoordinatorResult next) {
         if (error == ErrorCode.NONE) {
             return;
         }
@@ -314,7 +324,7 @@ public final class JoinGroup {
                 group.awaitJoin(member, null);
                 join.fail(error);
             }
-            Sessions.end(group, member.memberId(), next);
+            ClassicSessions.cancel(group, member.memberId(), next);
         }
     }
 
@@ -330,7 +340,7 @@ public final class JoinGroup {
 
     /// Returns whether the group can accept the member. During the join phase only members that
     /// have rejoined count, so the last ones are rejected if the maximum size was lowered.
-    private boolean hasRoom(ClassicGroup group, @Nullable ClassicMember member) {
+    private boolean canAccept(ClassicGroup group, @Nullable ClassicMember member) {
         return switch (group.state()) {
             case EMPTY, DEAD -> true;
             case PREPARING_REBALANCE ->

@@ -44,7 +44,7 @@ public final class LeaveGroup {
         if (group != null && anyLeft) {
             switch (group.state()) {
                 case STABLE, COMPLETING_REBALANCE -> rebalances.advance(group, result);
-                case PREPARING_REBALANCE -> rebalances.completeJoinIfAllCame(group, result);
+                case PREPARING_REBALANCE -> rebalances.completeJoinIfAllJoined(group, result);
                 case EMPTY, DEAD -> {}
             }
         }
@@ -59,13 +59,13 @@ public final class LeaveGroup {
             memberId = holder == null ? "" : holder;
         } else if (group.isPendingJoin(memberId)) {
             group.remove(memberId);
-            Sessions.end(group, memberId, result);
+            ClassicSessions.cancel(group, memberId, result);
             return ErrorCode.NONE;
         }
         ErrorCode error = group.checkMember(memberId, instanceId);
         ClassicMember member = group.member(memberId);
         if (error == ErrorCode.NONE && member != null) {
-            rebalances.drop(group, member, result);
+            rebalances.removeMember(group, member, result);
         }
         return error;
     }

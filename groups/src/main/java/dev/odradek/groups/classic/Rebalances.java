@@ -22,10 +22,10 @@ final class Rebalances {
     /// Handles a membership change: starts a rebalance, or completes the join phase of the current
     /// one if all members have now joined.
     void advance(ClassicGroup group, CoordinatorResult result) {
-        if (group.state().mayBecome(GroupState.PREPARING_REBALANCE)) {
+        if (group.state().canTransitionTo(GroupState.PREPARING_REBALANCE)) {
             prepare(group, result);
         } else {
-            completeJoinIfAllCame(group, result);
+            completeJoinIfAllJoined(group, result);
         }
     }
 
@@ -33,15 +33,15 @@ final class Rebalances {
     void prepare(ClassicGroup group, CoordinatorResult result) {
         if (group.isIn(GroupState.COMPLETING_REBALANCE)) {
             group.members().forEach(member -> member.assignment(ClassicMember.NO_ASSIGNMENT));
-            handOut(group, ErrorCode.REBALANCE_IN_PROGRESS, result);
+            completePendingSyncs(group, ErrorCode.REBALANCE_IN_PROGRESS, result);
         }
         group.assigning(false);
         group.pendingSync().clear();
         result.cancel(new ClassicTimer.Sync(group.groupId()));
 
-        boolean isFirst = group.isEmpty();
-        group.become(GroupState.PREPARING_REBALANCE, result.nowMs());
-        if (isFirst) {
+        boolean isInitial = group.isEmpty();
+        group.transitionTo(GroupState.PREPARING_REBALANCE, result.nowMs());
+        if (isInitial) {
             int delayMs = settings.initialRebalanceDelayMs();
             group.initialWait(delayMs, Math.max(group.rebalanceTimeoutMs() - delayMs, 0));
             result.schedule(new ClassicTimer.Join(group.groupId()), delayMs);
@@ -52,9 +52,9 @@ final class Rebalances {
         }
     }
 
-    void completeJoinIfAllCame(ClassicGroup group, CoordinatorResult result) {
-        boolean isFirst = group.previousState() == GroupState.EMPTY;
-        if (group.isIn(GroupState.PREPARING_REBALANCE) && !isFirst && group.allJoined()) {
+    void completeJoinIfAllJoined(ClassicGroup group, CoordinatorResult result) {
+        boolean isInitial = group.previousState() == GroupState.EMPTY;
+        if (group.isIn(GroupState.PREPARING_REBALANCE) && !isInitial && group.allJoined()) {
             completeJoin(group, result);
         }
     }
@@ -64,9 +64,9 @@ final class Rebalances {
         if (!group.isIn(GroupState.PREPARING_REBALANCE)) {
             return;
         }
-        boolean isFirst = group.previousState() == GroupState.EMPTY;
+        boolean isInitial = group.previousState() == GroupState.EMPTY;
         int remainingMs = group.initialRemainingMs();
-        if (isFirst && group.newMemberAdded() && remainingMs != 0) {
+        if (isInitial && group.newMemberAdded() && remainingMs != 0) {
             // Members are still joining, so extend the delay, up to the rebalance timeout.
             group.newMemberAdded(false);
             int delayMs = Math.min(settings.initialRebalanceDelayMs(), remainingMs);
@@ -85,12 +85,14 @@ final class Rebalances {
         group.initialWait(0, 0);
         for (ClassicMember member : List.copyOf(group.members())) {
             if (!member.awaitsJoin() && !member.isStatic()) {
-                tell(
+                logRemoval(
                         group,
                         member,
-                        "it did not rejoin within the rebalance timeout of " + group.rebalanceTimeoutMs() + " ms",
+                        "it did not rejoin within the rebalance timeout of "
+                                + group.rebalanceTimeoutMs()
+                                + " ms",
                         result);
-                drop(group, member, result);
+                removeMember(group, member, result);
             }
         }
         if (!group.electJoinedLeader() && group.size() > 0) {
@@ -104,8 +106,8 @@ final class Rebalances {
             return;
         }
         for (ClassicMember member : group.members()) {
-            answerJoin(group, member, joined(group, member, false), result);
-            Sessions.extend(group, member, result);
+            respondToJoin(group, member, joinResponse(group, member, false), result);
+            ClassicSessions.extend(group, member, result);
             member.isNew(false);
             group.pendingSync().add(member.memberId());
         }
@@ -122,12 +124,14 @@ final class Rebalances {
         for (String memberId : List.copyOf(group.pendingSync())) {
             ClassicMember member = group.member(memberId);
             if (member != null) {
-                tell(
+                logRemoval(
                         group,
                         member,
-                        "it did not send SyncGroup within the rebalance timeout of " + group.rebalanceTimeoutMs() + " ms",
+                        "it did not send SyncGroup within the rebalance timeout of "
+                                + group.rebalanceTimeoutMs()
+                                + " ms",
                         result);
-                drop(group, member, result);
+                removeMember(group, member, result);
             }
         }
         prepare(group, result);
@@ -142,15 +146,17 @@ final class Rebalances {
             return;
         }
         ClassicMember member = group.member(memberId);
-        if (member == null || member.isKeptWaiting()) {
+        if (member == null || member.isAwaitingResponse()) {
             return;
         }
-        tell(
+        logRemoval(
                 group,
                 member,
-                "no heartbeat within the session timeout of " + member.joinOptions().sessionTimeoutMs() + " ms",
+                "no heartbeat within the session timeout of "
+                        + member.joinOptions().sessionTimeoutMs()
+                        + " ms",
                 result);
-        drop(group, member, result);
+        removeMember(group, member, result);
         if (group.isIn(GroupState.STABLE) || group.isIn(GroupState.COMPLETING_REBALANCE)) {
             advance(group, result);
         } else {
@@ -158,25 +164,33 @@ final class Rebalances {
         }
     }
 
-    private static void tell(
+    private static void logRemoval(
             ClassicGroup group, ClassicMember member, String reason, CoordinatorResult result) {
-        result.tell(
-                "Member " + member.memberId() + " in group " + group.groupId() + " has failed and was removed (host " + member.identity().clientHost() + "): " + reason);
+        result.log(
+                "Member "
+                        + member.memberId()
+                        + " in group "
+                        + group.groupId()
+                        + " has failed and was removed (host "
+                        + member.identity().clientHost()
+                        + "): "
+                        + reason);
     }
 
     /// Removes a member and fails its pending requests.
-    void drop(ClassicGroup group, ClassicMember member, CoordinatorResult result) {
-        answerJoin(group, member, JoinGroup.refusal("", ErrorCode.UNKNOWN_MEMBER_ID), result);
-        answerSync(
+    void removeMember(ClassicGroup group, ClassicMember member, CoordinatorResult result) {
+        respondToJoin(
+                group, member, JoinGroup.errorResponse("", ErrorCode.UNKNOWN_MEMBER_ID), result);
+        respondToSync(
                 member,
                 new SyncGroupResponse().errorCode(ErrorCode.UNKNOWN_MEMBER_ID.code()),
                 result);
-        Sessions.end(group, member.memberId(), result);
+        ClassicSessions.cancel(group, member.memberId(), result);
         group.remove(member.memberId());
     }
 
     /// Completes all pending SyncGroup requests with the assignment, or with `error`.
-    void handOut(ClassicGroup group, ErrorCode error, CoordinatorResult result) {
+    void completePendingSyncs(ClassicGroup group, ErrorCode error, CoordinatorResult result) {
         for (ClassicMember member : group.members()) {
             var response =
                     new SyncGroupResponse().errorCode(error.code()).assignment(member.assignment());
@@ -184,15 +198,15 @@ final class Rebalances {
                 response.protocolType(group.protocolTypeOrNull())
                         .protocolName(group.protocolName());
             }
-            if (answerSync(member, response, result)) {
+            if (respondToSync(member, response, result)) {
                 // The session timer may have fired, and been ignored, while the request was
                 // pending.
-                Sessions.extend(group, member, result);
+                ClassicSessions.extend(group, member, result);
             }
         }
     }
 
-    static void answerJoin(
+    static void respondToJoin(
             ClassicGroup group,
             ClassicMember member,
             JoinGroupResponse response,
@@ -204,7 +218,7 @@ final class Rebalances {
         }
     }
 
-    static boolean answerSync(
+    static boolean respondToSync(
             ClassicMember member, SyncGroupResponse response, CoordinatorResult result) {
         ResponseFuture<SyncGroupResponse> sync = member.sync();
         if (sync == null) {
@@ -217,16 +231,16 @@ final class Rebalances {
 
     /// Builds the JoinGroup response for a member of the current generation. Only the leader
     /// receives the member list.
-    static JoinGroupResponse joined(
+    static JoinGroupResponse joinResponse(
             ClassicGroup group, ClassicMember member, boolean skipAssignment) {
-        return joined(
+        return joinResponse(
                 group,
                 member.memberId(),
-                group.isLeader(member.memberId()) ? roster(group) : new ArrayList<>(),
+                group.isLeader(member.memberId()) ? memberList(group) : new ArrayList<>(),
                 skipAssignment);
     }
 
-    static JoinGroupResponse joined(
+    static JoinGroupResponse joinResponse(
             ClassicGroup group,
             String memberId,
             List<JoinGroupResponse.JoinGroupResponseMember> members,
@@ -242,11 +256,11 @@ final class Rebalances {
                 .skipAssignment(skipAssignment);
     }
 
-    private static List<JoinGroupResponse.JoinGroupResponseMember> roster(ClassicGroup group) {
-        var roster = new ArrayList<JoinGroupResponse.JoinGroupResponseMember>(group.size());
+    private static List<JoinGroupResponse.JoinGroupResponseMember> memberList(ClassicGroup group) {
+        var memberList = new ArrayList<JoinGroupResponse.JoinGroupResponseMember>(group.size());
         String protocolName = group.protocolName();
         for (ClassicMember member : group.members()) {
-            roster.add(
+            memberList.add(
                     new JoinGroupResponse.JoinGroupResponseMember()
                             .memberId(member.memberId())
                             .groupInstanceId(member.instanceId())
@@ -255,7 +269,7 @@ final class Rebalances {
                                             ? ClassicMember.NO_ASSIGNMENT
                                             : member.metadata(protocolName)));
         }
-        return roster;
+        return memberList;
     }
 
     private void completeJoinIfLastMissing(ClassicGroup group, CoordinatorResult result) {

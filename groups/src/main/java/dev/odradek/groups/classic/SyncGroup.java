@@ -30,32 +30,33 @@ public final class SyncGroup {
             ResponseFuture<SyncGroupResponse> future,
             CoordinatorResult result) {
         if (!(directory.get(request.groupId()) instanceof ClassicGroup group) || group.isEmpty()) {
-            result.complete(future, refusal(ErrorCode.UNKNOWN_MEMBER_ID));
+            result.complete(future, errorResponse(ErrorCode.UNKNOWN_MEMBER_ID));
             return;
         }
         ErrorCode error = check(group, request);
         ClassicMember member = group.member(request.memberId());
         if (error != ErrorCode.NONE || member == null) {
-            result.complete(future, refusal(error));
+            result.complete(future, errorResponse(error));
             return;
         }
         switch (group.state()) {
             case PREPARING_REBALANCE, EMPTY, DEAD ->
-                    result.complete(future, refusal(ErrorCode.REBALANCE_IN_PROGRESS));
+                    result.complete(future, errorResponse(ErrorCode.REBALANCE_IN_PROGRESS));
             case COMPLETING_REBALANCE -> {
                 // Complete any earlier SyncGroup that this member abandoned.
-                Rebalances.answerSync(member, refusal(ErrorCode.REBALANCE_IN_PROGRESS), result);
+                Rebalances.respondToSync(
+                        member, errorResponse(ErrorCode.REBALANCE_IN_PROGRESS), result);
                 member.sync(future);
-                cameToSync(group, member, result);
+                markSynced(group, member, result);
                 if (group.isLeader(member.memberId()) && !group.isAssigning()) {
                     assign(group, request, result);
                 }
             }
             case STABLE -> {
-                cameToSync(group, member, result);
+                markSynced(group, member, result);
                 // Kafka omits this, so it can expire a member that has just received its
                 // assignment.
-                Sessions.extend(group, member, result);
+                ClassicSessions.extend(group, member, result);
                 result.complete(
                         future,
                         new SyncGroupResponse()
@@ -94,17 +95,17 @@ public final class SyncGroup {
                 member.assignment(
                         assignments.getOrDefault(member.memberId(), ClassicMember.NO_ASSIGNMENT));
             }
-            rebalances.handOut(group, ErrorCode.NONE, next);
-            group.become(GroupState.STABLE, next.nowMs());
+            rebalances.completePendingSyncs(group, ErrorCode.NONE, next);
+            group.transitionTo(GroupState.STABLE, next.nowMs());
             onRebalanced.run();
         } else {
             group.members().forEach(member -> member.assignment(ClassicMember.NO_ASSIGNMENT));
-            rebalances.handOut(group, error, next);
+            rebalances.completePendingSyncs(group, error, next);
             rebalances.prepare(group, next);
         }
     }
 
-    private static void cameToSync(
+    private static void markSynced(
             ClassicGroup group, ClassicMember member, CoordinatorResult result) {
         group.pendingSync().remove(member.memberId());
         if (group.pendingSync().isEmpty()) {
@@ -130,11 +131,11 @@ public final class SyncGroup {
     }
 
     /// Returns whether both values are non-null and different.
-    private static boolean differs(@Nullable String asked, @Nullable String agreed) {
-        return asked != null && agreed != null && !asked.equals(agreed);
+    private static boolean differs(@Nullable String requested, @Nullable String selected) {
+        return requested != null && selected != null && !requested.equals(selected);
     }
 
-    private static SyncGroupResponse refusal(ErrorCode error) {
+    private static SyncGroupResponse errorResponse(ErrorCode error) {
         return new SyncGroupResponse().errorCode(error.code());
     }
 }

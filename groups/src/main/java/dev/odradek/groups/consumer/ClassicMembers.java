@@ -65,21 +65,21 @@ public final class ClassicMembers {
 
     // JoinGroup
 
-    /// @param q a request for a consumer group that has members
+    /// @param request a request for a consumer group that has members
     public void join(
             ClientContext client,
-            JoinGroupRequest q,
+            JoinGroupRequest request,
             ResponseFuture<JoinGroupResponse> future,
             CoordinatorResult result) {
-        ConsumerGroup group = group(q.groupId());
-        ErrorCode error = checkJoin(group, q);
+        ConsumerGroup group = group(request.groupId());
+        ErrorCode error = checkJoin(group, request);
         if (error != ErrorCode.NONE) {
             result.complete(future, new JoinGroupResponse().errorCode(error.code()));
             return;
         }
-        String memberId = q.memberId().isEmpty() ? newMemberId.get() : q.memberId();
-        if (q.memberId().isEmpty()
-                && q.groupInstanceId() == null
+        String memberId = request.memberId().isEmpty() ? newMemberId.get() : request.memberId();
+        if (request.memberId().isEmpty()
+                && request.groupInstanceId() == null
                 && client.apiVersion() >= MEMBER_ID_REQUIRED_SINCE) {
             result.complete(
                     future,
@@ -89,7 +89,7 @@ public final class ClassicMembers {
             return;
         }
         ConsumerProtocolSubscription subscription =
-                EmbeddedProtocol.subscription(q.protocols().getFirst().metadata());
+                EmbeddedProtocol.subscription(request.protocols().getFirst().metadata());
         if (subscription == null) {
             result.complete(
                     future,
@@ -97,39 +97,41 @@ public final class ClassicMembers {
                             .errorCode(ErrorCode.INCONSISTENT_GROUP_PROTOCOL.code()));
             return;
         }
-        ConsumerMember joined = join(group, client, q, memberId, subscription, result);
+        ConsumerMember joined = join(group, client, request, memberId, subscription, result);
         result.complete(
                 future,
                 new JoinGroupResponse()
                         .memberId(memberId)
                         .generationId(joined.epoch())
                         .protocolType(ClassicGroup.CONSUMER_PROTOCOL_TYPE)
-                        .protocolName(q.protocols().getFirst().name()));
+                        .protocolName(request.protocols().getFirst().name()));
     }
 
-    private ErrorCode checkJoin(ConsumerGroup group, JoinGroupRequest q) {
+    private ErrorCode checkJoin(ConsumerGroup group, JoinGroupRequest request) {
         if (settings.migrationPolicy() == MigrationPolicy.DISABLED) {
             return ErrorCode.INCONSISTENT_GROUP_PROTOCOL;
         }
         boolean isNew =
-                group.member(q.memberId()) == null && group.instance(q.groupInstanceId()) == null;
+                group.member(request.memberId()) == null
+                        && group.staticMember(request.groupInstanceId()) == null;
         if (isNew && group.memberCount() >= settings.maxSize()) {
             return ErrorCode.GROUP_MAX_SIZE_REACHED;
         }
         boolean isSupported =
-                ClassicGroup.CONSUMER_PROTOCOL_TYPE.equals(q.protocolType())
-                        && q.protocols().stream().anyMatch(p -> isKnownToAll(group, p.name()));
+                ClassicGroup.CONSUMER_PROTOCOL_TYPE.equals(request.protocolType())
+                        && request.protocols().stream()
+                                .anyMatch(p -> isSupportedByAll(group, p.name()));
         if (!isSupported) {
             return ErrorCode.INCONSISTENT_GROUP_PROTOCOL;
         }
-        return q.groupInstanceId() == null || q.memberId().isEmpty()
+        return request.groupInstanceId() == null || request.memberId().isEmpty()
                 ? ErrorCode.NONE
-                : check(group, q.memberId(), q.groupInstanceId());
+                : check(group, request.memberId(), request.groupInstanceId());
     }
 
     /// Returns whether all classic members support the protocol, so that it can be used after a
     /// downgrade.
-    private static boolean isKnownToAll(ConsumerGroup group, String protocol) {
+    private static boolean isSupportedByAll(ConsumerGroup group, String protocol) {
         for (ConsumerMember member : group.members()) {
             ClassicMemberMetadata classic = member.profile().classic();
             if (classic != null
@@ -144,24 +146,24 @@ public final class ClassicMembers {
     private ConsumerMember join(
             ConsumerGroup group,
             ClientContext client,
-            JoinGroupRequest q,
+            JoinGroupRequest request,
             String memberId,
             ConsumerProtocolSubscription subscription,
             CoordinatorResult result) {
         TopicsView view = topics.get();
-        ConsumerMember holder = group.instance(q.groupInstanceId());
+        ConsumerMember holder = group.staticMember(request.groupInstanceId());
         ConsumerMember before = group.member(memberId);
         if (holder != null && !holder.memberId().equals(memberId)) {
             before = members.replace(group, holder, memberId, result);
         } else if (before == null) {
             before = ConsumerMember.unknown(memberId);
         }
-        MemberProfile profile = profile(before.profile(), client, q, subscription);
+        MemberProfile profile = profile(before.profile(), client, request, subscription);
         boolean subscriptionChanged = members.update(group, before, profile, client, view, result);
         Set<TopicPartitionId> owned = EmbeddedProtocol.owned(subscription, view);
 
         List<ConsumerMember> all = List.copyOf(group.members());
-        if (holder != null && !holder.speaksClassic() && migration.isDowngradeDue(all)) {
+        if (holder != null && !holder.usesClassicProtocol() && migration.isDowngradeDue(all)) {
             // This member replaced the last member that used the consumer protocol.
             GroupEpochs epochs = group.epochs();
             ConsumerMember member = member(group, memberId);
@@ -172,7 +174,7 @@ public final class ClassicMembers {
             boolean rebalances =
                     !group.members().stream()
                             .allMatch(each -> each.current().isReconciledTo(epochs.group()));
-            members.awaitAgainUnlessCommitted(group.groupId(), result);
+            members.restartTimersOnFailure(group.groupId(), result);
             migration.downgrade(group, List.copyOf(group.members()), rebalances, view, result);
             return member;
         }
@@ -180,7 +182,7 @@ public final class ClassicMembers {
         ConsumerMember joined =
                 members.reconcile(
                         group, member(group, memberId), subscriptionChanged, owned, view, result);
-        group.toldToJoin().remove(memberId);
+        group.pendingRejoin().remove(memberId);
         result.cancel(MemberTimer.of(MemberTimer.Kind.JOIN, group, memberId));
         MemberTimers.awaitHeartbeat(
                 group, joined.memberId(), settings.sessionTimeoutMs(group, joined), result);
@@ -193,41 +195,45 @@ public final class ClassicMembers {
     private static MemberProfile profile(
             MemberProfile before,
             ClientContext client,
-            JoinGroupRequest q,
+            JoinGroupRequest request,
             ConsumerProtocolSubscription subscription) {
         var protocols = new ArrayList<AssignmentProtocol>();
-        q.protocols().forEach(p -> protocols.add(new AssignmentProtocol(p.name(), p.metadata())));
+        request.protocols()
+                .forEach(p -> protocols.add(new AssignmentProtocol(p.name(), p.metadata())));
         String rackId = Migration.rack(subscription);
         return new MemberProfile(
-                q.groupInstanceId() == null ? before.instanceId() : q.groupInstanceId(),
+                request.groupInstanceId() == null ? before.instanceId() : request.groupInstanceId(),
                 rackId == null ? before.rackId() : rackId,
                 client.clientId(),
                 client.clientHost(),
-                client.apiVersion() == 0 ? q.sessionTimeoutMs() : q.rebalanceTimeoutMs(),
+                client.apiVersion() == 0
+                        ? request.sessionTimeoutMs()
+                        : request.rebalanceTimeoutMs(),
                 new HashSet<>(subscription.topics()),
                 "",
                 before.serverAssignor(),
-                Migration.classicSide(q.sessionTimeoutMs(), protocols));
+                Migration.classicMetadata(request.sessionTimeoutMs(), protocols));
     }
 
     // SyncGroup
 
-    /// @param q a request for a consumer group that has members
+    /// @param request a request for a consumer group that has members
     public void sync(
-            SyncGroupRequest q,
+            SyncGroupRequest request,
             ResponseFuture<SyncGroupResponse> future,
             CoordinatorResult result) {
-        ConsumerGroup group = group(q.groupId());
-        ErrorCode error = check(group, q.memberId(), q.groupInstanceId(), q.generationId());
-        ConsumerMember member = group.member(q.memberId());
+        ConsumerGroup group = group(request.groupId());
+        ErrorCode error =
+                check(group, request.memberId(), request.groupInstanceId(), request.generationId());
+        ConsumerMember member = group.member(request.memberId());
         ClassicMemberMetadata classic = member == null ? null : member.profile().classic();
         if (error != ErrorCode.NONE || member == null || classic == null) {
             result.complete(future, new SyncGroupResponse().errorCode(error.code()));
             return;
         }
         ClassicProtocol protocol = classic.supportedProtocols().getFirst();
-        if (isOther(q.protocolType(), ClassicGroup.CONSUMER_PROTOCOL_TYPE)
-                || isOther(q.protocolName(), protocol.name())) {
+        if (differs(request.protocolType(), ClassicGroup.CONSUMER_PROTOCOL_TYPE)
+                || differs(request.protocolName(), protocol.name())) {
             result.complete(
                     future,
                     new SyncGroupResponse()
@@ -250,8 +256,8 @@ public final class ClassicMembers {
         result.complete(
                 future,
                 new SyncGroupResponse()
-                        .protocolType(q.protocolType())
-                        .protocolName(q.protocolName())
+                        .protocolType(request.protocolType())
+                        .protocolName(request.protocolName())
                         .assignment(
                                 EmbeddedProtocol.assignment(
                                         member.current().assigned().keySet(),
@@ -259,22 +265,23 @@ public final class ClassicMembers {
                                         topics.get())));
     }
 
-    private static boolean isOther(@Nullable String asked, String own) {
-        return asked != null && !asked.equals(own);
+    private static boolean differs(@Nullable String requested, String expected) {
+        return requested != null && !requested.equals(expected);
     }
 
     // Heartbeat
 
-    /// @param q a request for a consumer group that has members
-    public HeartbeatResponse heartbeat(HeartbeatRequest q, CoordinatorResult result) {
-        ConsumerGroup group = group(q.groupId());
-        ErrorCode error = check(group, q.memberId(), q.groupInstanceId(), q.generationId());
-        ConsumerMember member = group.member(q.memberId());
+    /// @param request a request for a consumer group that has members
+    public HeartbeatResponse heartbeat(HeartbeatRequest request, CoordinatorResult result) {
+        ConsumerGroup group = group(request.groupId());
+        ErrorCode error =
+                check(group, request.memberId(), request.groupInstanceId(), request.generationId());
+        ConsumerMember member = group.member(request.memberId());
         if (error == ErrorCode.NONE && member != null) {
             MemberTimers.awaitHeartbeat(
                     group, member.memberId(), settings.sessionTimeoutMs(group, member), result);
             members.assignForClassicMembers(group, result);
-            if (mustJoin(group, member)) {
+            if (mustRejoin(group, member)) {
                 awaitJoin(group, member, result);
                 error = ErrorCode.REBALANCE_IN_PROGRESS;
             }
@@ -284,16 +291,16 @@ public final class ClassicMembers {
 
     /// Returns whether there is a newer assignment, the member must revoke partitions, or the
     /// partitions that it is waiting for have been released.
-    private static boolean mustJoin(ConsumerGroup group, ConsumerMember member) {
+    private static boolean mustRejoin(ConsumerGroup group, ConsumerMember member) {
         return member.epoch() < group.epochs().assignment()
                 || switch (member.current().state()) {
                     case UNREVOKED_PARTITIONS -> true;
-                    case UNRELEASED_PARTITIONS -> !isKeptWaiting(group, member);
+                    case UNRELEASED_PARTITIONS -> !awaitsUnreleasedPartitions(group, member);
                     case STABLE, UNKNOWN -> false;
                 };
     }
 
-    private static boolean isKeptWaiting(ConsumerGroup group, ConsumerMember member) {
+    private static boolean awaitsUnreleasedPartitions(ConsumerGroup group, ConsumerMember member) {
         var target = group.target(member.memberId());
         if (target == null) {
             return false;
@@ -313,7 +320,7 @@ public final class ClassicMembers {
     /// running.
     private static void awaitJoin(
             ConsumerGroup group, ConsumerMember member, CoordinatorResult result) {
-        if (group.toldToJoin().add(member.memberId())) {
+        if (group.pendingRejoin().add(member.memberId())) {
             result.schedule(
                     MemberTimer.of(MemberTimer.Kind.JOIN, group, member.memberId()),
                     member.profile().rebalanceTimeoutMs());
@@ -322,16 +329,16 @@ public final class ClassicMembers {
 
     // LeaveGroup
 
-    /// @param q a request for a consumer group that has members
-    public LeaveGroupResponse leave(LeaveGroupRequest q, CoordinatorResult result) {
-        ConsumerGroup group = group(q.groupId());
+    /// @param request a request for a consumer group that has members
+    public LeaveGroupResponse leave(LeaveGroupRequest request, CoordinatorResult result) {
+        ConsumerGroup group = group(request.groupId());
         var response = new LeaveGroupResponse();
         Set<ConsumerMember> leaving = new LinkedHashSet<>();
-        for (LeaveGroupRequest.MemberIdentity identity : q.members()) {
+        for (LeaveGroupRequest.MemberIdentity identity : request.members()) {
             // An administrator identifies members by instance ID only.
             ConsumerMember member =
                     identity.memberId().isEmpty()
-                            ? group.instance(identity.groupInstanceId())
+                            ? group.staticMember(identity.groupInstanceId())
                             : group.member(identity.memberId());
             ErrorCode error =
                     member == null && identity.memberId().isEmpty()
@@ -362,7 +369,7 @@ public final class ClassicMembers {
         if (error != ErrorCode.NONE || member == null) {
             return error;
         }
-        if (!member.speaksClassic()) {
+        if (!member.usesClassicProtocol()) {
             return ErrorCode.UNKNOWN_MEMBER_ID;
         }
         return member.epoch() == generation ? ErrorCode.NONE : ErrorCode.ILLEGAL_GENERATION;
@@ -373,7 +380,7 @@ public final class ClassicMembers {
         if (instanceId == null) {
             return group.member(memberId) == null ? ErrorCode.UNKNOWN_MEMBER_ID : ErrorCode.NONE;
         }
-        ConsumerMember holder = group.instance(instanceId);
+        ConsumerMember holder = group.staticMember(instanceId);
         if (holder == null) {
             return ErrorCode.UNKNOWN_MEMBER_ID;
         }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConsumerGroup extends HeartbeatGroup {
 
     private final String groupId;
-    private final RestingMembers resting;
+    private final HeartbeatFastPath fastPath;
     private final UndoMap<String, ConsumerMember> members;
     private final UndoMap<String, String> memberIdByInstance;
     private final UndoMap<String, Map<Uuid, Set<Integer>>> targets;
@@ -51,17 +51,17 @@ public final class ConsumerGroup extends HeartbeatGroup {
     private final UndoValue<Boolean> hasPartitionMetadata;
 
     /// Classic members that were instructed to rejoin and have not done so yet.
-    private final Set<String> toldToJoin = new HashSet<>();
+    private final Set<String> pendingRejoin = new HashSet<>();
 
     /// Whether the regular expressions are currently being resolved to topics.
     private boolean isResolving;
 
-    private long searchesAgainAtMs;
+    private long nextResolveAtMs;
 
-    /// @param resting invalidated before every change to the group
-    ConsumerGroup(String groupId, UndoLog undo, RestingMembers resting) {
+    /// @param fastPath invalidated before every change to the group
+    ConsumerGroup(String groupId, UndoLog undo, HeartbeatFastPath fastPath) {
         this.groupId = groupId;
-        this.resting = resting;
+        this.fastPath = fastPath;
         members = new UndoMap<>(undo);
         memberIdByInstance = new UndoMap<>(undo);
         targets = new UndoMap<>(undo);
@@ -85,18 +85,18 @@ public final class ConsumerGroup extends HeartbeatGroup {
     }
 
     /// Returns the static member with the instance ID, or null if there is no such member.
-    @Nullable ConsumerMember instance(@Nullable String instanceId) {
+    @Nullable ConsumerMember staticMember(@Nullable String instanceId) {
         return instanceId == null ? null : member(memberIdByInstance.get(instanceId));
     }
 
     /// Adds a member or replaces its previous state.
     void put(ConsumerMember member) {
-        resting.wake(groupId);
+        fastPath.invalidate(groupId);
         ConsumerMember before = members.put(member.memberId(), member);
-        subscribed(before, member);
+        updateSubscriptionCounts(before, member);
         release(before);
-        own(member.current().assigned(), member.epoch());
-        own(member.current().revoking(), member.epoch());
+        addOwner(member.current().assigned(), member.epoch());
+        addOwner(member.current().revoking(), member.epoch());
         String instanceId = member.instanceId();
         if (instanceId != null) {
             memberIdByInstance.put(instanceId, member.memberId());
@@ -104,10 +104,10 @@ public final class ConsumerGroup extends HeartbeatGroup {
     }
 
     void remove(String memberId) {
-        resting.wake(groupId);
+        fastPath.invalidate(groupId);
         ConsumerMember removed = members.remove(memberId);
-        subscribed(removed, null);
-        toldToJoin.remove(memberId);
+        updateSubscriptionCounts(removed, null);
+        pendingRejoin.remove(memberId);
         release(removed);
         String instanceId = removed == null ? null : removed.instanceId();
         if (instanceId != null && memberId.equals(memberIdByInstance.get(instanceId))) {
@@ -116,7 +116,8 @@ public final class ConsumerGroup extends HeartbeatGroup {
     }
 
     /// Updates the subscriber counts when a member joins, leaves or changes its subscription.
-    private void subscribed(@Nullable ConsumerMember before, @Nullable ConsumerMember now) {
+    private void updateSubscriptionCounts(
+            @Nullable ConsumerMember before, @Nullable ConsumerMember now) {
         Set<String> topicsBefore = before == null ? Set.of() : before.profile().topics();
         Set<String> topics = now == null ? Set.of() : now.profile().topics();
         if (!topics.equals(topicsBefore)) {
@@ -131,20 +132,20 @@ public final class ConsumerGroup extends HeartbeatGroup {
         }
     }
 
-    private static void count(UndoMap<String, Integer> counts, @Nullable String what, int more) {
-        if (what == null || what.isEmpty()) {
+    private static void count(UndoMap<String, Integer> counts, @Nullable String key, int delta) {
+        if (key == null || key.isEmpty()) {
             return;
         }
-        Integer before = counts.get(what);
-        int now = (before == null ? 0 : before) + more;
+        Integer before = counts.get(key);
+        int now = (before == null ? 0 : before) + delta;
         if (now == 0) {
-            counts.remove(what);
+            counts.remove(key);
         } else {
-            counts.put(what, now);
+            counts.put(key, now);
         }
     }
 
-    private void own(Map<TopicPartitionId, Integer> partitions, int epoch) {
+    private void addOwner(Map<TopicPartitionId, Integer> partitions, int epoch) {
         for (TopicPartitionId partition : partitions.keySet()) {
             Integer before = owners.get(partition);
             if (before == null || before < epoch) {
@@ -174,8 +175,8 @@ public final class ConsumerGroup extends HeartbeatGroup {
     }
 
     /// Returns the mutable set of classic members that were instructed to rejoin.
-    Set<String> toldToJoin() {
-        return toldToJoin;
+    Set<String> pendingRejoin() {
+        return pendingRejoin;
     }
 
     // Epochs and assignments
@@ -185,7 +186,7 @@ public final class ConsumerGroup extends HeartbeatGroup {
     }
 
     void epochs(GroupEpochs newEpochs) {
-        resting.wake(groupId);
+        fastPath.invalidate(groupId);
         epochs.set(newEpochs);
     }
 
@@ -196,7 +197,7 @@ public final class ConsumerGroup extends HeartbeatGroup {
 
     /// @param partitions null to remove the member from the target assignment
     void target(String memberId, @Nullable Map<Uuid, Set<Integer>> partitions) {
-        resting.wake(groupId);
+        fastPath.invalidate(groupId);
         if (partitions == null) {
             targets.remove(memberId);
         } else {
@@ -206,7 +207,7 @@ public final class ConsumerGroup extends HeartbeatGroup {
 
     /// Returns whether the group has no work to do until a member or a topic changes. Never true
     /// with regex subscriptions, which are resolved periodically.
-    boolean isAtRest() {
+    boolean isSettled() {
         return epochs().group() == epochs().assignment() && membersByRegex.isEmpty();
     }
 
@@ -227,7 +228,7 @@ public final class ConsumerGroup extends HeartbeatGroup {
 
     /// @param resolved null if no member subscribes with the expression any more
     void regex(String regex, @Nullable ResolvedRegex resolved) {
-        resting.wake(groupId);
+        fastPath.invalidate(groupId);
         if (resolved == null) {
             regexes.remove(regex);
         } else {
@@ -278,12 +279,12 @@ public final class ConsumerGroup extends HeartbeatGroup {
     }
 
     /// Returns the earliest time of the next regex resolution, after the last one failed.
-    long searchesAgainAtMs() {
-        return searchesAgainAtMs;
+    long nextResolveAtMs() {
+        return nextResolveAtMs;
     }
 
-    void searchesAgainAtMs(long value) {
-        searchesAgainAtMs = value;
+    void nextResolveAtMs(long value) {
+        nextResolveAtMs = value;
     }
 
     @Override
@@ -336,27 +337,27 @@ public final class ConsumerGroup extends HeartbeatGroup {
     }
 
     @Override
-    public ErrorCode checkCommit(ClaimedMember who) {
-        return OffsetChecks.checkCommit(this, who, member(who.memberId()));
+    public ErrorCode checkCommit(ClaimedMember caller) {
+        return OffsetChecks.checkCommit(this, caller, member(caller.memberId()));
     }
 
     /// A member with a stale epoch may still commit for a partition that it has owned since that
     /// epoch.
     @Override
-    public ErrorCode checkCommit(ClaimedMember who, Uuid topicId, int partition) {
-        ConsumerMember member = member(who.memberId());
-        if (member == null || who.generationOrEpoch() >= member.epoch()) {
+    public ErrorCode checkCommit(ClaimedMember caller, Uuid topicId, int partition) {
+        ConsumerMember member = member(caller.memberId());
+        if (member == null || caller.generationOrEpoch() >= member.epoch()) {
             return ErrorCode.NONE;
         }
         var id = new TopicPartitionId(topicId, partition);
         CurrentAssignment current = member.current();
         Integer since = current.assigned().getOrDefault(id, current.revoking().get(id));
-        return OffsetChecks.checkOldEpoch(who, member, since);
+        return OffsetChecks.checkStaleEpoch(caller, member, since);
     }
 
     @Override
-    public ErrorCode checkFetch(ClaimedMember who) {
-        return OffsetChecks.checkFetch(who, member(who.memberId()));
+    public ErrorCode checkFetch(ClaimedMember caller) {
+        return OffsetChecks.checkFetch(caller, member(caller.memberId()));
     }
 
     @Override

@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 ///
 /// Source: Kafka 4.3.1 ConsumerGroup.asDescribedGroup.
 public final class ConsumerGroupDescribe {
-    private static final byte SPEAKS_CLASSIC = 0;
-    private static final byte SPEAKS_CONSUMER = 1;
+    private static final byte MEMBER_TYPE_CLASSIC = 0;
+    private static final byte MEMBER_TYPE_CONSUMER = 1;
 
     private final GroupDirectory directory;
     private final TargetAssignments assignments;
@@ -84,7 +84,8 @@ public final class ConsumerGroupDescribe {
                 .subscribedTopicRegex(profile.regex())
                 .assignment(assignment(assigned, view))
                 .targetAssignment(assignment(target, view))
-                .memberType(member.speaksClassic() ? SPEAKS_CLASSIC : SPEAKS_CONSUMER);
+                .memberType(
+                        member.usesClassicProtocol() ? MEMBER_TYPE_CLASSIC : MEMBER_TYPE_CONSUMER);
     }
 
     private static ConsumerGroupDescribeResponse.Assignment assignment(

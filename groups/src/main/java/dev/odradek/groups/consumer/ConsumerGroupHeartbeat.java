@@ -2,7 +2,7 @@ package dev.odradek.groups.consumer;
 
 import dev.odradek.groups.assignor.Assignor;
 import dev.odradek.groups.classic.ClassicGroup;
-import dev.odradek.groups.classic.Membership;
+import dev.odradek.groups.classic.MemberSnapshot;
 import dev.odradek.groups.directory.Group;
 import dev.odradek.groups.directory.GroupDirectory;
 import dev.odradek.groups.directory.GroupType;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// Source of checks, errors and messages: Kafka 4.3.1 GroupCoordinatorService,
 /// GroupMetadataManager.consumerGroupHeartbeat.
 public final class ConsumerGroupHeartbeat {
-    private static final int CLIENT_NAMES_MEMBER_SINCE = 1;
+    private static final int CLIENT_MEMBER_ID_SINCE = 1;
 
     private static final int UNCHANGED = -1;
 
@@ -41,7 +41,7 @@ public final class ConsumerGroupHeartbeat {
     private final Migration migration;
     private final Members members;
     private final TargetAssignments assignments;
-    private final RestingMembers resting;
+    private final HeartbeatFastPath fastPath;
     private final Supplier<TopicsView> topics;
     private final Supplier<String> newMemberId;
 
@@ -52,7 +52,7 @@ public final class ConsumerGroupHeartbeat {
             Migration migration,
             Members members,
             TargetAssignments assignments,
-            RestingMembers resting,
+            HeartbeatFastPath fastPath,
             Supplier<TopicsView> topics,
             Supplier<String> newMemberId) {
         this.directory = directory;
@@ -61,7 +61,7 @@ public final class ConsumerGroupHeartbeat {
         this.migration = migration;
         this.members = members;
         this.assignments = assignments;
-        this.resting = resting;
+        this.fastPath = fastPath;
         this.topics = topics;
         this.newMemberId = newMemberId;
     }
@@ -71,19 +71,20 @@ public final class ConsumerGroupHeartbeat {
     /// @return the error response, or null if the request is valid
     public static @Nullable ConsumerGroupHeartbeatResponse checkRequest(
             ConsumerGroupHeartbeatRequest request, int apiVersion, List<Assignor> assignors) {
-        String fault = fault(request, apiVersion);
-        if (fault != null) {
-            return rejected(new HeartbeatError(ErrorCode.INVALID_REQUEST, fault));
+        String validationError = validationError(request, apiVersion);
+        if (validationError != null) {
+            return errorResponse(new HeartbeatError(ErrorCode.INVALID_REQUEST, validationError));
         }
-        String wanted = request.serverAssignor();
-        if (wanted == null || assignors.stream().anyMatch(each -> each.name().equals(wanted))) {
+        String requested = request.serverAssignor();
+        if (requested == null
+                || assignors.stream().anyMatch(each -> each.name().equals(requested))) {
             return null;
         }
-        return rejected(
+        return errorResponse(
                 new HeartbeatError(
                         ErrorCode.UNSUPPORTED_ASSIGNOR,
                         "ServerAssignor "
-                                + wanted
+                                + requested
                                 + " is not supported. Supported assignors: "
                                 + assignors.stream()
                                         .map(Assignor::name)
@@ -91,30 +92,32 @@ public final class ConsumerGroupHeartbeat {
                                 + "."));
     }
 
-    private static @Nullable String fault(ConsumerGroupHeartbeatRequest q, int apiVersion) {
-        int epoch = q.memberEpoch();
+    private static @Nullable String validationError(
+            ConsumerGroupHeartbeatRequest request, int apiVersion) {
+        int epoch = request.memberEpoch();
         boolean needsId =
-                apiVersion >= CLIENT_NAMES_MEMBER_SINCE
+                apiVersion >= CLIENT_MEMBER_ID_SINCE
                         || epoch > MemberEpochs.JOINING
                         || epoch == MemberEpochs.LEAVING;
-        if (needsId && isBlank(q.memberId())) {
+        if (needsId && isBlank(request.memberId())) {
             return "MemberId can't be empty.";
-        } else if (isBlank(q.groupId())) {
+        } else if (isBlank(request.groupId())) {
             return "GroupId can't be empty.";
-        } else if (isBlank(q.instanceId())) {
+        } else if (isBlank(request.instanceId())) {
             return "InstanceId can't be empty.";
-        } else if (isBlank(q.rackId())) {
+        } else if (isBlank(request.rackId())) {
             return "RackId can't be empty.";
         } else if (epoch == MemberEpochs.JOINING) {
-            if (q.rebalanceTimeoutMs() == UNCHANGED) {
+            if (request.rebalanceTimeoutMs() == UNCHANGED) {
                 return "RebalanceTimeoutMs must be provided in first request.";
-            } else if (q.topicPartitions() == null || !q.topicPartitions().isEmpty()) {
+            } else if (request.topicPartitions() == null || !request.topicPartitions().isEmpty()) {
                 return "TopicPartitions must be empty when (re-)joining.";
-            } else if (q.subscribedTopicNames() == null && q.subscribedTopicRegex() == null) {
+            } else if (request.subscribedTopicNames() == null
+                    && request.subscribedTopicRegex() == null) {
                 return "Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when"
                         + " (re-)joining.";
             }
-        } else if (epoch == MemberEpochs.LEAVING_TEMPORARILY && q.instanceId() == null) {
+        } else if (epoch == MemberEpochs.LEAVING_TEMPORARILY && request.instanceId() == null) {
             return "InstanceId can't be null.";
         } else if (epoch < MemberEpochs.LEAVING_TEMPORARILY) {
             return "MemberEpoch is invalid.";
@@ -126,19 +129,19 @@ public final class ConsumerGroupHeartbeat {
         return text != null && text.isBlank();
     }
 
-    /// @param q a request that passed [#checkRequest]
+    /// @param request a request that passed [#checkRequest]
     public ConsumerGroupHeartbeatResponse heartbeat(
-            ClientContext client, ConsumerGroupHeartbeatRequest q, CoordinatorResult result) {
-        Group known = directory.get(q.groupId());
-        boolean leaves = q.memberEpoch() < MemberEpochs.JOINING;
-        HeartbeatError rejection = leaves ? checkLeave(known, q) : check(known, q);
+            ClientContext client, ConsumerGroupHeartbeatRequest request, CoordinatorResult result) {
+        Group known = directory.get(request.groupId());
+        boolean leaves = request.memberEpoch() < MemberEpochs.JOINING;
+        HeartbeatError rejection = leaves ? checkLeave(known, request) : check(known, request);
         if (rejection != null) {
-            return rejected(rejection);
+            return errorResponse(rejection);
         }
-        return leaves ? leave(q, result) : report(client, q, known, result);
+        return leaves ? leave(request, result) : handleHeartbeat(client, request, known, result);
     }
 
-    private static ConsumerGroupHeartbeatResponse rejected(HeartbeatError rejection) {
+    private static ConsumerGroupHeartbeatResponse errorResponse(HeartbeatError rejection) {
         return new ConsumerGroupHeartbeatResponse()
                 .errorCode(rejection.error().code())
                 .errorMessage(rejection.message());
@@ -146,29 +149,33 @@ public final class ConsumerGroupHeartbeat {
 
     // Member validation
 
-    private @Nullable HeartbeatError check(@Nullable Group known, ConsumerGroupHeartbeatRequest q) {
-        boolean joins = q.memberEpoch() == MemberEpochs.JOINING;
+    private @Nullable HeartbeatError check(
+            @Nullable Group known, ConsumerGroupHeartbeatRequest request) {
+        boolean joins = request.memberEpoch() == MemberEpochs.JOINING;
         if (known instanceof ConsumerGroup group) {
-            HeartbeatError rejection = joins ? checkJoin(group, q) : checkMember(group, q);
-            return rejection != null ? rejection : checkRegex(group, q);
+            HeartbeatError rejection =
+                    joins ? checkJoin(group, request) : checkMember(group, request);
+            return rejection != null ? rejection : checkRegex(group, request);
         }
         if (known == null && !joins) {
-            return HeartbeatError.groupNotFound(GroupType.CONSUMER, known, q.groupId());
+            return HeartbeatError.groupNotFound(GroupType.CONSUMER, known, request.groupId());
         }
         if (known instanceof ClassicGroup group && joins && !group.isEmpty()) {
             HeartbeatError rejection = migration.checkUpgrade(group);
-            boolean isMember = group.memberships().stream().anyMatch(m -> isReplacedBy(m, q));
+            boolean isMember = group.memberships().stream().anyMatch(m -> isReplacedBy(m, request));
             rejection = rejection != null || isMember ? rejection : checkSize(group.size());
-            return rejection != null ? rejection : checkRegex(null, q);
+            return rejection != null ? rejection : checkRegex(null, request);
         }
         return known == null || (joins && known instanceof ClassicGroup)
-                ? checkRegex(null, q)
-                : HeartbeatError.wrongType(GroupType.CONSUMER, q.groupId());
+                ? checkRegex(null, request)
+                : HeartbeatError.wrongType(GroupType.CONSUMER, request.groupId());
     }
 
-    private static boolean isReplacedBy(Membership member, ConsumerGroupHeartbeatRequest q) {
-        return member.memberId().equals(q.memberId())
-                || (q.instanceId() != null && q.instanceId().equals(member.instanceId()));
+    private static boolean isReplacedBy(
+            MemberSnapshot member, ConsumerGroupHeartbeatRequest request) {
+        return member.memberId().equals(request.memberId())
+                || (request.instanceId() != null
+                        && request.instanceId().equals(member.instanceId()));
     }
 
     private @Nullable HeartbeatError checkSize(int size) {
@@ -178,61 +185,62 @@ public final class ConsumerGroupHeartbeat {
     }
 
     private @Nullable HeartbeatError checkJoin(
-            ConsumerGroup group, ConsumerGroupHeartbeatRequest q) {
-        ConsumerMember holder = group.instance(q.instanceId());
+            ConsumerGroup group, ConsumerGroupHeartbeatRequest request) {
+        ConsumerMember holder = group.staticMember(request.instanceId());
         if (holder == null) {
-            return group.member(q.memberId()) == null ? checkSize(group.memberCount()) : null;
+            return group.member(request.memberId()) == null ? checkSize(group.memberCount()) : null;
         }
         boolean isFree =
-                holder.speaksClassic() || holder.epoch() == MemberEpochs.LEAVING_TEMPORARILY;
+                holder.usesClassicProtocol() || holder.epoch() == MemberEpochs.LEAVING_TEMPORARILY;
         return isFree
                 ? null
                 : new HeartbeatError(
                         ErrorCode.UNRELEASED_INSTANCE_ID,
                         "Static member "
-                                + q.memberId()
+                                + request.memberId()
                                 + " with instance id "
-                                + q.instanceId()
+                                + request.instanceId()
                                 + " cannot join the group because the instance id is owned by "
                                 + holder.memberId()
                                 + " member.");
     }
 
     private static @Nullable HeartbeatError checkMember(
-            ConsumerGroup group, ConsumerGroupHeartbeatRequest q) {
-        HeartbeatError rejection = checkIdentity(group, q);
-        ConsumerMember member = group.member(q.memberId());
-        return rejection != null || member == null ? rejection : checkEpoch(member, q);
+            ConsumerGroup group, ConsumerGroupHeartbeatRequest request) {
+        HeartbeatError rejection = checkIdentity(group, request);
+        ConsumerMember member = group.member(request.memberId());
+        return rejection != null || member == null ? rejection : checkEpoch(member, request);
     }
 
     private static @Nullable HeartbeatError checkIdentity(
-            ConsumerGroup group, ConsumerGroupHeartbeatRequest q) {
-        if (q.instanceId() == null) {
-            return group.member(q.memberId()) != null
+            ConsumerGroup group, ConsumerGroupHeartbeatRequest request) {
+        if (request.instanceId() == null) {
+            return group.member(request.memberId()) != null
                     ? null
-                    : HeartbeatError.unknownMember(group.groupId(), q.memberId());
+                    : HeartbeatError.unknownMember(group.groupId(), request.memberId());
         }
-        ConsumerMember holder = group.instance(q.instanceId());
+        ConsumerMember holder = group.staticMember(request.instanceId());
         if (holder == null) {
             return new HeartbeatError(
-                    ErrorCode.UNKNOWN_MEMBER_ID, "Instance id " + q.instanceId() + " is unknown.");
+                    ErrorCode.UNKNOWN_MEMBER_ID,
+                    "Instance id " + request.instanceId() + " is unknown.");
         }
-        return holder.memberId().equals(q.memberId())
+        return holder.memberId().equals(request.memberId())
                 ? null
                 : new HeartbeatError(
                         ErrorCode.FENCED_INSTANCE_ID,
                         "Static member "
-                                + q.memberId()
+                                + request.memberId()
                                 + " with instance id "
-                                + q.instanceId()
+                                + request.instanceId()
                                 + " was fenced by member "
                                 + holder.memberId()
                                 + ".");
     }
 
     private static @Nullable HeartbeatError checkEpoch(
-            ConsumerMember member, ConsumerGroupHeartbeatRequest q) {
-        Set<TopicPartitionId> owned = owned(q);
+            ConsumerMember member, ConsumerGroupHeartbeatRequest request) {
+        Set<TopicPartitionId> owned = owned(request);
         CurrentAssignment current = member.current();
         if (current.state() == MemberState.UNKNOWN && (owned == null || !owned.isEmpty())) {
             return new HeartbeatError(
@@ -240,52 +248,57 @@ public final class ConsumerGroupHeartbeat {
                     "The consumer group member is in a unknown state. The member must abandon all"
                             + " its partitions and rejoin.");
         }
-        int received = q.memberEpoch();
+        int received = request.memberEpoch();
         // The response that carried the latest epoch may have been lost.
-        boolean missedOne =
+        boolean missedResponse =
                 received == current.previousEpoch()
                         && owned != null
                         && current.assigned().keySet().containsAll(owned);
-        if (received == current.epoch() || (received < current.epoch() && missedOne)) {
+        if (received == current.epoch() || (received < current.epoch() && missedResponse)) {
             return null;
         }
         return HeartbeatError.fencedEpoch(GroupType.CONSUMER, received, current.epoch());
     }
 
     private static @Nullable HeartbeatError checkRegex(
-            @Nullable ConsumerGroup group, ConsumerGroupHeartbeatRequest q) {
-        String regex = q.subscribedTopicRegex();
+            @Nullable ConsumerGroup group, ConsumerGroupHeartbeatRequest request) {
+        String regex = request.subscribedTopicRegex();
         if (regex == null || regex.isEmpty() || (group != null && group.subscribers(regex) > 0)) {
             return null;
         }
-        String fault = TopicRegexes.fault(regex);
-        return fault.isEmpty()
+        String validationError = TopicRegexes.syntaxError(regex);
+        return validationError.isEmpty()
                 ? null
                 : new HeartbeatError(
                         ErrorCode.INVALID_REGULAR_EXPRESSION,
                         "SubscribedTopicRegex `"
                                 + regex
                                 + "` is not a valid regular expression: "
-                                + fault
+                                + validationError
                                 + ".");
     }
 
     // Joins and regular heartbeats
 
-    private ConsumerGroupHeartbeatResponse report(
+    private ConsumerGroupHeartbeatResponse handleHeartbeat(
             ClientContext client,
-            ConsumerGroupHeartbeatRequest q,
+            ConsumerGroupHeartbeatRequest request,
             @Nullable Group known,
             CoordinatorResult result) {
         TopicsView view = topics.get();
-        ConsumerGroup group = enter(q.groupId(), known, view, result);
-        String memberId = q.memberId().isEmpty() ? newMemberId.get() : q.memberId();
-        ConsumerMember before = memberFor(group, memberId, q, result);
-        Set<TopicPartitionId> owned = owned(q);
+        ConsumerGroup group = getOrCreateGroup(request.groupId(), known, view, result);
+        String memberId = request.memberId().isEmpty() ? newMemberId.get() : request.memberId();
+        ConsumerMember before = memberFor(group, memberId, request, result);
+        Set<TopicPartitionId> owned = owned(request);
 
         boolean subscriptionChanged =
                 members.update(
-                        group, before, profile(before.profile(), client, q), client, view, result);
+                        group,
+                        before,
+                        profile(before.profile(), client, request),
+                        client,
+                        view,
+                        result);
         assignments.assign(group, view, result);
         ConsumerMember updated =
                 members.reconcile(
@@ -298,26 +311,30 @@ public final class ConsumerGroupHeartbeat {
         MemberTimers.awaitHeartbeat(
                 group, updated.memberId(), settings.sessionTimeoutMs(group, updated), result);
 
-        if (result.recordCount() == 0 && group.isAtRest() && RestingMembers.saysNothingNew(q)) {
-            letRest(group, updated, view.contentVersion(), result);
+        if (result.recordCount() == 0
+                && group.isSettled()
+                && HeartbeatFastPath.isLivenessOnly(request)) {
+            enableFastPath(group, updated, view.contentVersion(), result);
         }
 
         ConsumerGroupHeartbeatResponse response =
-                RestingMembers.response(memberId, updated.epoch(), settings.of(q.groupId()));
+                HeartbeatFastPath.response(
+                        memberId, updated.epoch(), settings.of(request.groupId()));
         // A full request gets a full response.
         boolean isFull =
-                q.rebalanceTimeoutMs() != UNCHANGED
-                        && (q.subscribedTopicNames() != null || q.subscribedTopicRegex() != null)
+                request.rebalanceTimeoutMs() != UNCHANGED
+                        && (request.subscribedTopicNames() != null
+                                || request.subscribedTopicRegex() != null)
                         && owned != null;
         boolean hasChanged = !updated.current().assigned().equals(before.current().assigned());
-        return q.memberEpoch() == MemberEpochs.JOINING || isFull || hasChanged
+        return request.memberEpoch() == MemberEpochs.JOINING || isFull || hasChanged
                 ? response.assignment(assignment(updated))
                 : response;
     }
 
     /// Enables the heartbeat fast path for the member once the group's records are committed,
     /// provided that the member has not changed.
-    private void letRest(
+    private void enableFastPath(
             ConsumerGroup group,
             ConsumerMember member,
             long topicsVersion,
@@ -326,13 +343,13 @@ public final class ConsumerGroupHeartbeat {
             if (error == ErrorCode.NONE
                     && group.equals(store.get(group.groupId()))
                     && member.equals(group.member(member.memberId()))) {
-                resting.rest(group, member, topicsVersion);
+                fastPath.add(group, member, topicsVersion);
             }
         });
     }
 
     /// Returns the consumer group, creating it or converting a classic group if necessary.
-    private ConsumerGroup enter(
+    private ConsumerGroup getOrCreateGroup(
             String groupId, @Nullable Group known, TopicsView view, CoordinatorResult result) {
         if (known instanceof ClassicGroup classic) {
             if (!classic.isEmpty()) {
@@ -347,10 +364,10 @@ public final class ConsumerGroupHeartbeat {
     private ConsumerMember memberFor(
             ConsumerGroup group,
             String memberId,
-            ConsumerGroupHeartbeatRequest q,
+            ConsumerGroupHeartbeatRequest request,
             CoordinatorResult result) {
-        ConsumerMember holder = group.instance(q.instanceId());
-        if (holder != null && q.memberEpoch() == MemberEpochs.JOINING) {
+        ConsumerMember holder = group.staticMember(request.instanceId());
+        if (holder != null && request.memberEpoch() == MemberEpochs.JOINING) {
             return members.replace(group, holder, memberId, result);
         }
         ConsumerMember member = group.member(memberId);
@@ -359,24 +376,28 @@ public final class ConsumerGroupHeartbeat {
 
     /// Merges the fields that the request sets into the member's previous profile.
     private static MemberProfile profile(
-            MemberProfile before, ClientContext client, ConsumerGroupHeartbeatRequest q) {
-        List<String> names = q.subscribedTopicNames();
+            MemberProfile before, ClientContext client, ConsumerGroupHeartbeatRequest request) {
+        List<String> names = request.subscribedTopicNames();
         return new MemberProfile(
-                q.instanceId() == null ? before.instanceId() : q.instanceId(),
-                q.rackId() == null ? before.rackId() : q.rackId(),
+                request.instanceId() == null ? before.instanceId() : request.instanceId(),
+                request.rackId() == null ? before.rackId() : request.rackId(),
                 client.clientId(),
                 client.clientHost(),
-                q.rebalanceTimeoutMs() == UNCHANGED
+                request.rebalanceTimeoutMs() == UNCHANGED
                         ? before.rebalanceTimeoutMs()
-                        : q.rebalanceTimeoutMs(),
+                        : request.rebalanceTimeoutMs(),
                 names == null ? before.topics() : new HashSet<>(names),
-                q.subscribedTopicRegex() == null ? before.regex() : q.subscribedTopicRegex(),
-                q.serverAssignor() == null ? before.serverAssignor() : q.serverAssignor(),
+                request.subscribedTopicRegex() == null
+                        ? before.regex()
+                        : request.subscribedTopicRegex(),
+                request.serverAssignor() == null
+                        ? before.serverAssignor()
+                        : request.serverAssignor(),
                 null);
     }
 
-    private static @Nullable Set<TopicPartitionId> owned(ConsumerGroupHeartbeatRequest q) {
-        List<ConsumerGroupHeartbeatRequest.TopicPartitions> topics = q.topicPartitions();
+    private static @Nullable Set<TopicPartitionId> owned(ConsumerGroupHeartbeatRequest request) {
+        List<ConsumerGroupHeartbeatRequest.TopicPartitions> topics = request.topicPartitions();
         if (topics == null) {
             return null;
         }
@@ -404,24 +425,24 @@ public final class ConsumerGroupHeartbeat {
     // Leaving the group
 
     private static @Nullable HeartbeatError checkLeave(
-            @Nullable Group known, ConsumerGroupHeartbeatRequest q) {
+            @Nullable Group known, ConsumerGroupHeartbeatRequest request) {
         if (known instanceof ConsumerGroup group) {
-            return checkIdentity(group, q);
+            return checkIdentity(group, request);
         }
-        return HeartbeatError.groupNotFoundOnLeave(GroupType.CONSUMER, known, q.groupId());
+        return HeartbeatError.groupNotFoundOnLeave(GroupType.CONSUMER, known, request.groupId());
     }
 
     private ConsumerGroupHeartbeatResponse leave(
-            ConsumerGroupHeartbeatRequest q, CoordinatorResult result) {
-        ConsumerGroup group = Objects.requireNonNull(store.get(q.groupId()));
-        ConsumerMember member = Objects.requireNonNull(group.member(q.memberId()));
-        if (q.memberEpoch() == MemberEpochs.LEAVING_TEMPORARILY) {
-            members.leaveForNow(group, member, result);
+            ConsumerGroupHeartbeatRequest request, CoordinatorResult result) {
+        ConsumerGroup group = Objects.requireNonNull(store.get(request.groupId()));
+        ConsumerMember member = Objects.requireNonNull(group.member(request.memberId()));
+        if (request.memberEpoch() == MemberEpochs.LEAVING_TEMPORARILY) {
+            members.leaveTemporarily(group, member, result);
         } else {
             members.remove(group, Set.of(member), result);
         }
         return new ConsumerGroupHeartbeatResponse()
-                .memberId(q.memberId())
-                .memberEpoch(q.memberEpoch());
+                .memberId(request.memberId())
+                .memberEpoch(request.memberEpoch());
     }
 }

@@ -11,16 +11,16 @@ import java.util.function.Function;
 /// @param assignors `group.consumer.assignors`; the first is the default if no member requests one
 /// @param migrationPolicy `group.consumer.migration.policy`
 /// @param regexRefreshMs `group.consumer.regex.refresh.interval.ms`
-/// @param ofGroup the settings that can be overridden per group; called on each use
+/// @param perGroup the settings that can be overridden per group; called on each use
 public record ConsumerGroupSettings(
         int maxSize,
         List<Assignor> assignors,
         MigrationPolicy migrationPolicy,
         long regexRefreshMs,
-        Function<String, HeartbeatTimes> ofGroup) {
+        Function<String, HeartbeatTimes> perGroup) {
 
     HeartbeatTimes of(String groupId) {
-        return ofGroup.apply(groupId);
+        return perGroup.apply(groupId);
     }
 
     /// Returns the member's session timeout. A classic member chooses its own.

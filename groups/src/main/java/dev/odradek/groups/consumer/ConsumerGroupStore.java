@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
 final class ConsumerGroupStore {
     private final GroupDirectory directory;
     private final UndoLog undo;
-    private final RestingMembers resting;
+    private final HeartbeatFastPath fastPath;
 
-    ConsumerGroupStore(GroupDirectory directory, UndoLog undo, RestingMembers resting) {
+    ConsumerGroupStore(GroupDirectory directory, UndoLog undo, HeartbeatFastPath fastPath) {
         this.directory = directory;
         this.undo = undo;
-        this.resting = resting;
+        this.fastPath = fastPath;
     }
 
     /// @return the group, or null if it does not exist or has another type
@@ -42,11 +42,11 @@ final class ConsumerGroupStore {
 
     /// Like [#get], but creates the group if necessary, replacing any group of another type.
     ConsumerGroup getOrCreate(String groupId) {
-        ConsumerGroup known = get(groupId);
-        if (known != null) {
-            return known;
+        ConsumerGroup existing = get(groupId);
+        if (existing != null) {
+            return existing;
         }
-        var group = new ConsumerGroup(groupId, undo, resting);
+        var group = new ConsumerGroup(groupId, undo, fastPath);
         directory.put(group);
         return group;
     }
@@ -68,7 +68,7 @@ final class ConsumerGroupStore {
             case ConsumerGroupMetadataKey key -> {
                 if (value instanceof ConsumerGroupMetadataValue v) {
                     ConsumerGroup group = getOrCreate(key.groupId());
-                    group.epochs(group.epochs().ofGroup(v.epoch(), v.metadataHash()));
+                    group.epochs(group.epochs().withGroupEpoch(v.epoch(), v.metadataHash()));
                 } else if (get(key.groupId()) != null) {
                     directory.remove(key.groupId());
                 }
@@ -82,7 +82,7 @@ final class ConsumerGroupStore {
             case ConsumerGroupMemberMetadataKey key -> {
                 if (value instanceof ConsumerGroupMemberMetadataValue v) {
                     ConsumerGroup group = getOrCreate(key.groupId());
-                    group.put(known(group, key.memberId()).with(ConsumerRecords.profile(v)));
+                    group.put(existing(group, key.memberId()).with(ConsumerRecords.profile(v)));
                 } else if (get(key.groupId()) instanceof ConsumerGroup group) {
                     group.remove(key.memberId());
                 }
@@ -93,9 +93,9 @@ final class ConsumerGroupStore {
                     group.epochs(
                             value instanceof ConsumerGroupTargetAssignmentMetadataValue v
                                     ? group.epochs()
-                                            .ofAssignment(
+                                            .withAssignmentEpoch(
                                                     v.assignmentEpoch(), v.assignmentTimestamp())
-                                    : group.epochs().ofAssignment(-1, 0));
+                                    : group.epochs().withAssignmentEpoch(-1, 0));
                 }
             }
             case ConsumerGroupTargetAssignmentMemberKey key -> {
@@ -112,10 +112,10 @@ final class ConsumerGroupStore {
                 // After compaction, this record may precede the member's metadata record.
                 if (value instanceof ConsumerGroupCurrentMemberAssignmentValue v) {
                     ConsumerGroup group = getOrCreate(key.groupId());
-                    group.put(known(group, key.memberId()).with(ConsumerRecords.current(v)));
+                    group.put(existing(group, key.memberId()).with(ConsumerRecords.current(v)));
                 } else if (get(key.groupId()) instanceof ConsumerGroup group
                         && group.member(key.memberId()) instanceof ConsumerMember member) {
-                    group.put(member.with(CurrentAssignment.NOTHING));
+                    group.put(member.with(CurrentAssignment.EMPTY));
                 }
             }
             case ConsumerGroupRegularExpressionKey key -> {
@@ -140,7 +140,7 @@ final class ConsumerGroupStore {
         return value == null ? get(groupId) : getOrCreate(groupId);
     }
 
-    private static ConsumerMember known(ConsumerGroup group, String memberId) {
+    private static ConsumerMember existing(ConsumerGroup group, String memberId) {
         ConsumerMember member = group.member(memberId);
         return member == null ? ConsumerMember.unknown(memberId) : member;
     }

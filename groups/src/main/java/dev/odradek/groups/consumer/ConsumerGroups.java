@@ -9,7 +9,7 @@ import dev.odradek.groups.heartbeat.MemberTimers;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.groups.shard.CoordinatorResult;
-import dev.odradek.groups.shard.Reentry;
+import dev.odradek.groups.shard.ShardExecutor;
 import dev.odradek.groups.shard.UndoLog;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -21,44 +21,44 @@ public final class ConsumerGroups {
     /// The services of the node that consumer groups depend on.
     ///
     /// @param topics supplies the latest topic metadata on each call
-    public record Surroundings(Supplier<TopicsView> topics, RegexResolver regexResolver) {}
+    public record Dependencies(Supplier<TopicsView> topics, RegexResolver regexResolver) {}
 
     private final GroupDirectory directory;
     private final ConsumerGroupStore store;
-    private final RestingMembers resting;
+    private final HeartbeatFastPath fastPath;
     private final Members members;
     private final ConsumerGroupHeartbeat heartbeat;
     private final ConsumerGroupDescribe describe;
     private final ClassicMembers classicMembers;
 
-    /// @param classicSizeMax the maximum size of a classic group
-    /// @param reentry brings the results of asynchronous lookups back into the shard
+    /// @param classicMaxSize the maximum size of a classic group
+    /// @param executor brings the results of asynchronous lookups back into the shard
     /// @param newMemberId supplies a unique ID on each call
     /// @param onRebalance called when a group rebalances
     public ConsumerGroups(
             GroupDirectory directory,
             UndoLog undo,
             ConsumerGroupSettings settings,
-            int classicSizeMax,
+            int classicMaxSize,
             ClassicProtocol classic,
-            Surroundings surroundings,
-            Reentry reentry,
+            Dependencies dependencies,
+            ShardExecutor executor,
             Supplier<String> newMemberId,
             Runnable onRebalance) {
         this.directory = directory;
-        Supplier<TopicsView> topics = surroundings.topics();
-        resting = new RestingMembers(settings, topics);
-        store = new ConsumerGroupStore(directory, undo, resting);
+        Supplier<TopicsView> topics = dependencies.topics();
+        fastPath = new HeartbeatFastPath(settings, topics);
+        store = new ConsumerGroupStore(directory, undo, fastPath);
         var assignments = new TargetAssignments(store, settings);
         var regexes =
                 new RegexSubscriptions(
                         store,
                         settings,
                         assignments,
-                        surroundings.regexResolver(),
+                        dependencies.regexResolver(),
                         topics,
-                        reentry);
-        var migration = new Migration(store, settings, classicSizeMax, classic);
+                        executor);
+        var migration = new Migration(store, settings, classicMaxSize, classic);
         members =
                 new Members(store, settings, assignments, regexes, migration, topics, onRebalance);
         heartbeat =
@@ -69,7 +69,7 @@ public final class ConsumerGroups {
                         migration,
                         members,
                         assignments,
-                        resting,
+                        fastPath,
                         topics,
                         newMemberId);
         describe = new ConsumerGroupDescribe(directory, assignments, topics);
@@ -82,8 +82,8 @@ public final class ConsumerGroups {
         return heartbeat;
     }
 
-    public RestingMembers resting() {
-        return resting;
+    public HeartbeatFastPath fastPath() {
+        return fastPath;
     }
 
     public ConsumerGroupDescribe describe() {
@@ -108,7 +108,7 @@ public final class ConsumerGroups {
     /// Deletes the group so that a classic group can replace it. Committed offsets are kept.
     ///
     /// @param groupId the ID of an empty consumer group
-    public void giveWay(String groupId, CoordinatorResult result) {
+    public void deleteForConversion(String groupId, CoordinatorResult result) {
         store.write(store.getOrCreate(groupId).tombstones(), result);
     }
 
@@ -119,7 +119,7 @@ public final class ConsumerGroups {
 
     public void onLoaded(CoordinatorResult result) {
         for (Group group : directory.all()) {
-            members.await(group.groupId(), result);
+            members.startTimers(group.groupId(), result);
         }
     }
 

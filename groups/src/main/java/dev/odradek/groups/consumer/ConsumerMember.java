@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 record ConsumerMember(String memberId, MemberProfile profile, CurrentAssignment current)
         implements HeartbeatMember {
     static ConsumerMember unknown(String memberId) {
-        return new ConsumerMember(memberId, MemberProfile.UNKNOWN, CurrentAssignment.NOTHING);
+        return new ConsumerMember(memberId, MemberProfile.UNKNOWN, CurrentAssignment.EMPTY);
     }
 
     ConsumerMember with(MemberProfile newProfile) {
@@ -29,8 +29,8 @@ record ConsumerMember(String memberId, MemberProfile profile, CurrentAssignment 
     }
 
     @Override
-    public boolean speaksClassic() {
-        return profile.speaksClassic();
+    public boolean usesClassicProtocol() {
+        return profile.usesClassicProtocol();
     }
 
     @Override
@@ -49,6 +49,6 @@ record ConsumerMember(String memberId, MemberProfile profile, CurrentAssignment 
     public boolean isRevoking() {
         return current.state() == MemberState.UNREVOKED_PARTITIONS
                 && epoch() != MemberEpochs.LEAVING_TEMPORARILY
-                && !speaksClassic();
+                && !usesClassicProtocol();
     }
 }

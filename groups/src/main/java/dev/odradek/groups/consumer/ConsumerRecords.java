@@ -48,7 +48,7 @@ final class ConsumerRecords {
                         .assignmentTimestamp(atMs));
     }
 
-    static CoordinatorRecord withoutPartitionMetadata(String groupId) {
+    static CoordinatorRecord partitionMetadataTombstone(String groupId) {
         return CoordinatorRecord.tombstone(
                 new ConsumerGroupPartitionMetadataKey().groupId(groupId));
     }
@@ -58,13 +58,13 @@ final class ConsumerRecords {
         String groupId = group.groupId();
         var tombstones = new ArrayList<CoordinatorRecord>();
         for (ConsumerMember member : group.members()) {
-            tombstones.addAll(withoutMember(groupId, member.memberId()));
+            tombstones.addAll(memberTombstones(groupId, member.memberId()));
         }
-        group.regexes().keySet().forEach(regex -> tombstones.add(withoutRegex(groupId, regex)));
+        group.regexes().keySet().forEach(regex -> tombstones.add(regexTombstone(groupId, regex)));
         tombstones.add(
                 CoordinatorRecord.tombstone(
                         new ConsumerGroupTargetAssignmentMetadataKey().groupId(groupId)));
-        tombstones.add(withoutPartitionMetadata(groupId));
+        tombstones.add(partitionMetadataTombstone(groupId));
         tombstones.add(
                 CoordinatorRecord.tombstone(new ConsumerGroupMetadataKey().groupId(groupId)));
         return tombstones;
@@ -124,7 +124,7 @@ final class ConsumerRecords {
                 epochs(value.partitionsPendingRevocation(), value.memberEpoch()));
     }
 
-    static List<CoordinatorRecord> withoutMember(String groupId, String memberId) {
+    static List<CoordinatorRecord> memberTombstones(String groupId, String memberId) {
         return List.of(
                 CoordinatorRecord.tombstone(
                         new ConsumerGroupCurrentMemberAssignmentKey()
@@ -180,7 +180,7 @@ final class ConsumerRecords {
         return new ResolvedRegex(Set.copyOf(value.topics()), value.version(), value.timestamp());
     }
 
-    static CoordinatorRecord withoutRegex(String groupId, String regex) {
+    static CoordinatorRecord regexTombstone(String groupId, String regex) {
         return CoordinatorRecord.tombstone(regexKey(groupId, regex));
     }
 

@@ -20,7 +20,7 @@ record CurrentAssignment(
         MemberState state,
         Map<TopicPartitionId, Integer> assigned,
         Map<TopicPartitionId, Integer> revoking) {
-    static final CurrentAssignment NOTHING =
+    static final CurrentAssignment EMPTY =
             new CurrentAssignment(0, -1, MemberState.STABLE, Map.of(), Map.of());
 
     CurrentAssignment {

@@ -95,12 +95,14 @@ public final class EmbeddedProtocol {
             }
         }
         // An upgrade validates only the subscription of the protocol that the group had selected.
-        int understood =
+        int subscriptionVersion =
                 subscription.length < Short.BYTES
                         ? 0
                         : Unpooled.wrappedBuffer(subscription).getShort(0);
         short version =
-                (short) Math.clamp(understood, 0, ConsumerProtocolAssignment.HIGHEST_VERSION);
+                (short)
+                        Math.clamp(
+                                subscriptionVersion, 0, ConsumerProtocolAssignment.HIGHEST_VERSION);
         var writer = new MessageWriter(Unpooled.buffer());
         writer.writeShort(version);
         new ConsumerProtocolAssignment()

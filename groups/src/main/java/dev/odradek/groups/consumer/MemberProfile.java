@@ -35,7 +35,7 @@ record MemberProfile(
         return regex != null && !regex.isEmpty();
     }
 
-    boolean speaksClassic() {
+    boolean usesClassicProtocol() {
         return classic != null;
     }
 }

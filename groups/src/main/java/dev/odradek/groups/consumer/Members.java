@@ -58,7 +58,7 @@ final class Members {
                         new CurrentAssignment(
                                 0, 0, current.state(), current.assigned(), current.revoking()));
         // Keep the old member's timers: they do nothing now, but are needed if the write fails.
-        store.write(ConsumerRecords.withoutMember(groupId, old.memberId()), result);
+        store.write(ConsumerRecords.memberTombstones(groupId, old.memberId()), result);
         store.write(ConsumerRecords.profile(groupId, member), result);
         store.write(
                 ConsumerRecords.target(groupId, newMemberId, target == null ? Map.of() : target),
@@ -68,7 +68,7 @@ final class Members {
     }
 
     /// Marks a static member as having left temporarily. It keeps its assignment.
-    void leaveForNow(ConsumerGroup group, ConsumerMember member, CoordinatorResult result) {
+    void leaveTemporarily(ConsumerGroup group, ConsumerMember member, CoordinatorResult result) {
         CurrentAssignment current = member.current();
         var assigned = new HashMap<>(current.assigned());
         assigned.replaceAll((_, _) -> 0);
@@ -96,18 +96,19 @@ final class Members {
             TopicsView view,
             CoordinatorResult result) {
         MemberProfile known = before.profile();
-        boolean votesAgain = !Objects.equals(profile.serverAssignor(), known.serverAssignor());
-        String preferred = votesAgain ? assignments.assignor(group).name() : null;
+        boolean assignorPreferenceChanged =
+                !Objects.equals(profile.serverAssignor(), known.serverAssignor());
+        String preferred = assignorPreferenceChanged ? assignments.assignor(group).name() : null;
         if (!profile.equals(known)) {
             store.write(ConsumerRecords.profile(group.groupId(), before.with(profile)), result);
         }
         boolean assignorChanged =
-                votesAgain && !assignments.assignor(group).name().equals(preferred);
+                assignorPreferenceChanged && !assignments.assignor(group).name().equals(preferred);
         boolean topicsChanged = !profile.topics().equals(known.topics());
         boolean regexChanged = !Objects.equals(profile.regex(), known.regex());
         regexes.refresh(group, client, view, result);
         if (regexChanged) {
-            regexes.dropUnused(group, result);
+            regexes.deleteUnused(group, result);
         }
         // A new regular expression has no effect until it is resolved.
         boolean isResolved =
@@ -115,8 +116,8 @@ final class Members {
                         ? group.regexes().containsKey(profile.regex())
                         : known.hasRegex();
         boolean isDue = topicsChanged || assignorChanged || (regexChanged && isResolved);
-        boolean isNews = isDue || !group.isChecked(view.contentVersion());
-        if (isNews && assignments.raiseEpoch(group, isDue, view, result)) {
+        boolean needsCheck = isDue || !group.isChecked(view.contentVersion());
+        if (needsCheck && assignments.maybeBumpEpoch(group, isDue, view, result)) {
             onRebalance.run();
         }
         return topicsChanged || regexChanged;
@@ -132,14 +133,14 @@ final class Members {
                 || group.members().stream().anyMatch(Members::sendsConsumerHeartbeats)) {
             return;
         }
-        if (!isChecked && assignments.raiseEpoch(group, false, view, result)) {
+        if (!isChecked && assignments.maybeBumpEpoch(group, false, view, result)) {
             onRebalance.run();
         }
         assignments.assign(group, view, result);
     }
 
     private static boolean sendsConsumerHeartbeats(ConsumerMember member) {
-        return !member.speaksClassic() && member.epoch() != MemberEpochs.LEAVING_TEMPORARILY;
+        return !member.usesClassicProtocol() && member.epoch() != MemberEpochs.LEAVING_TEMPORARILY;
     }
 
     /// Moves a member one step toward the target assignment.
@@ -161,10 +162,10 @@ final class Members {
         if (next.equals(member.current())) {
             return member;
         }
-        ConsumerMember moved = member.with(next);
-        store.write(ConsumerRecords.current(group.groupId(), moved), result);
-        MemberTimers.awaitRevocation(group, moved, result);
-        return moved;
+        ConsumerMember updated = member.with(next);
+        store.write(ConsumerRecords.current(group.groupId(), updated), result);
+        MemberTimers.awaitRevocation(group, updated, result);
+        return updated;
     }
 
     /// Removes members that left or timed out. Their partitions are reassigned to the remaining
@@ -175,7 +176,7 @@ final class Members {
         }
         String groupId = group.groupId();
         TopicsView view = topics.get();
-        awaitAgainUnlessCommitted(groupId, result);
+        restartTimersOnFailure(groupId, result);
         Set<String> leavingIds =
                 leaving.stream().map(ConsumerMember::memberId).collect(Collectors.toSet());
         List<ConsumerMember> staying =
@@ -187,11 +188,11 @@ final class Members {
             return;
         }
         for (ConsumerMember member : leaving) {
-            store.write(ConsumerRecords.withoutMember(groupId, member.memberId()), result);
+            store.write(ConsumerRecords.memberTombstones(groupId, member.memberId()), result);
             MemberTimers.cancel(group, member.memberId(), result);
         }
-        regexes.dropUnused(group, result);
-        var _ = assignments.raiseEpoch(group, true, view, result);
+        regexes.deleteUnused(group, result);
+        var _ = assignments.maybeBumpEpoch(group, true, view, result);
         if (group.isEmpty()) {
             // No timestamp, so that the next member does not wait for the assignment interval.
             store.write(
@@ -201,16 +202,16 @@ final class Members {
 
     /// Restarts the members' timers, which the current operation cancels, if its records are not
     /// committed.
-    void awaitAgainUnlessCommitted(String groupId, CoordinatorResult result) {
+    void restartTimersOnFailure(String groupId, CoordinatorResult result) {
         result.whenCommitted((error, next) -> {
             if (error != ErrorCode.NONE) {
-                await(groupId, next);
+                startTimers(groupId, next);
             }
         });
     }
 
     /// Starts the timers of all members, as after a load.
-    void await(String groupId, CoordinatorResult result) {
+    void startTimers(String groupId, CoordinatorResult result) {
         ConsumerGroup group = store.get(groupId);
         if (group != null) {
             for (ConsumerMember member : group.members()) {

@@ -3,7 +3,7 @@ package dev.odradek.groups.consumer;
 import dev.odradek.groups.classic.AssignmentProtocol;
 import dev.odradek.groups.classic.ClassicGroup;
 import dev.odradek.groups.classic.ClassicProtocol;
-import dev.odradek.groups.classic.Membership;
+import dev.odradek.groups.classic.MemberSnapshot;
 import dev.odradek.groups.heartbeat.HeartbeatError;
 import dev.odradek.groups.heartbeat.MemberTimers;
 import dev.odradek.groups.heartbeat.TopicsHash;
@@ -33,18 +33,18 @@ final class Migration {
 
     private final ConsumerGroupStore store;
     private final ConsumerGroupSettings settings;
-    private final int classicSizeMax;
+    private final int classicMaxSize;
     private final ClassicProtocol classic;
 
-    /// @param classicSizeMax the maximum size of a classic group
+    /// @param classicMaxSize the maximum size of a classic group
     Migration(
             ConsumerGroupStore store,
             ConsumerGroupSettings settings,
-            int classicSizeMax,
+            int classicMaxSize,
             ClassicProtocol classic) {
         this.store = store;
         this.settings = settings;
-        this.classicSizeMax = classicSizeMax;
+        this.classicMaxSize = classicMaxSize;
         this.classic = classic;
     }
 
@@ -52,7 +52,7 @@ final class Migration {
 
     /// @return the error, or null if the group can be upgraded to a consumer group
     @Nullable HeartbeatError checkUpgrade(ClassicGroup group) {
-        String stem = "Cannot upgrade classic group " + group.groupId() + " to consumer group ";
+        String prefix = "Cannot upgrade classic group " + group.groupId() + " to consumer group ";
         String reason = null;
         if (!settings.migrationPolicy().upgrades()) {
             reason = "because online upgrade is disabled.";
@@ -61,8 +61,8 @@ final class Migration {
         } else if (group.size() > settings.maxSize()) {
             reason = "because the group size exceeds the consumer group maximum size.";
         } else {
-            for (Membership member : group.memberships()) {
-                reason = reason == null ? fault(member, group.commonProtocol()) : reason;
+            for (MemberSnapshot member : group.memberships()) {
+                reason = reason == null ? upgradeObstacle(member, group.commonProtocol()) : reason;
             }
             if (reason == null && sharesPartitions(group.memberships())) {
                 reason = "because its assignor gives a partition to several members.";
@@ -70,10 +70,10 @@ final class Migration {
         }
         return reason == null
                 ? null
-                : new HeartbeatError(ErrorCode.GROUP_ID_NOT_FOUND, stem + reason);
+                : new HeartbeatError(ErrorCode.GROUP_ID_NOT_FOUND, prefix + reason);
     }
 
-    private static @Nullable String fault(Membership member, String protocol) {
+    private static @Nullable String upgradeObstacle(MemberSnapshot member, String protocol) {
         ConsumerProtocolAssignment assignment = assignment(member);
         if (assignment == null || subscription(member, protocol) == null) {
             return "because the embedded consumer protocol is malformed.";
@@ -88,9 +88,9 @@ final class Migration {
 
     /// Returns whether any partition is assigned to several members. A consumer group has one owner
     /// per partition, and Apache Kafka cannot load records that violate this.
-    private static boolean sharesPartitions(List<Membership> members) {
+    private static boolean sharesPartitions(List<MemberSnapshot> members) {
         Map<String, Set<Integer>> taken = new HashMap<>();
-        for (Membership member : members) {
+        for (MemberSnapshot member : members) {
             ConsumerProtocolAssignment assignment = assignment(member);
             if (assignment == null) {
                 continue;
@@ -116,10 +116,10 @@ final class Migration {
         String groupId = from.groupId();
         int epoch = from.generation();
         String protocol = from.commonProtocol();
-        List<Membership> memberships = from.memberships();
-        classic.leaveToAnother(from, result);
+        List<MemberSnapshot> memberships = from.memberships();
+        classic.removeForConversion(from, result);
         var members = new ArrayList<ConsumerMember>();
-        for (Membership membership : memberships) {
+        for (MemberSnapshot membership : memberships) {
             members.add(
                     new ConsumerMember(
                             membership.memberId(),
@@ -153,7 +153,7 @@ final class Migration {
         return group;
     }
 
-    private static MemberProfile profile(Membership member, String protocol) {
+    private static MemberProfile profile(MemberSnapshot member, String protocol) {
         ConsumerProtocolSubscription subscription = subscription(member, protocol);
         return new MemberProfile(
                 member.instanceId(),
@@ -164,7 +164,7 @@ final class Migration {
                 subscription == null ? Set.of() : Set.copyOf(subscription.topics()),
                 "",
                 null,
-                classicSide(member.sessionTimeoutMs(), member.protocols()));
+                classicMetadata(member.sessionTimeoutMs(), member.protocols()));
     }
 
     static @Nullable String rack(ConsumerProtocolSubscription subscription) {
@@ -172,7 +172,7 @@ final class Migration {
         return rackId == null || rackId.isEmpty() ? null : rackId;
     }
 
-    static ClassicMemberMetadata classicSide(
+    static ClassicMemberMetadata classicMetadata(
             int sessionTimeoutMs, List<AssignmentProtocol> protocols) {
         var supported =
                 new ArrayList<ConsumerGroupMemberMetadataValue.ClassicProtocol>(protocols.size());
@@ -187,7 +187,7 @@ final class Migration {
     }
 
     private static @Nullable ConsumerProtocolSubscription subscription(
-            Membership member, String protocol) {
+            MemberSnapshot member, String protocol) {
         for (AssignmentProtocol candidate : member.protocols()) {
             if (candidate.name().equals(protocol)) {
                 return EmbeddedProtocol.subscription(candidate.metadata());
@@ -198,14 +198,14 @@ final class Migration {
 
     /// Returns the member's assignment, which is empty if it has never synced, or null if
     /// malformed.
-    private static @Nullable ConsumerProtocolAssignment assignment(Membership member) {
+    private static @Nullable ConsumerProtocolAssignment assignment(MemberSnapshot member) {
         return member.assignment().length == 0
                 ? new ConsumerProtocolAssignment()
                 : EmbeddedProtocol.assignment(member.assignment());
     }
 
     private static Map<TopicPartitionId, Integer> assigned(
-            Membership member, int epoch, TopicsView topics) {
+            MemberSnapshot member, int epoch, TopicsView topics) {
         var assigned = new HashMap<TopicPartitionId, Integer>();
         ConsumerProtocolAssignment assignment = assignment(member);
         if (assignment != null) {
@@ -225,9 +225,9 @@ final class Migration {
     /// Returns whether a group with exactly these members should be downgraded to a classic group.
     boolean isDowngradeDue(List<ConsumerMember> members) {
         return !members.isEmpty()
-                && members.stream().allMatch(ConsumerMember::speaksClassic)
+                && members.stream().allMatch(ConsumerMember::usesClassicProtocol)
                 && settings.migrationPolicy().downgrades()
-                && members.size() <= classicSizeMax;
+                && members.size() <= classicMaxSize;
     }
 
     /// @param members the remaining members
@@ -239,24 +239,27 @@ final class Migration {
             boolean rebalances,
             TopicsView topics,
             CoordinatorResult result) {
-        var memberships = new ArrayList<Membership>(members.size());
-        var held = new HashMap<String, byte[]>();
+        var memberships = new ArrayList<MemberSnapshot>(members.size());
+        var currentAssignment = new HashMap<String, byte[]>();
         for (ConsumerMember member : members) {
-            Membership membership = membership(from, member, topics);
+            MemberSnapshot membership = membership(from, member, topics);
             memberships.add(membership);
             if (rebalances && !membership.protocols().isEmpty()) {
-                held.put(member.memberId(), held(member, membership, topics));
+                currentAssignment.put(
+                        member.memberId(), currentAssignment(member, membership, topics));
             }
         }
         int generation = from.epochs().group();
         from.onDelete(result);
         store.write(from.tombstones(), result);
-        classic.takeFromAnother(from.groupId(), generation, memberships, held, rebalances, result);
+        classic.createFromConversion(
+                from.groupId(), generation, memberships, currentAssignment, rebalances, result);
     }
 
     /// Returns the partitions that the member owns until it rejoins, as opposed to its target
     /// assignment.
-    private static byte[] held(ConsumerMember member, Membership membership, TopicsView topics) {
+    private static byte[] currentAssignment(
+            ConsumerMember member, MemberSnapshot membership, TopicsView topics) {
         CurrentAssignment current = member.current();
         var partitions = new HashSet<>(current.assigned().keySet());
         partitions.addAll(current.revoking().keySet());
@@ -264,7 +267,7 @@ final class Migration {
                 partitions, membership.protocols().getFirst().metadata(), topics);
     }
 
-    private static Membership membership(
+    private static MemberSnapshot membership(
             ConsumerGroup group, ConsumerMember member, TopicsView topics) {
         MemberProfile profile = member.profile();
         var protocols = new ArrayList<AssignmentProtocol>();
@@ -275,7 +278,7 @@ final class Migration {
                     .supportedProtocols()
                     .forEach(p -> protocols.add(new AssignmentProtocol(p.name(), p.metadata())));
         }
-        return new Membership(
+        return new MemberSnapshot(
                 member.memberId(),
                 member.instanceId(),
                 profile.clientId(),

@@ -46,7 +46,7 @@ final class Reconciliation {
         boolean waits =
                 switch (current.state()) {
                     case STABLE -> current.epoch() == group.epochs().assignment();
-                    case UNREVOKED_PARTITIONS -> mayHave(current.revoking());
+                    case UNREVOKED_PARTITIONS -> mayOwnAny(current.revoking());
                     case UNRELEASED_PARTITIONS, UNKNOWN -> false;
                 };
         if (!waits) {
@@ -61,7 +61,7 @@ final class Reconciliation {
         var assigned = new HashMap<TopicPartitionId, Integer>();
         var revoking = new HashMap<>(current.assigned());
         boolean isComplete = true;
-        for (TopicPartitionId partition : wanted()) {
+        for (TopicPartitionId partition : targetPartitions()) {
             Integer since = revoking.remove(partition);
             if (since != null) {
                 assigned.put(partition, since);
@@ -71,7 +71,7 @@ final class Reconciliation {
                 assigned.put(partition, epoch);
             }
         }
-        if (mayHave(revoking)) {
+        if (mayOwnAny(revoking)) {
             assigned.keySet().retainAll(current.assigned().keySet());
             return new CurrentAssignment(
                     current.epoch(),
@@ -94,14 +94,15 @@ final class Reconciliation {
         var assigned = new TreeMap<>(current.assigned());
         assigned.keySet().removeIf(partition -> !subscribed.contains(partition.topicId()));
         // A member with no subscriptions drops its previous epoch, as in Kafka's records.
-        boolean readsNothing = group.topicsOf(member).isEmpty() && current.revoking().isEmpty();
-        if (assigned.size() == current.assigned().size() && !readsNothing) {
+        boolean hasNoSubscription =
+                group.topicsOf(member).isEmpty() && current.revoking().isEmpty();
+        if (assigned.size() == current.assigned().size() && !hasNoSubscription) {
             return current;
         }
         var revoking = new TreeMap<>(current.assigned());
         revoking.keySet().removeAll(assigned.keySet());
         revoking.putAll(current.revoking());
-        boolean mustRevoke = mayHave(revoking);
+        boolean mustRevoke = mayOwnAny(revoking);
         return new CurrentAssignment(
                 current.epoch(),
                 current.epoch(),
@@ -110,21 +111,21 @@ final class Reconciliation {
                 mustRevoke ? revoking : current.revoking());
     }
 
-    private Set<TopicPartitionId> wanted() {
-        var wanted = new HashSet<TopicPartitionId>();
+    private Set<TopicPartitionId> targetPartitions() {
+        var targetPartitions = new HashSet<TopicPartitionId>();
         Map<Uuid, Set<Integer>> target = group.target(member.memberId());
         if (target != null) {
             target.forEach((topicId, partitions) -> {
                 if (subscribed.contains(topicId)) {
-                    partitions.forEach(p -> wanted.add(new TopicPartitionId(topicId, p)));
+                    partitions.forEach(p -> targetPartitions.add(new TopicPartitionId(topicId, p)));
                 }
             });
         }
-        return wanted;
+        return targetPartitions;
     }
 
     /// Returns whether the member may still own any of these partitions.
-    private boolean mayHave(Map<TopicPartitionId, Integer> partitions) {
+    private boolean mayOwnAny(Map<TopicPartitionId, Integer> partitions) {
         if (partitions.isEmpty() || owned == null) {
             return !partitions.isEmpty();
         }

@@ -3,8 +3,8 @@ package dev.odradek.groups.consumer;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorResult;
-import dev.odradek.groups.shard.Reentry;
 import dev.odradek.groups.shard.ResponseFuture;
+import dev.odradek.groups.shard.ShardExecutor;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import java.util.Map;
@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 /// Source: Kafka 4.3.1 GroupMetadataManager.maybeUpdateRegularExpressions.
 final class RegexSubscriptions {
     /// The minimum interval between two resolutions for one group.
-    private static final long PAUSE_MS = 10_000;
+    private static final long MIN_REFRESH_INTERVAL_MS = 10_000;
 
     private final ConsumerGroupStore store;
     private final ConsumerGroupSettings settings;
     private final TargetAssignments assignments;
     private final RegexResolver resolver;
     private final Supplier<TopicsView> topics;
-    private final Reentry reentry;
+    private final ShardExecutor executor;
 
     RegexSubscriptions(
             ConsumerGroupStore store,
@@ -33,24 +33,24 @@ final class RegexSubscriptions {
             TargetAssignments assignments,
             RegexResolver resolver,
             Supplier<TopicsView> topics,
-            Reentry reentry) {
+            ShardExecutor executor) {
         this.store = store;
         this.settings = settings;
         this.assignments = assignments;
         this.resolver = resolver;
         this.topics = topics;
-        this.reentry = reentry;
+        this.executor = executor;
     }
 
     /// Deletes the resolved regular expressions that have no subscribers left.
-    void dropUnused(ConsumerGroup group, CoordinatorResult result) {
+    void deleteUnused(ConsumerGroup group, CoordinatorResult result) {
         if (group.regexes().isEmpty()) {
             return;
         }
         Set<String> subscribed = group.subscribedRegexes();
         for (String regex : Set.copyOf(group.regexes().keySet())) {
             if (!subscribed.contains(regex)) {
-                store.write(ConsumerRecords.withoutRegex(group.groupId(), regex), result);
+                store.write(ConsumerRecords.regexTombstone(group.groupId(), regex), result);
             }
         }
     }
@@ -64,7 +64,7 @@ final class RegexSubscriptions {
         Set<String> subscribed = group.subscribedRegexes();
         if (subscribed.isEmpty()
                 || group.isResolving()
-                || isPaused(group, result.nowMs())
+                || isBackingOff(group, result.nowMs())
                 || !isDue(group, subscribed, view, result.nowMs())) {
             return;
         }
@@ -73,15 +73,15 @@ final class RegexSubscriptions {
                 member,
                 Set.copyOf(subscribed),
                 resolved ->
-                        reentry.decide(
-                                ResponseFuture.NOBODY, next -> onResolved(group, resolved, next)));
+                        executor.submit(
+                                ResponseFuture.IGNORED, next -> onResolved(group, resolved, next)));
     }
 
     /// Returns whether the group is backing off after a failure. Setting the clock back does not
     /// extend the backoff.
-    private static boolean isPaused(ConsumerGroup group, long nowMs) {
-        long leftMs = group.searchesAgainAtMs() - nowMs;
-        return leftMs > 0 && leftMs <= PAUSE_MS;
+    private static boolean isBackingOff(ConsumerGroup group, long nowMs) {
+        long leftMs = group.nextResolveAtMs() - nowMs;
+        return leftMs > 0 && leftMs <= MIN_REFRESH_INTERVAL_MS;
     }
 
     private boolean isDue(
@@ -94,7 +94,7 @@ final class RegexSubscriptions {
             // The clock was set back, or that of the previous coordinator was ahead.
             return true;
         }
-        return nowMs > last.atMs() + PAUSE_MS
+        return nowMs > last.atMs() + MIN_REFRESH_INTERVAL_MS
                 && (!group.regexes().keySet().equals(subscribed)
                         || last.version() < view.newestTopicVersion()
                         || nowMs > last.atMs() + settings.regexRefreshMs());
@@ -110,14 +110,14 @@ final class RegexSubscriptions {
         }
         boolean changed = false;
         if (resolved == null) {
-            pause(group, next);
+            backOff(group, next);
         } else {
             changed = write(group, resolved, next);
         }
         // A member that switched to an expression with no matching topics still has its old target.
         boolean isDue = changed || hasUnsubscribedTargets(group, topics.get());
         if (resolved != null || isDue) {
-            var _ = assignments.raiseEpoch(group, isDue, topics.get(), next);
+            var _ = assignments.maybeBumpEpoch(group, isDue, topics.get(), next);
         }
     }
 
@@ -138,14 +138,14 @@ final class RegexSubscriptions {
         }
         result.whenCommitted((error, next) -> {
             if (error != ErrorCode.NONE) {
-                pause(group, next);
+                backOff(group, next);
             }
         });
         return changed;
     }
 
-    private static void pause(ConsumerGroup group, CoordinatorResult result) {
-        group.searchesAgainAtMs(result.nowMs() + PAUSE_MS);
+    private static void backOff(ConsumerGroup group, CoordinatorResult result) {
+        group.nextResolveAtMs(result.nowMs() + MIN_REFRESH_INTERVAL_MS);
     }
 
     /// Returns whether the target assignment is current, yet gives a member a topic that it does

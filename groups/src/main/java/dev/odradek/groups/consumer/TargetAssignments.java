@@ -5,7 +5,7 @@ import dev.odradek.groups.assignor.GroupSpec;
 import dev.odradek.groups.assignor.MemberSpec;
 import dev.odradek.groups.assignor.Racks;
 import dev.odradek.groups.heartbeat.GroupEpochs;
-import dev.odradek.groups.heartbeat.KnownTopicHashes;
+import dev.odradek.groups.heartbeat.TopicHashCache;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.wire.codec.Uuid;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class TargetAssignments {
     private final ConsumerGroupStore store;
     private final ConsumerGroupSettings settings;
-    private final KnownTopicHashes topicHashes = new KnownTopicHashes();
+    private final TopicHashCache topicHashes = new TopicHashCache();
 
     TargetAssignments(ConsumerGroupStore store, ConsumerGroupSettings settings) {
         this.store = store;
@@ -30,29 +30,29 @@ final class TargetAssignments {
 
     /// Bumps the group epoch if the metadata of the subscribed topics changed.
     ///
-    /// @param isDue whether to bump the epoch regardless of the topics
+    /// @param force whether to bump the epoch regardless of the topics
     /// @return whether the epoch was bumped
-    boolean raiseEpoch(
-            ConsumerGroup group, boolean isDue, TopicsView topics, CoordinatorResult result) {
+    boolean maybeBumpEpoch(
+            ConsumerGroup group, boolean force, TopicsView topics, CoordinatorResult result) {
         long hash = topicHashes.of(group.topics(), topics);
         GroupEpochs epochs = group.epochs();
-        boolean rises = isDue || hash != epochs.metadataHash();
-        if (rises) {
+        boolean bumps = force || hash != epochs.metadataHash();
+        if (bumps) {
             store.write(
                     ConsumerRecords.groupEpoch(group.groupId(), epochs.group() + 1, hash), result);
             if (group.hasPartitionMetadata()) {
-                store.write(ConsumerRecords.withoutPartitionMetadata(group.groupId()), result);
+                store.write(ConsumerRecords.partitionMetadataTombstone(group.groupId()), result);
             }
         }
-        group.checked(topics.contentVersion(), hash);
-        return rises;
+        group.markChecked(topics.contentVersion(), hash);
+        return bumps;
     }
 
     /// Computes the target assignment for the latest group epoch, unless the assignment interval
     /// has not yet elapsed.
     void assign(ConsumerGroup group, TopicsView topics, CoordinatorResult result) {
         GroupEpochs epochs = group.epochs();
-        if (epochs.assignment() >= epochs.group() || !isTime(group, result.nowMs())) {
+        if (epochs.assignment() >= epochs.group() || !hasIntervalElapsed(group, result.nowMs())) {
             return;
         }
         var members = new HashMap<String, MemberSpec>();
@@ -99,7 +99,7 @@ final class TargetAssignments {
         }
     }
 
-    private boolean isTime(ConsumerGroup group, long nowMs) {
+    private boolean hasIntervalElapsed(ConsumerGroup group, long nowMs) {
         return settings.of(group.groupId()).mayAssign(group.epochs().assignedAtMs(), nowMs);
     }
 

@@ -13,7 +13,7 @@ public final class TopicRegexes {
     private TopicRegexes() {}
 
     /// @return the syntax error in `regex`, or an empty string if it is valid
-    static String fault(String regex) {
+    static String syntaxError(String regex) {
         try {
             Pattern.compile(regex);
             return "";

@@ -28,19 +28,19 @@ public interface Group {
     }
 
     /// @return [ErrorCode#NONE] if the caller may commit offsets now
-    ErrorCode checkCommit(ClaimedMember who);
+    ErrorCode checkCommit(ClaimedMember caller);
 
     /// Called when `memberId` commits offsets, which counts as a heartbeat.
     default void onCommit(String memberId, CoordinatorResult result) {}
 
     /// @return [ErrorCode#NONE] if the caller, which passed the group-level check, may commit for
     ///   the partition
-    default ErrorCode checkCommit(ClaimedMember who, Uuid topicId, int partition) {
+    default ErrorCode checkCommit(ClaimedMember caller, Uuid topicId, int partition) {
         return ErrorCode.NONE;
     }
 
     /// @return [ErrorCode#NONE] if the caller may fetch offsets now
-    ErrorCode checkFetch(ClaimedMember who);
+    ErrorCode checkFetch(ClaimedMember caller);
 
     /// @return [ErrorCode#NONE] if the offsets of unsubscribed topics may be deleted
     ErrorCode checkOffsetDelete();

@@ -9,11 +9,11 @@ package dev.odradek.groups.heartbeat;
 public record GroupEpochs(int group, long metadataHash, int assignment, long assignedAtMs) {
     public static final GroupEpochs INITIAL = new GroupEpochs(1, 0, 1, 0);
 
-    public GroupEpochs ofGroup(int newGroup, long newMetadataHash) {
+    public GroupEpochs withGroupEpoch(int newGroup, long newMetadataHash) {
         return new GroupEpochs(newGroup, newMetadataHash, assignment, assignedAtMs);
     }
 
-    public GroupEpochs ofAssignment(int newAssignment, long nowMs) {
+    public GroupEpochs withAssignmentEpoch(int newAssignment, long nowMs) {
         return new GroupEpochs(group, metadataHash, newAssignment, nowMs);
     }
 }

@@ -21,7 +21,7 @@ public abstract class HeartbeatGroup implements Group {
     }
 
     /// Remembers the hash of the group's topics at this [TopicsView#contentVersion].
-    public final void checked(long version, long metadataHash) {
+    public final void markChecked(long version, long metadataHash) {
         checkedVersion = version;
         checkedHash = metadataHash;
     }

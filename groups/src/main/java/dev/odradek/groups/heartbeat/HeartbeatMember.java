@@ -22,7 +22,7 @@ public interface HeartbeatMember {
 
     /// Returns whether the member uses the classic protocol, which only members of consumer groups
     /// can.
-    default boolean speaksClassic() {
+    default boolean usesClassicProtocol() {
         return false;
     }
 }

@@ -50,8 +50,10 @@ public final class MemberTimers {
                     case JOIN -> "it did not rejoin" + inTime;
                     case SYNC -> "it did not send SyncGroup" + inTime;
                 };
-        result.tell(
-                "Member %s in group %s has failed and was removed (host %s): %s".formatted(member.memberId(), timer.groupId(), member.clientHost(), reason));
+        result.log(
+                "Member %s in group %s has failed and was removed (host %s): %s"
+                        .formatted(
+                                member.memberId(), timer.groupId(), member.clientHost(), reason));
         return true;
     }
 }

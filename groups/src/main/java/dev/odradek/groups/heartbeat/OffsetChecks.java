@@ -17,20 +17,20 @@ public final class OffsetChecks {
 
     /// @param member the member that the caller names, or null if it is not in the group
     public static ErrorCode checkCommit(
-            Group group, ClaimedMember who, @Nullable HeartbeatMember member) {
-        boolean isStandalone = who.generationOrEpoch() < 0 && group.isEmpty();
-        if (isStandalone || (who.inTransaction() && !who.claimsMembership())) {
+            Group group, ClaimedMember caller, @Nullable HeartbeatMember member) {
+        boolean isStandalone = caller.generationOrEpoch() < 0 && group.isEmpty();
+        if (isStandalone || (caller.inTransaction() && !caller.claimsMembership())) {
             return ErrorCode.NONE;
         }
         if (member == null) {
             return ErrorCode.UNKNOWN_MEMBER_ID;
         }
-        if (!who.inTransaction()
-                && !member.speaksClassic()
-                && who.apiVersion() < EPOCHS_SINCE_COMMIT_VERSION) {
+        if (!caller.inTransaction()
+                && !member.usesClassicProtocol()
+                && caller.apiVersion() < EPOCHS_SINCE_COMMIT_VERSION) {
             return ErrorCode.UNSUPPORTED_VERSION;
         }
-        return who.generationOrEpoch() > member.epoch() ? stale(member) : ErrorCode.NONE;
+        return caller.generationOrEpoch() > member.epoch() ? stale(member) : ErrorCode.NONE;
     }
 
     /// Checks one partition of a commit with a stale epoch. The member may commit for a partition
@@ -38,25 +38,27 @@ public final class OffsetChecks {
     ///
     /// @param assignedEpoch the epoch in which the partition was assigned to the member, or null if
     ///   the member does not own it
-    public static ErrorCode checkOldEpoch(
-            ClaimedMember who, HeartbeatMember member, @Nullable Integer assignedEpoch) {
-        return assignedEpoch == null || who.generationOrEpoch() < assignedEpoch
+    public static ErrorCode checkStaleEpoch(
+            ClaimedMember caller, HeartbeatMember member, @Nullable Integer assignedEpoch) {
+        return assignedEpoch == null || caller.generationOrEpoch() < assignedEpoch
                 ? stale(member)
                 : ErrorCode.NONE;
     }
 
     /// @param member the member that the caller names, or null if it is not in the group
-    public static ErrorCode checkFetch(ClaimedMember who, @Nullable HeartbeatMember member) {
-        if (who.memberId() == null && who.generationOrEpoch() < 0) {
+    public static ErrorCode checkFetch(ClaimedMember caller, @Nullable HeartbeatMember member) {
+        if (caller.memberId() == null && caller.generationOrEpoch() < 0) {
             return ErrorCode.NONE;
         }
         if (member == null) {
             return ErrorCode.UNKNOWN_MEMBER_ID;
         }
-        return who.generationOrEpoch() == member.epoch() ? ErrorCode.NONE : stale(member);
+        return caller.generationOrEpoch() == member.epoch() ? ErrorCode.NONE : stale(member);
     }
 
     private static ErrorCode stale(HeartbeatMember member) {
-        return member.speaksClassic() ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.STALE_MEMBER_EPOCH;
+        return member.usesClassicProtocol()
+                ? ErrorCode.ILLEGAL_GENERATION
+                : ErrorCode.STALE_MEMBER_EPOCH;
     }
 }

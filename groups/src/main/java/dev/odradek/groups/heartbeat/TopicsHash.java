@@ -13,7 +13,7 @@ import java.util.function.ToLongBiFunction;
 /// Source: Kafka 4.3.1 Utils.computeGroupHash; KIP-1101.
 public final class TopicsHash {
     private static final byte FORMAT = 0;
-    private static final long OF_NOTHING = 0;
+    private static final long EMPTY_HASH = 0;
 
     private TopicsHash() {}
 
@@ -33,7 +33,7 @@ public final class TopicsHash {
                 isEmpty = false;
             }
         }
-        return isEmpty ? OF_NOTHING : hash.getAsLong();
+        return isEmpty ? EMPTY_HASH : hash.getAsLong();
     }
 
     /// Returns the hash of one topic. The cost is linear in the number of partitions.

@@ -152,18 +152,18 @@ public final class GroupOffsets {
             group = newSimpleGroup.apply(request.groupId());
             directory.put(group);
         }
-        var who =
+        var caller =
                 new ClaimedMember(
                         request.memberId(),
                         request.groupInstanceId(),
                         request.generationIdOrMemberEpoch(),
                         apiVersion,
                         false);
-        ErrorCode error = group.checkCommit(who);
+        ErrorCode error = group.checkCommit(caller);
         for (var topic : request.topics()) {
             for (var partition : topic.partitions()) {
                 if (error == ErrorCode.NONE) {
-                    error = group.checkCommit(who, topic.topicId(), partition.partitionIndex());
+                    error = group.checkCommit(caller, topic.topicId(), partition.partitionIndex());
                 }
             }
         }
@@ -194,19 +194,19 @@ public final class GroupOffsets {
             group = newSimpleGroup.apply(request.groupId());
             directory.put(group);
         }
-        var who =
+        var caller =
                 new ClaimedMember(
                         request.memberId(),
                         request.groupInstanceId(),
                         request.generationId(),
                         apiVersion,
                         true);
-        ErrorCode error = group.checkCommit(who);
+        ErrorCode error = group.checkCommit(caller);
         for (var topic : request.topics()) {
             Uuid topicId = topicIds.apply(topic.name());
             for (var partition : topic.partitions()) {
                 if (error == ErrorCode.NONE) {
-                    error = group.checkCommit(who, topicId, partition.partitionIndex());
+                    error = group.checkCommit(caller, topicId, partition.partitionIndex());
                 }
             }
         }
@@ -242,7 +242,7 @@ public final class GroupOffsets {
                                         request.memberId(), null, request.memberEpoch(), 0, false));
         return switch (error) {
             case NONE -> offsetFetch.fetch(request, requireStable);
-            case GROUP_ID_NOT_FOUND -> OffsetFetch.fetchNothing(request);
+            case GROUP_ID_NOT_FOUND -> OffsetFetch.emptyResponse(request);
             default ->
                     new OffsetFetchResponseGroup()
                             .groupId(request.groupId())
@@ -276,19 +276,19 @@ public final class GroupOffsets {
             var topicResponse =
                     new OffsetDeleteResponse.OffsetDeleteResponseTopic().name(topic.name());
             response.topics().add(topicResponse);
-            boolean isRead = group.isSubscribedTo(topic.name());
-            for (var asked : topic.partitions()) {
-                var partition = new TopicPartition(topic.name(), asked.partitionIndex());
+            boolean isSubscribed = group.isSubscribedTo(topic.name());
+            for (var requested : topic.partitions()) {
+                var partition = new TopicPartition(topic.name(), requested.partitionIndex());
                 topicResponse
                         .partitions()
                         .add(
                                 new OffsetDeleteResponse.OffsetDeleteResponsePartition()
-                                        .partitionIndex(asked.partitionIndex())
+                                        .partitionIndex(requested.partitionIndex())
                                         .errorCode(
-                                                isRead
+                                                isSubscribed
                                                         ? ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC.code()
                                                         : ErrorCode.NONE.code()));
-                if (!isRead
+                if (!isSubscribed
                         && (offsets.get(groupId, partition) != null
                                 || transactions.has(groupId, partition))) {
                     result.append(OffsetRecords.tombstone(groupId, partition));
@@ -347,8 +347,8 @@ public final class GroupOffsets {
     public void onExpiry(CoordinatorResult result) {
         result.allowSplit();
         for (Group group : directory.all()) {
-            boolean isBare = expire(group, result);
-            if (isBare && group.isEmpty() && group.expires()) {
+            boolean hasNoOffsets = expire(group, result);
+            if (hasNoOffsets && group.isEmpty() && group.expires()) {
                 result.appendTogether(group.tombstones());
                 group.onDelete(result);
             }
@@ -364,7 +364,7 @@ public final class GroupOffsets {
         if (start instanceof RetentionStart.Never) {
             return false;
         }
-        boolean isBare = !transactions.has(groupId);
+        boolean hasNoOffsets = !transactions.has(groupId);
         for (var entry : offsets.of(groupId).entrySet()) {
             TopicPartition partition = entry.getKey();
             if (isExpired(entry.getValue(), start, result.nowMs())
@@ -373,10 +373,10 @@ public final class GroupOffsets {
                 result.append(OffsetRecords.tombstone(groupId, partition));
                 events.accept(GroupEvent.OFFSET_EXPIRED, 1);
             } else {
-                isBare = false;
+                hasNoOffsets = false;
             }
         }
-        return isBare;
+        return hasNoOffsets;
     }
 
     private boolean isExpired(CommittedOffset offset, RetentionStart start, long nowMs) {

@@ -46,26 +46,26 @@ final class OffsetCommit {
                             .name(topic.name())
                             .topicId(topic.topicId());
             response.topics().add(topicResponse);
-            for (OffsetCommitRequestPartition asked : topic.partitions()) {
-                ErrorCode error = check(asked);
+            for (OffsetCommitRequestPartition requested : topic.partitions()) {
+                ErrorCode error = check(requested);
                 topicResponse
                         .partitions()
                         .add(
                                 new OffsetCommitResponse.OffsetCommitResponsePartition()
-                                        .partitionIndex(asked.partitionIndex())
+                                        .partitionIndex(requested.partitionIndex())
                                         .errorCode(error.code()));
                 if (error == ErrorCode.NONE) {
-                    String metadata = asked.committedMetadata();
+                    String metadata = requested.committedMetadata();
                     var committed =
                             new CommittedOffset(
-                                    asked.committedOffset(),
-                                    asked.committedLeaderEpoch(),
+                                    requested.committedOffset(),
+                                    requested.committedLeaderEpoch(),
                                     metadata == null ? "" : metadata,
                                     result.nowMs(),
                                     expiresAtMs,
                                     topic.topicId(),
                                     -1);
-                    var partition = new TopicPartition(topic.name(), asked.partitionIndex());
+                    var partition = new TopicPartition(topic.name(), requested.partitionIndex());
                     result.append(
                             OffsetRecords.commit(
                                     request.groupId(),
@@ -85,26 +85,26 @@ final class OffsetCommit {
                     new TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic().name(topic.name());
             response.topics().add(topicResponse);
             Uuid topicId = topicIds.apply(topic.name());
-            for (var asked : topic.partitions()) {
-                String metadata = asked.committedMetadata();
+            for (var requested : topic.partitions()) {
+                String metadata = requested.committedMetadata();
                 ErrorCode error = checkTransactional(topicId, metadata);
                 topicResponse
                         .partitions()
                         .add(
                                 new TxnOffsetCommitResponse.TxnOffsetCommitResponsePartition()
-                                        .partitionIndex(asked.partitionIndex())
+                                        .partitionIndex(requested.partitionIndex())
                                         .errorCode(error.code()));
                 if (error == ErrorCode.NONE) {
                     var committed =
                             new CommittedOffset(
-                                    asked.committedOffset(),
-                                    asked.committedLeaderEpoch(),
+                                    requested.committedOffset(),
+                                    requested.committedLeaderEpoch(),
                                     metadata == null ? "" : metadata,
                                     result.nowMs(),
                                     CommittedOffset.NEVER,
                                     topicId,
                                     -1);
-                    var partition = new TopicPartition(topic.name(), asked.partitionIndex());
+                    var partition = new TopicPartition(topic.name(), requested.partitionIndex());
                     result.append(
                             OffsetRecords.commit(
                                     request.groupId(),
@@ -125,11 +125,13 @@ final class OffsetCommit {
         return isTooLong(metadata) ? ErrorCode.OFFSET_METADATA_TOO_LARGE : ErrorCode.NONE;
     }
 
-    private ErrorCode check(OffsetCommitRequestPartition asked) {
-        if (isTooLong(asked.committedMetadata())) {
+    private ErrorCode check(OffsetCommitRequestPartition requested) {
+        if (isTooLong(requested.committedMetadata())) {
             return ErrorCode.OFFSET_METADATA_TOO_LARGE;
         }
-        return asked.committedOffset() < LOWEST_OFFSET ? ErrorCode.INVALID_REQUEST : ErrorCode.NONE;
+        return requested.committedOffset() < LOWEST_OFFSET
+                ? ErrorCode.INVALID_REQUEST
+                : ErrorCode.NONE;
     }
 
     private boolean isTooLong(@Nullable String metadata) {

@@ -30,7 +30,7 @@ final class OffsetFetch {
     OffsetFetchResponseGroup fetch(OffsetFetchRequestGroup request, boolean requireStable) {
         return request.topics() == null
                 ? fetchAll(request.groupId(), requireStable)
-                : fetchAsked(request, requireStable);
+                : fetchRequested(request, requireStable);
     }
 
     /// Builds an error response in the form that the API version requires. Consumers older than 3.9
@@ -45,14 +45,14 @@ final class OffsetFetch {
                     .groupId(request.groupId())
                     .errorCode(error.code());
         }
-        OffsetFetchResponseGroup response = fetchNothing(request);
+        OffsetFetchResponseGroup response = emptyResponse(request);
         response.topics()
                 .forEach(topic -> topic.partitions().forEach(p -> p.errorCode(error.code())));
         return response;
     }
 
     /// Builds the response for a group that does not exist.
-    static OffsetFetchResponseGroup fetchNothing(OffsetFetchRequestGroup request) {
+    static OffsetFetchResponseGroup emptyResponse(OffsetFetchRequestGroup request) {
         var response = new OffsetFetchResponseGroup().groupId(request.groupId());
         var topics = request.topics();
         if (topics != null) {
@@ -65,7 +65,7 @@ final class OffsetFetch {
         return response;
     }
 
-    private OffsetFetchResponseGroup fetchAsked(
+    private OffsetFetchResponseGroup fetchRequested(
             OffsetFetchRequestGroup request, boolean requireStable) {
         String groupId = request.groupId();
         var response = new OffsetFetchResponseGroup().groupId(groupId);
@@ -83,7 +83,7 @@ final class OffsetFetch {
                 CommittedOffset committed = offsets.get(groupId, partition);
                 if (requireStable && transactions.has(groupId, partition)) {
                     addUnstable(topicResponse, index);
-                } else if (committed != null && isOfAnother(committed, topicId)) {
+                } else if (committed != null && isForOtherTopicId(committed, topicId)) {
                     add(topicResponse, index, null);
                 } else {
                     add(topicResponse, index, committed);
@@ -97,7 +97,7 @@ final class OffsetFetch {
         var topics = new LinkedHashMap<String, OffsetFetchResponseTopics>();
         offsets.of(groupId)
                 .forEach((partition, committed) -> {
-                    if (isOfAnother(committed, topicIds.apply(partition.topic()))) {
+                    if (isForOtherTopicId(committed, topicIds.apply(partition.topic()))) {
                         return;
                     }
                     var topicResponse =
@@ -115,7 +115,7 @@ final class OffsetFetch {
     }
 
     /// Returns whether the offset was committed for an earlier topic with the same name.
-    private static boolean isOfAnother(CommittedOffset committed, Uuid topicId) {
+    private static boolean isForOtherTopicId(CommittedOffset committed, Uuid topicId) {
         return !topicId.isZero() && !committed.matches(topicId);
     }
 

@@ -31,13 +31,13 @@ final class OpenTransactions {
             producers.put(producerId, offsets);
         }
         offsets.put(groupId, partition, committed);
-        UndoMap<Long, OffsetTable> ofGroup = groups.get(groupId);
-        if (ofGroup == null) {
-            ofGroup = new UndoMap<>(undo);
-            groups.put(groupId, ofGroup);
+        UndoMap<Long, OffsetTable> groupTransactions = groups.get(groupId);
+        if (groupTransactions == null) {
+            groupTransactions = new UndoMap<>(undo);
+            groups.put(groupId, groupTransactions);
         }
-        if (!ofGroup.contains(producerId)) {
-            ofGroup.put(producerId, offsets);
+        if (!groupTransactions.contains(producerId)) {
+            groupTransactions.put(producerId, offsets);
         }
     }
 
@@ -47,7 +47,7 @@ final class OpenTransactions {
             OffsetTable offsets = producer.getValue();
             offsets.remove(groupId, partition);
             if (offsets.of(groupId).isEmpty()) {
-                forget(groupId, producer.getKey());
+                removeFromGroupIndex(groupId, producer.getKey());
             }
         }
     }
@@ -56,24 +56,24 @@ final class OpenTransactions {
     @Nullable OffsetTable end(long producerId) {
         OffsetTable ended = producers.remove(producerId);
         if (ended != null) {
-            ended.groupIds().forEach(groupId -> forget(groupId, producerId));
+            ended.groupIds().forEach(groupId -> removeFromGroupIndex(groupId, producerId));
         }
         return ended;
     }
 
-    private void forget(String groupId, long producerId) {
-        UndoMap<Long, OffsetTable> ofGroup = groups.get(groupId);
-        if (ofGroup != null) {
-            ofGroup.remove(producerId);
-            if (ofGroup.isEmpty()) {
+    private void removeFromGroupIndex(String groupId, long producerId) {
+        UndoMap<Long, OffsetTable> groupTransactions = groups.get(groupId);
+        if (groupTransactions != null) {
+            groupTransactions.remove(producerId);
+            if (groupTransactions.isEmpty()) {
                 groups.remove(groupId);
             }
         }
     }
 
     private Map<Long, OffsetTable> of(String groupId) {
-        UndoMap<Long, OffsetTable> ofGroup = groups.get(groupId);
-        return ofGroup == null ? Map.of() : ofGroup.view();
+        UndoMap<Long, OffsetTable> groupTransactions = groups.get(groupId);
+        return groupTransactions == null ? Map.of() : groupTransactions.view();
     }
 
     boolean has(String groupId, TopicPartition partition) {

@@ -19,7 +19,7 @@ public interface BatchLimit {
     }
 
     /// Returns a fixed limit on the total size of keys and values.
-    static BatchLimit ofBytes(int bytesMax) {
-        return records -> records.stream().mapToLong(EncodedRecord::sizeBytes).sum() <= bytesMax;
+    static BatchLimit ofBytes(int maxBytes) {
+        return records -> records.stream().mapToLong(EncodedRecord::sizeBytes).sum() <= maxBytes;
     }
 }

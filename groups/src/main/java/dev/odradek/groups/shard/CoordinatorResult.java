@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// operation whose records do not fit into a batch fails, unless it calls [#allowSplit].
 public final class CoordinatorResult {
     record Timer(TimerKey key, long delayMs) {
-        static final long CANCELLED = -1;
+        static final long CANCELED = -1;
     }
 
     /// @param startsUnit whether a batch may end before this record
@@ -34,7 +34,7 @@ public final class CoordinatorResult {
     private final List<Response<?>> responses = new ArrayList<>();
     private final List<Timer> timers = new ArrayList<>();
     private final List<CommitCallback> callbacks = new ArrayList<>();
-    private final List<String> news = new ArrayList<>();
+    private final List<String> logLines = new ArrayList<>();
     private boolean maySplit;
 
     CoordinatorResult(long nowMs) {
@@ -104,18 +104,18 @@ public final class CoordinatorResult {
     }
 
     public void cancel(TimerKey key) {
-        timers.add(new Timer(key, Timer.CANCELLED));
+        timers.add(new Timer(key, Timer.CANCELED));
     }
 
     /// Adds a line to the server log, for an event that no client caused. Pass a single line
     /// without a final period; client-supplied names need no escaping. Only lines from operations
     /// started by a timer are logged.
-    public void tell(String line) {
-        news.add(line);
+    public void log(String line) {
+        logLines.add(line);
     }
 
-    List<String> news() {
-        return news;
+    List<String> logLines() {
+        return logLines;
     }
 
     List<Appended> records() {

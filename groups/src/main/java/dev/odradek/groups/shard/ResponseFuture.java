@@ -5,7 +5,7 @@ import dev.odradek.wire.ErrorCode;
 /// Receives the response to a request. Exactly one of the two methods is called, exactly once.
 public interface ResponseFuture<R> {
     /// Discards the response, for operations that no client requested.
-    ResponseFuture<Object> NOBODY =
+    ResponseFuture<Object> IGNORED =
             new ResponseFuture<>() {
                 @Override
                 public void complete(Object response) {}

@@ -7,12 +7,13 @@ import java.util.function.LongConsumer;
 /// @param undo the undo log in which the shard records its changes
 /// @param leaderEpoch the leader epoch of the shard's partition, by which other components
 ///   recognize a stale coordinator
-/// @param reentry lets the shard continue after an asynchronous call
+/// @param executor lets the shard continue after an asynchronous call
 /// @param discard deletes the records below an offset; the records that supersede them must be
 ///   committed
-public record ShardContext(UndoLog undo, int leaderEpoch, Reentry reentry, LongConsumer discard) {
+public record ShardContext(
+        UndoLog undo, int leaderEpoch, ShardExecutor executor, LongConsumer discard) {
     /// Creates the context of a shard whose log is compacted.
-    public ShardContext(UndoLog undo, int leaderEpoch, Reentry reentry) {
-        this(undo, leaderEpoch, reentry, _ -> {});
+    public ShardContext(UndoLog undo, int leaderEpoch, ShardExecutor executor) {
+        this(undo, leaderEpoch, executor, _ -> {});
     }
 }

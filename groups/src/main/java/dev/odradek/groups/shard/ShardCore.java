@@ -51,8 +51,8 @@ public final class ShardCore<S extends CoordinatorShard> {
     /// @param commitTimeoutMs how long a response waits for a commit before the request fails with
     ///   [ErrorCode#COORDINATOR_NOT_AVAILABLE]
     public record Limits(BatchLimit batch, long commitTimeoutMs) {
-        public Limits(int batchBytesMax, long commitTimeoutMs) {
-            this(BatchLimit.ofBytes(batchBytesMax), commitTimeoutMs);
+        public Limits(int maxBatchBytes, long commitTimeoutMs) {
+            this(BatchLimit.ofBytes(maxBatchBytes), commitTimeoutMs);
         }
     }
 
@@ -112,47 +112,48 @@ public final class ShardCore<S extends CoordinatorShard> {
         phase = Phase.ACTIVE;
         nextOffset = logEndOffset;
         this.committedUntil = committedUntil;
-        undo.record(true);
+        undo.setRecording(true);
         if (committedUntil < logEndOffset) {
             awaitCommit(nowMs, List.of(), List.of());
         }
-        decide(nowMs, (_, result) -> shard.onLoaded(result));
+        execute(nowMs, (_, result) -> shard.onLoaded(result));
     }
 
     /// Runs an operation on the shard. If it throws, its replayed changes are undone and the
     /// exception propagates to the caller, which must send the response.
-    public void decide(long nowMs, BiConsumer<S, CoordinatorResult> decision) {
-        decide(nowMs, NO_TRANSACTION, decision);
+    public void execute(long nowMs, BiConsumer<S, CoordinatorResult> action) {
+        execute(nowMs, NO_TRANSACTION, action);
     }
 
-    /// Like [#decide(long, BiConsumer)], for records that belong to a producer's transaction. They
+    /// Like [#execute(long, BiConsumer)], for records that belong to a producer's transaction. They
     /// form a batch of their own, so no other records may be pending before or after them until
     /// they are appended.
-    public void decideInTransaction(
-            long nowMs, long producerId, BiConsumer<S, CoordinatorResult> decision) {
+    public void executeInTransaction(
+            long nowMs, long producerId, BiConsumer<S, CoordinatorResult> action) {
         Invariant.check(pending.isEmpty(), "transactional records must form a batch of their own");
-        decide(nowMs, producerId, decision);
+        execute(nowMs, producerId, action);
     }
 
     /// Tries to serve a request that changes no state on the fast path. May be called on any thread
     /// while the shard is active.
     ///
     /// @return the response, or null if the shard must process the request
-    public <Q extends Message, R extends Message> @Nullable R answerAtOnce(
-            Operation<S, Q, R> operation, ClientContext client, Q request) {
-        StandingAnswer<R> answer = operation.standingAnswer(shard, client, request);
-        return answer != null && timers.postpone(answer.timer(), answer.delayMs())
-                ? answer.response()
+    public <Q extends Message, R extends Message> @Nullable R tryFastPath(
+            CoordinatorOperation<S, Q, R> operation, ClientContext client, Q request) {
+        FastPathResponse<R> fastResponse = operation.tryFastPath(shard, client, request);
+        return fastResponse != null && timers.postpone(fastResponse.timer(), fastResponse.delayMs())
+                ? fastResponse.response()
                 : null;
     }
 
-    private void decide(long nowMs, long producerId, BiConsumer<S, CoordinatorResult> decision) {
-        Invariant.check(phase == Phase.ACTIVE, "cannot run an operation on a shard in phase %s", phase);
+    private void execute(long nowMs, long producerId, BiConsumer<S, CoordinatorResult> action) {
+        Invariant.check(
+                phase == Phase.ACTIVE, "cannot run an operation on a shard in phase %s", phase);
         var result = new CoordinatorResult(nowMs);
         int mark = undo.mark();
         int pendingBefore = pending.size();
         try {
-            decision.accept(shard, result);
+            action.accept(shard, result);
             apply(result, producerId, mark);
         } catch (RuntimeException | Error e) {
             undo.revertTo(mark);
@@ -167,8 +168,10 @@ public final class ShardCore<S extends CoordinatorShard> {
     /// @param future completes when the marker is committed
     public void endTransaction(
             long producerId, boolean committed, ResponseFuture<ErrorCode> future) {
-        Invariant.check(phase == Phase.ACTIVE, "cannot end a transaction on a shard in phase %s", phase);
-        Invariant.check(pending.isEmpty(), "pending records must be appended before a transaction marker");
+        Invariant.check(
+                phase == Phase.ACTIVE, "cannot end a transaction on a shard in phase %s", phase);
+        Invariant.check(
+                pending.isEmpty(), "pending records must be appended before a transaction marker");
         int mark = undo.mark();
         try {
             shard.replayMarker(producerId, committed);
@@ -182,20 +185,20 @@ public final class ShardCore<S extends CoordinatorShard> {
 
     /// @return the lines to write to the server log, which may contain client-supplied text
     public List<String> onTimer(long nowMs, TimerKey key) {
-        List<String> news = new ArrayList<>();
+        List<String> logLines = new ArrayList<>();
         if (phase == Phase.ACTIVE) {
             if (key.equals(COMMIT_TIMEOUT)) {
                 failOverdue(nowMs);
             } else {
-                decide(
+                execute(
                         nowMs,
                         (_, result) -> {
                             shard.onTimer(key, result);
-                            news.addAll(result.news());
+                            logLines.addAll(result.logLines());
                         });
             }
         }
-        return news;
+        return logLines;
     }
 
     /// Returns the records waiting to be appended, in order.
@@ -221,7 +224,7 @@ public final class ShardCore<S extends CoordinatorShard> {
     public void appended(long nowMs, long lastOffset) {
         Invariant.check(isPending(), "an append was reported while nothing was pending");
         nextOffset = lastOffset + 1;
-        undo.forget();
+        undo.clear();
         List<CoordinatorResult.Response<?>> responses = pendingResponses;
         List<CommitCallback> callbacks = pendingCallbacks;
         clearPending();
@@ -239,7 +242,7 @@ public final class ShardCore<S extends CoordinatorShard> {
         List<CoordinatorResult.Response<?>> responses = pendingResponses;
         List<CommitCallback> callbacks = pendingCallbacks;
         clearPending();
-        resume(nowMs, callbacks, error);
+        runCallbacks(nowMs, callbacks, error);
         responses.forEach(response -> response.future().fail(error));
     }
 
@@ -266,7 +269,7 @@ public final class ShardCore<S extends CoordinatorShard> {
             }
             clearPending();
             inFlight.clear();
-            undo.forget();
+            undo.clear();
             timers.cancel(COMMIT_TIMEOUT);
         }
         phase = Phase.UNLOADED;
@@ -282,7 +285,7 @@ public final class ShardCore<S extends CoordinatorShard> {
         List<EncodedRecord> encoded = encode(result);
         boolean isOneUnit = encoded.isEmpty() || limits.batch().surelyFits(encoded);
         for (CoordinatorResult.Timer timer : result.timers()) {
-            if (timer.delayMs() == CoordinatorResult.Timer.CANCELLED) {
+            if (timer.delayMs() == CoordinatorResult.Timer.CANCELED) {
                 timers.cancel(timer.key());
             } else {
                 timers.schedule(timer.key(), timer.delayMs());
@@ -290,7 +293,7 @@ public final class ShardCore<S extends CoordinatorShard> {
         }
         if (!isOneUnit && !admitsUnits(result.records(), encoded)) {
             undo.revertTo(mark);
-            resume(result.nowMs(), result.callbacks(), ErrorCode.UNKNOWN_SERVER_ERROR);
+            runCallbacks(result.nowMs(), result.callbacks(), ErrorCode.UNKNOWN_SERVER_ERROR);
             result.responses()
                     .forEach(response -> response.future().fail(ErrorCode.UNKNOWN_SERVER_ERROR));
             return;
@@ -311,7 +314,7 @@ public final class ShardCore<S extends CoordinatorShard> {
             inFlight.getLast().callbacks().addAll(result.callbacks());
             inFlight.getLast().responses().addAll(result.responses());
         } else {
-            resume(result.nowMs(), result.callbacks(), ErrorCode.NONE);
+            runCallbacks(result.nowMs(), result.callbacks(), ErrorCode.NONE);
             result.responses().forEach(CoordinatorResult.Response::send);
         }
     }
@@ -363,7 +366,7 @@ public final class ShardCore<S extends CoordinatorShard> {
         boolean waited = !inFlight.isEmpty();
         while (!inFlight.isEmpty() && inFlight.getFirst().untilOffset() <= committedUntil) {
             InFlight done = inFlight.removeFirst();
-            resume(nowMs, done.callbacks(), ErrorCode.NONE);
+            runCallbacks(nowMs, done.callbacks(), ErrorCode.NONE);
             done.responses().forEach(CoordinatorResult.Response::send);
         }
         if (waited && inFlight.isEmpty()) {
@@ -371,9 +374,9 @@ public final class ShardCore<S extends CoordinatorShard> {
         }
     }
 
-    private void resume(long nowMs, List<CommitCallback> callbacks, ErrorCode error) {
+    private void runCallbacks(long nowMs, List<CommitCallback> callbacks, ErrorCode error) {
         for (CommitCallback next : callbacks) {
-            decide(nowMs, (_, result) -> next.onCommit(error, result));
+            execute(nowMs, (_, result) -> next.onCommit(error, result));
         }
     }
 

@@ -10,7 +10,7 @@ public final class UndoLog {
     private boolean recording;
 
     /// @param inverse restores the previous state; run at most once, newest first
-    public void note(Runnable inverse) {
+    public void add(Runnable inverse) {
         if (recording) {
             inverses.add(inverse);
         }
@@ -21,7 +21,7 @@ public final class UndoLog {
     }
 
     /// Enables or disables recording. It is off during loading, which is never undone.
-    void record(boolean on) {
+    void setRecording(boolean on) {
         recording = on;
     }
 
@@ -38,7 +38,7 @@ public final class UndoLog {
         recording = was;
     }
 
-    void forget() {
+    void clear() {
         inverses.clear();
     }
 }

@@ -34,7 +34,7 @@ public final class UndoMap<K, V> {
     public @Nullable V put(K key, V value) {
         V before = entries.put(key, value);
         if (undo.isRecording()) {
-            undo.note(() -> restore(key, before));
+            undo.add(() -> restore(key, before));
         }
         return before;
     }
@@ -43,7 +43,7 @@ public final class UndoMap<K, V> {
     public @Nullable V remove(K key) {
         V before = entries.remove(key);
         if (before != null && undo.isRecording()) {
-            undo.note(() -> restore(key, before));
+            undo.add(() -> restore(key, before));
         }
         return before;
     }

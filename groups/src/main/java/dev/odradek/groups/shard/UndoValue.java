@@ -18,7 +18,7 @@ public final class UndoValue<V> {
         V before = value;
         value = newValue;
         if (undo.isRecording()) {
-            undo.note(() -> value = before);
+            undo.add(() -> value = before);
         }
     }
 }

@@ -37,7 +37,7 @@ public final class ShareGroup extends HeartbeatGroup {
     /// coordinator starts over with the current group epoch.
     private final UndoMap<SharePartitionKey, Initialization> pending;
 
-    /// The wall-clock time of the last [StateKeeping#audit].
+    /// The wall-clock time of the last [ShareStateLifecycle#audit].
     private long auditedMs;
 
     ShareGroup(String groupId, UndoLog undo) {
@@ -168,12 +168,12 @@ public final class ShareGroup extends HeartbeatGroup {
     }
 
     @Override
-    public ErrorCode checkCommit(ClaimedMember who) {
+    public ErrorCode checkCommit(ClaimedMember caller) {
         return ErrorCode.GROUP_ID_NOT_FOUND;
     }
 
     @Override
-    public ErrorCode checkFetch(ClaimedMember who) {
+    public ErrorCode checkFetch(ClaimedMember caller) {
         return ErrorCode.GROUP_ID_NOT_FOUND;
     }
 

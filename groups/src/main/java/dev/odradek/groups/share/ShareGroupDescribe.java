@@ -35,7 +35,7 @@ public final class ShareGroupDescribe {
 
     private DescribedGroup describe(String groupId, TopicsView view) {
         var described = new DescribedGroup().groupId(groupId);
-        Group known = store.any(groupId);
+        Group known = store.getOfAnyType(groupId);
         if (!(known instanceof ShareGroup group)) {
             return described
                     .errorCode(ErrorCode.GROUP_ID_NOT_FOUND.code())

@@ -31,23 +31,23 @@ import org.jspecify.annotations.Nullable;
 /// Source of checks, errors and messages: Kafka 4.3.1 KafkaApis, GroupCoordinatorService,
 /// GroupMetadataManager.
 public final class ShareGroupHeartbeat {
-    private static final int MEMBER_ID_CHARS_MAX = 36;
+    private static final int MAX_MEMBER_ID_LENGTH = 36;
 
     private final ShareGroupStore store;
     private final ShareSettings settings;
-    private final StateKeeping keeping;
+    private final ShareStateLifecycle stateLifecycle;
     private final Supplier<TopicsView> topics;
     private final Runnable onRebalance;
 
     ShareGroupHeartbeat(
             ShareGroupStore store,
             ShareSettings settings,
-            StateKeeping keeping,
+            ShareStateLifecycle stateLifecycle,
             Supplier<TopicsView> topics,
             Runnable onRebalance) {
         this.store = store;
         this.settings = settings;
-        this.keeping = keeping;
+        this.stateLifecycle = stateLifecycle;
         this.topics = topics;
         this.onRebalance = onRebalance;
     }
@@ -55,50 +55,51 @@ public final class ShareGroupHeartbeat {
     /// Performs the validation that needs no group state.
     ///
     /// @return the error response, or null if the request is valid
-    public static @Nullable ShareGroupHeartbeatResponse checkRequest(ShareGroupHeartbeatRequest q) {
-        String fault = fault(q);
-        return fault == null
+    public static @Nullable ShareGroupHeartbeatResponse checkRequest(
+            ShareGroupHeartbeatRequest request) {
+        String validationError = validationError(request);
+        return validationError == null
                 ? null
-                : rejected(new HeartbeatError(ErrorCode.INVALID_REQUEST, fault));
+                : errorResponse(new HeartbeatError(ErrorCode.INVALID_REQUEST, validationError));
     }
 
-    private static @Nullable String fault(ShareGroupHeartbeatRequest q) {
-        if (q.memberId().isEmpty() || q.memberId().length() > MEMBER_ID_CHARS_MAX) {
+    private static @Nullable String validationError(ShareGroupHeartbeatRequest request) {
+        if (request.memberId().isEmpty() || request.memberId().length() > MAX_MEMBER_ID_LENGTH) {
             return "Invalid member id in the request.";
-        } else if (q.memberId().isBlank()) {
+        } else if (request.memberId().isBlank()) {
             return "MemberId can't be empty.";
-        } else if (q.groupId().isBlank()) {
+        } else if (request.groupId().isBlank()) {
             return "GroupId can't be empty.";
-        } else if (q.rackId() != null && q.rackId().isBlank()) {
+        } else if (request.rackId() != null && request.rackId().isBlank()) {
             return "RackId can't be empty.";
-        } else if (q.memberEpoch() == MemberEpochs.JOINING) {
-            List<String> names = q.subscribedTopicNames();
+        } else if (request.memberEpoch() == MemberEpochs.JOINING) {
+            List<String> names = request.subscribedTopicNames();
             return names == null || names.isEmpty()
                     ? "SubscribedTopicNames must be set in first request."
                     : null;
         }
-        return q.memberEpoch() < MemberEpochs.LEAVING ? "MemberEpoch is invalid." : null;
+        return request.memberEpoch() < MemberEpochs.LEAVING ? "MemberEpoch is invalid." : null;
     }
 
-    /// @param q a request that passed [#checkRequest]
+    /// @param request a request that passed [#checkRequest]
     public ShareGroupHeartbeatResponse heartbeat(
-            ClientContext client, ShareGroupHeartbeatRequest q, CoordinatorResult result) {
-        boolean leaves = q.memberEpoch() == MemberEpochs.LEAVING;
-        HeartbeatError rejection = leaves ? checkLeave(q) : check(q);
+            ClientContext client, ShareGroupHeartbeatRequest request, CoordinatorResult result) {
+        boolean leaves = request.memberEpoch() == MemberEpochs.LEAVING;
+        HeartbeatError rejection = leaves ? checkLeave(request) : check(request);
         if (rejection != null) {
-            return rejected(rejection);
+            return errorResponse(rejection);
         }
-        ShareGroup group = store.getOrCreate(q.groupId());
+        ShareGroup group = store.getOrCreate(request.groupId());
         if (leaves) {
-            remove(group, q.memberId(), result);
+            remove(group, request.memberId(), result);
             return new ShareGroupHeartbeatResponse()
-                    .memberId(q.memberId())
-                    .memberEpoch(q.memberEpoch());
+                    .memberId(request.memberId())
+                    .memberEpoch(request.memberEpoch());
         }
-        return report(client, q, group, result);
+        return handleHeartbeat(client, request, group, result);
     }
 
-    private static ShareGroupHeartbeatResponse rejected(HeartbeatError rejection) {
+    private static ShareGroupHeartbeatResponse errorResponse(HeartbeatError rejection) {
         return new ShareGroupHeartbeatResponse()
                 .errorCode(rejection.error().code())
                 .errorMessage(rejection.message());
@@ -106,33 +107,33 @@ public final class ShareGroupHeartbeat {
 
     // Member validation
 
-    private @Nullable HeartbeatError checkLeave(ShareGroupHeartbeatRequest q) {
-        Group known = store.any(q.groupId());
+    private @Nullable HeartbeatError checkLeave(ShareGroupHeartbeatRequest request) {
+        Group known = store.getOfAnyType(request.groupId());
         if (known instanceof ShareGroup group) {
-            return group.member(q.memberId()) == null
-                    ? HeartbeatError.unknownMember(q.groupId(), q.memberId())
+            return group.member(request.memberId()) == null
+                    ? HeartbeatError.unknownMember(request.groupId(), request.memberId())
                     : null;
         }
-        return HeartbeatError.groupNotFoundOnLeave(GroupType.SHARE, known, q.groupId());
+        return HeartbeatError.groupNotFoundOnLeave(GroupType.SHARE, known, request.groupId());
     }
 
-    private @Nullable HeartbeatError check(ShareGroupHeartbeatRequest q) {
-        boolean joins = q.memberEpoch() == MemberEpochs.JOINING;
-        Group known = store.any(q.groupId());
+    private @Nullable HeartbeatError check(ShareGroupHeartbeatRequest request) {
+        boolean joins = request.memberEpoch() == MemberEpochs.JOINING;
+        Group known = store.getOfAnyType(request.groupId());
         if (!(known instanceof ShareGroup group)) {
             return known == null && joins
                     ? null
-                    : HeartbeatError.groupNotFound(GroupType.SHARE, known, q.groupId());
+                    : HeartbeatError.groupNotFound(GroupType.SHARE, known, request.groupId());
         }
-        ShareMember member = group.member(q.memberId());
+        ShareMember member = group.member(request.memberId());
         if (member == null && group.memberCount() >= settings.maxSize()) {
             return HeartbeatError.groupFull(GroupType.SHARE, settings.maxSize());
         } else if (joins) {
             return null;
         }
         return member == null
-                ? HeartbeatError.unknownMember(q.groupId(), q.memberId())
-                : checkEpoch(member, q.memberEpoch());
+                ? HeartbeatError.unknownMember(request.groupId(), request.memberId())
+                : checkEpoch(member, request.memberEpoch());
     }
 
     /// Also accepts the previous epoch, because the response that carried the latest one may have
@@ -153,41 +154,41 @@ public final class ShareGroupHeartbeat {
 
     // Joins and regular heartbeats
 
-    private ShareGroupHeartbeatResponse report(
+    private ShareGroupHeartbeatResponse handleHeartbeat(
             ClientContext client,
-            ShareGroupHeartbeatRequest q,
+            ShareGroupHeartbeatRequest request,
             ShareGroup group,
             CoordinatorResult result) {
         TopicsView view = topics.get();
-        ShareMember known = group.member(q.memberId());
-        ShareMember before = known == null ? ShareMember.unknown(q.memberId()) : known;
-        ShareMember.Profile profile = profile(before.profile(), client, q);
+        ShareMember known = group.member(request.memberId());
+        ShareMember before = known == null ? ShareMember.unknown(request.memberId()) : known;
+        ShareMember.Profile profile = profile(before.profile(), client, request);
         if (!profile.equals(before.profile())) {
             store.write(ShareRecords.profile(group.groupId(), before.with(profile)), result);
         }
         boolean isDue =
                 !profile.topics().equals(before.profile().topics()) || hasUnassigned(group, view);
-        boolean hasRisen = raiseEpoch(group, isDue, view, result);
+        boolean epochBumped = maybeBumpEpoch(group, isDue, view, result);
         assign(group, view, result);
-        ShareMember updated = reconcile(group, before.with(profile), hasRisen, view, result);
-        await(group, updated.memberId(), result);
+        ShareMember updated = reconcile(group, before.with(profile), epochBumped, view, result);
+        restartSessionTimer(group, updated.memberId(), result);
         Map<Uuid, StatePartitions.Topic> missing =
                 group.state()
                         .missing(
                                 group.topics(), view, result.nowMs(), settings.initializeRetryMs());
         if (missing.isEmpty()) {
-            keeping.audit(group, view, settings.initializeRetryMs(), result);
+            stateLifecycle.audit(group, view, settings.initializeRetryMs(), result);
         } else {
-            keeping.begin(group, missing, result);
+            stateLifecycle.initialize(group, missing, result);
         }
 
         var response =
                 new ShareGroupHeartbeatResponse()
                         .memberId(updated.memberId())
                         .memberEpoch(updated.epoch())
-                        .heartbeatIntervalMs(settings.of(q.groupId()).heartbeatIntervalMs());
+                        .heartbeatIntervalMs(settings.of(request.groupId()).heartbeatIntervalMs());
         // A full request gets a full response.
-        boolean isFull = q.subscribedTopicNames() != null;
+        boolean isFull = request.subscribedTopicNames() != null;
         return isFull || !updated.assigned().equals(before.assigned())
                 ? response.assignment(assignment(updated))
                 : response;
@@ -195,10 +196,10 @@ public final class ShareGroupHeartbeat {
 
     /// Merges the fields that the request sets into the member's previous profile.
     private static ShareMember.Profile profile(
-            ShareMember.Profile before, ClientContext client, ShareGroupHeartbeatRequest q) {
-        List<String> names = q.subscribedTopicNames();
+            ShareMember.Profile before, ClientContext client, ShareGroupHeartbeatRequest request) {
+        List<String> names = request.subscribedTopicNames();
         return new ShareMember.Profile(
-                q.rackId() == null ? before.rackId() : q.rackId(),
+                request.rackId() == null ? before.rackId() : request.rackId(),
                 client.clientId(),
                 client.clientHost(),
                 names == null ? before.topics() : new HashSet<>(names));
@@ -244,20 +245,20 @@ public final class ShareGroupHeartbeat {
     ///
     /// @param isDue whether to bump the epoch regardless of the topics
     /// @return whether the epoch was bumped
-    private boolean raiseEpoch(
+    private boolean maybeBumpEpoch(
             ShareGroup group, boolean isDue, TopicsView view, CoordinatorResult result) {
         if (!isDue && group.isChecked(view.contentVersion())) {
             return false;
         }
         long hash = TopicsHash.of(group.topics(), view);
         GroupEpochs epochs = group.epochs();
-        boolean rises = isDue || hash != epochs.metadataHash();
-        if (rises) {
+        boolean bumps = isDue || hash != epochs.metadataHash();
+        if (bumps) {
             onRebalance.run();
             store.write(ShareRecords.groupEpoch(group.groupId(), epochs.group() + 1, hash), result);
         }
-        group.checked(view.contentVersion(), hash);
-        return rises;
+        group.markChecked(view.contentVersion(), hash);
+        return bumps;
     }
 
     /// Computes the target assignment for the latest group epoch, unless the assignment interval
@@ -309,16 +310,16 @@ public final class ShareGroupHeartbeat {
 
     /// Moves a member to its target assignment.
     ///
-    /// @param hasRisen whether the group epoch was bumped, in which case the member may own
+    /// @param epochBumped whether the group epoch was bumped, in which case the member may own
     ///   partitions of deleted or unsubscribed topics
     private ShareMember reconcile(
             ShareGroup group,
             ShareMember member,
-            boolean hasRisen,
+            boolean epochBumped,
             TopicsView view,
             CoordinatorResult result) {
         int epoch = group.epochs().assignment();
-        if (!hasRisen && member.epoch() == epoch) {
+        if (!epochBumped && member.epoch() == epoch) {
             return member;
         }
         var assigned = new HashMap<>(group.targets().getOrDefault(member.memberId(), Map.of()));
@@ -339,7 +340,7 @@ public final class ShareGroupHeartbeat {
     /// their next heartbeat.
     void remove(ShareGroup group, String memberId, CoordinatorResult result) {
         String groupId = group.groupId();
-        store.write(ShareRecords.withoutMember(groupId, memberId), result);
+        store.write(ShareRecords.memberTombstones(groupId, memberId), result);
         store.write(
                 ShareRecords.groupEpoch(
                         groupId,
@@ -354,13 +355,13 @@ public final class ShareGroupHeartbeat {
         result.whenCommitted((error, next) -> {
             ShareGroup now = store.get(groupId);
             if (error != ErrorCode.NONE && now != null && now.member(memberId) != null) {
-                await(now, memberId, next);
+                restartSessionTimer(now, memberId, next);
             }
         });
     }
 
     /// Restarts the member's session timeout.
-    void await(ShareGroup group, String memberId, CoordinatorResult result) {
+    void restartSessionTimer(ShareGroup group, String memberId, CoordinatorResult result) {
         int timeoutMs = settings.of(group.groupId()).sessionTimeoutMs();
         MemberTimers.awaitHeartbeat(group, memberId, timeoutMs, result);
     }

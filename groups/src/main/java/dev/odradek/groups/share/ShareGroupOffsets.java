@@ -38,17 +38,17 @@ public final class ShareGroupOffsets {
     private static final long UNKNOWN = -1;
 
     private final ShareGroupStore store;
-    private final StateKeeping keeping;
+    private final ShareStateLifecycle stateLifecycle;
     private final StateRequests requests;
     private final Supplier<TopicsView> topics;
 
     ShareGroupOffsets(
             ShareGroupStore store,
-            StateKeeping keeping,
+            ShareStateLifecycle stateLifecycle,
             StateRequests requests,
             Supplier<TopicsView> topics) {
         this.store = store;
-        this.keeping = keeping;
+        this.stateLifecycle = stateLifecycle;
         this.requests = requests;
         this.topics = topics;
     }
@@ -109,7 +109,7 @@ public final class ShareGroupOffsets {
             ResponseFuture<AlterShareGroupOffsetsResponse> future,
             CoordinatorResult result) {
         String groupId = request.groupId();
-        Group known = store.any(groupId);
+        Group known = store.getOfAnyType(groupId);
         ErrorCode error = known == null ? ErrorCode.NONE : checkEmpty(known);
         if (error != ErrorCode.NONE) {
             result.complete(future, alterError(error, message(error, known, groupId)));
@@ -117,19 +117,20 @@ public final class ShareGroupOffsets {
         }
         TopicsView view = topics.get();
         var response = new AlterShareGroupOffsetsResponse();
-        var asked = new HashMap<Uuid, StatePartitions.Topic>();
+        var requested = new HashMap<Uuid, StatePartitions.Topic>();
         var offsets = new LinkedHashMap<SharePartitionKey, Long>();
         for (var topic : request.topics()) {
             Uuid id = view.idOf(topic.topicName());
             int count = id.isZero() ? 0 : view.partitionCount(id);
-            var answered =
+            var topicResponse =
                     new AlterShareGroupOffsetsResponseTopic()
                             .topicName(topic.topicName())
                             .topicId(id);
             for (var partition : topic.partitions()) {
                 int index = partition.partitionIndex();
                 boolean exists = index >= 0 && index < count;
-                answered.partitions()
+                topicResponse
+                        .partitions()
                         .add(
                                 altered(
                                         index,
@@ -138,7 +139,8 @@ public final class ShareGroupOffsets {
                                                 : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
                 if (exists) {
                     offsets.put(new SharePartitionKey(groupId, id, index), partition.startOffset());
-                    asked.computeIfAbsent(
+                    requested
+                            .computeIfAbsent(
                                     id,
                                     _ ->
                                             new StatePartitions.Topic(
@@ -147,14 +149,14 @@ public final class ShareGroupOffsets {
                             .add(index);
                 }
             }
-            response.responses().add(answered);
+            response.responses().add(topicResponse);
         }
-        if (asked.isEmpty()) {
+        if (requested.isEmpty()) {
             result.complete(future, response);
         } else {
-            keeping.reset(
+            stateLifecycle.reset(
                     store.getOrCreate(groupId),
-                    asked,
+                    requested,
                     offsets,
                     future,
                     (results, next) ->
@@ -198,7 +200,7 @@ public final class ShareGroupOffsets {
             ResponseFuture<DeleteShareGroupOffsetsResponse> future,
             CoordinatorResult result) {
         String groupId = request.groupId();
-        Group known = store.any(groupId);
+        Group known = store.getOfAnyType(groupId);
         ErrorCode error = checkEmpty(known);
         if (error != ErrorCode.NONE || !(known instanceof ShareGroup group)) {
             result.complete(future, deleteError(error, message(error, known, groupId)));
@@ -207,7 +209,7 @@ public final class ShareGroupOffsets {
         var response = new DeleteShareGroupOffsetsResponse();
         StatePartitions state = group.state();
         TopicsView view = topics.get();
-        Map<Uuid, StatePartitions.Topic> everywhere = state.everywhere(view);
+        Map<Uuid, StatePartitions.Topic> withState = state.possiblyWithState(view);
         var names = new HashMap<Uuid, String>();
         var partitions = new HashMap<Uuid, Set<Integer>>();
         for (var topic : request.topics()) {
@@ -215,7 +217,7 @@ public final class ShareGroupOffsets {
             Uuid id = view.idOf(name);
             boolean hasState =
                     state.initialized().containsKey(id) || state.deleting().containsKey(id);
-            StatePartitions.Topic kept = hasState ? everywhere.get(id) : null;
+            StatePartitions.Topic kept = hasState ? withState.get(id) : null;
             if (kept != null) {
                 names.put(id, name);
                 partitions.put(id, kept.partitions());
@@ -253,17 +255,17 @@ public final class ShareGroupOffsets {
             ResponseFuture<DeleteShareGroupOffsetsResponse> future,
             CoordinatorResult next) {
         var topics = new ArrayList<DeleteShareGroupOffsetsResponseTopic>();
-        var gone = new HashSet<Uuid>();
+        var deletedIds = new HashSet<Uuid>();
         names.forEach((id, name) -> {
             ErrorCode error = results.firstError(key -> key.topicId().equals(id));
             topics.add(deleted(id, name, error));
             if (error == ErrorCode.NONE) {
-                gone.add(id);
+                deletedIds.add(id);
             }
         });
         ShareGroup group = store.get(groupId);
-        if (group != null && !gone.isEmpty()) {
-            store.write(group, group.state().deleted(gone), next);
+        if (group != null && !deletedIds.isEmpty()) {
+            store.write(group, group.state().deleted(deletedIds), next);
         }
         topics.addAll(response.responses());
         next.complete(future, response.responses(topics));

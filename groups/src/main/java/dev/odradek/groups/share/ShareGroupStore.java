@@ -37,7 +37,7 @@ final class ShareGroupStore {
     }
 
     /// Returns the group regardless of its type, or null if it does not exist.
-    @Nullable Group any(String groupId) {
+    @Nullable Group getOfAnyType(String groupId) {
         return directory.get(groupId);
     }
 
@@ -48,9 +48,9 @@ final class ShareGroupStore {
 
     /// Like [#get], but creates the group if necessary, replacing any group of another type.
     ShareGroup getOrCreate(String groupId) {
-        ShareGroup known = get(groupId);
-        if (known != null) {
-            return known;
+        ShareGroup existing = get(groupId);
+        if (existing != null) {
+            return existing;
         }
         var group = new ShareGroup(groupId, undo);
         directory.put(group);
@@ -90,7 +90,7 @@ final class ShareGroupStore {
             case ShareGroupMetadataKey key -> {
                 if (value instanceof ShareGroupMetadataValue v) {
                     ShareGroup group = getOrCreate(key.groupId());
-                    group.epochs(group.epochs().ofGroup(v.epoch(), v.metadataHash()));
+                    group.epochs(group.epochs().withGroupEpoch(v.epoch(), v.metadataHash()));
                 } else if (get(key.groupId()) != null) {
                     directory.remove(key.groupId());
                 }
@@ -98,7 +98,7 @@ final class ShareGroupStore {
             case ShareGroupMemberMetadataKey key -> {
                 if (value instanceof ShareGroupMemberMetadataValue v) {
                     ShareGroup group = getOrCreate(key.groupId());
-                    group.put(known(group, key.memberId()).with(ShareRecords.profile(v)));
+                    group.put(existing(group, key.memberId()).with(ShareRecords.profile(v)));
                 } else if (get(key.groupId()) instanceof ShareGroup group) {
                     group.remove(key.memberId());
                 }
@@ -109,9 +109,9 @@ final class ShareGroupStore {
                     group.epochs(
                             value instanceof ShareGroupTargetAssignmentMetadataValue v
                                     ? group.epochs()
-                                            .ofAssignment(
+                                            .withAssignmentEpoch(
                                                     v.assignmentEpoch(), v.assignmentTimestamp())
-                                    : group.epochs().ofAssignment(-1, 0));
+                                    : group.epochs().withAssignmentEpoch(-1, 0));
                 }
             }
             case ShareGroupTargetAssignmentMemberKey key -> {
@@ -128,7 +128,7 @@ final class ShareGroupStore {
                 // After compaction, this record may precede the member's metadata record.
                 if (value instanceof ShareGroupCurrentMemberAssignmentValue v) {
                     ShareGroup group = getOrCreate(key.groupId());
-                    group.put(ShareRecords.current(known(group, key.memberId()), v));
+                    group.put(ShareRecords.current(existing(group, key.memberId()), v));
                 } else if (get(key.groupId()) instanceof ShareGroup group
                         && group.member(key.memberId()) instanceof ShareMember member) {
                     group.put(member.with(MemberEpochs.LEAVING, MemberEpochs.LEAVING, Map.of()));
@@ -155,7 +155,7 @@ final class ShareGroupStore {
         return value == null ? get(groupId) : getOrCreate(groupId);
     }
 
-    private static ShareMember known(ShareGroup group, String memberId) {
+    private static ShareMember existing(ShareGroup group, String memberId) {
         ShareMember member = group.member(memberId);
         return member == null ? ShareMember.unknown(memberId) : member;
     }

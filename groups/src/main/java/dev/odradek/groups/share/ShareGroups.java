@@ -48,11 +48,11 @@ public final class ShareGroups {
             Runnable onRebalance) {
         this.topics = topics;
         store = new ShareGroupStore(directory, context.undo());
-        requests = new StateRequests(states, context.reentry());
-        var keeping = new StateKeeping(store, requests);
-        heartbeat = new ShareGroupHeartbeat(store, settings, keeping, topics, onRebalance);
+        requests = new StateRequests(states, context.executor());
+        var stateLifecycle = new ShareStateLifecycle(store, requests);
+        heartbeat = new ShareGroupHeartbeat(store, settings, stateLifecycle, topics, onRebalance);
         describe = new ShareGroupDescribe(store, topics);
-        offsets = new ShareGroupOffsets(store, keeping, requests, topics);
+        offsets = new ShareGroupOffsets(store, stateLifecycle, requests, topics);
     }
 
     public ShareGroupHeartbeat heartbeat() {
@@ -79,7 +79,9 @@ public final class ShareGroups {
 
     public void onLoaded(CoordinatorResult result) {
         for (ShareGroup group : store.all()) {
-            group.members().forEach(member -> heartbeat.await(group, member.memberId(), result));
+            group.members()
+                    .forEach(member ->
+                            heartbeat.restartSessionTimer(group, member.memberId(), result));
         }
     }
 
@@ -114,19 +116,19 @@ public final class ShareGroups {
     ///
     /// @param waiting the future that depends on `then`
     /// @param then receives the errors of the groups whose state could not be deleted
-    public void forget(
+    public void deleteShareState(
             List<String> groupIds,
             ResponseFuture<?> waiting,
             BiConsumer<Map<String, ErrorCode>, CoordinatorResult> then,
             CoordinatorResult result) {
-        var asked = new HashMap<String, Map<Uuid, Set<Integer>>>();
+        var requested = new HashMap<String, Map<Uuid, Set<Integer>>>();
         for (String groupId : groupIds) {
             ShareGroup group = store.get(groupId);
             if (group != null && group.isEmpty() && !group.state().isEmpty()) {
                 var names = new HashMap<Uuid, String>();
                 var partitions = new HashMap<Uuid, Set<Integer>>();
                 group.state()
-                        .everywhere(topics.get())
+                        .possiblyWithState(topics.get())
                         .forEach((id, topic) -> {
                             names.put(id, topic.name());
                             partitions.put(id, topic.partitions());
@@ -134,17 +136,17 @@ public final class ShareGroups {
                 group.cancelPending(names.keySet());
                 store.write(group, StatePartitions.NONE.delete(names), result);
                 if (!partitions.isEmpty()) {
-                    asked.put(groupId, partitions);
+                    requested.put(groupId, partitions);
                 }
             }
         }
-        if (asked.isEmpty()) {
+        if (requested.isEmpty()) {
             then.accept(Map.of(), result);
             return;
         }
         var errors = new HashMap<String, ErrorCode>();
-        var missing = new HashSet<>(asked.keySet());
-        asked.forEach((groupId, partitions) ->
+        var outstanding = new HashSet<>(requested.keySet());
+        requested.forEach((groupId, partitions) ->
                 requests.delete(
                         groupId,
                         partitions,
@@ -154,8 +156,8 @@ public final class ShareGroups {
                             if (error != ErrorCode.NONE) {
                                 errors.put(groupId, error);
                             }
-                            missing.remove(groupId);
-                            if (missing.isEmpty()) {
+                            outstanding.remove(groupId);
+                            if (outstanding.isEmpty()) {
                                 then.accept(errors, next);
                             }
                         },

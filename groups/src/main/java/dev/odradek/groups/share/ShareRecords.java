@@ -113,7 +113,7 @@ final class ShareRecords {
         return member.with(value.memberEpoch(), value.previousMemberEpoch(), assigned);
     }
 
-    static List<CoordinatorRecord> withoutMember(String groupId, String memberId) {
+    static List<CoordinatorRecord> memberTombstones(String groupId, String memberId) {
         return keys(groupId, memberId).stream().map(CoordinatorRecord::tombstone).toList();
     }
 

@@ -8,10 +8,10 @@ import java.util.function.Function;
 /// @param maxSize `group.share.max.size`
 /// @param initializeRetryMs `group.share.initialize.retry.interval.ms`: the interval after which a
 ///   state initialization is retried
-/// @param ofGroup the settings that can be overridden per group; called on each use
+/// @param perGroup the settings that can be overridden per group; called on each use
 public record ShareSettings(
-        int maxSize, long initializeRetryMs, Function<String, HeartbeatTimes> ofGroup) {
+        int maxSize, long initializeRetryMs, Function<String, HeartbeatTimes> perGroup) {
     HeartbeatTimes of(String groupId) {
-        return ofGroup.apply(groupId);
+        return perGroup.apply(groupId);
     }
 }

@@ -53,10 +53,10 @@ record StatePartitions(
             }
             var partitions = new HashSet<Integer>();
             for (int partition = 0; partition < count; partition++) {
-                boolean isKept =
+                boolean hasState =
                         has(initialized, id, partition)
                                 || (isWaiting && has(initializing, id, partition));
-                if (!isKept) {
+                if (!hasState) {
                     partitions.add(partition);
                 }
             }
@@ -92,20 +92,20 @@ record StatePartitions(
 
     /// Returns a copy that reflects an initialization response. Partitions that are no longer
     /// initializing are ignored.
-    StatePartitions answered(Map<Uuid, Set<Integer>> kept, Map<Uuid, Set<Integer>> refused) {
+    StatePartitions withResults(Map<Uuid, Set<Integer>> kept, Map<Uuid, Set<Integer>> failed) {
         var confirmed = new HashMap<Uuid, Topic>();
         kept.forEach((id, partitions) -> {
-            Topic asked = initializing.get(id);
-            if (asked != null) {
+            Topic requested = initializing.get(id);
+            if (requested != null) {
                 var both = new HashSet<>(partitions);
-                both.retainAll(asked.partitions());
+                both.retainAll(requested.partitions());
                 if (!both.isEmpty()) {
-                    confirmed.put(id, new Topic(asked.name(), both));
+                    confirmed.put(id, new Topic(requested.name(), both));
                 }
             }
         });
         return new StatePartitions(
-                without(without(initializing, kept), refused),
+                without(without(initializing, kept), failed),
                 union(initialized, confirmed),
                 deleting,
                 atMs);
@@ -131,7 +131,7 @@ record StatePartitions(
 
     /// Returns all partitions that may have share state, including those whose earlier deletion did
     /// not complete.
-    Map<Uuid, Topic> everywhere(TopicsView view) {
+    Map<Uuid, Topic> possiblyWithState(TopicsView view) {
         var again = new HashMap<Uuid, Topic>();
         deleting.forEach((id, _) -> {
             String name = view.nameOf(id);

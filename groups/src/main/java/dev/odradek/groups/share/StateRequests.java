@@ -2,8 +2,8 @@ package dev.odradek.groups.share;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.groups.shard.CoordinatorResult;
-import dev.odradek.groups.shard.Reentry;
 import dev.odradek.groups.shard.ResponseFuture;
+import dev.odradek.groups.shard.ShardExecutor;
 import dev.odradek.groups.sharestate.SharePartitionKey;
 import dev.odradek.groups.sharestate.ShareStateApi;
 import dev.odradek.groups.sharestate.ShareStateApi.Part;
@@ -36,7 +36,7 @@ import java.util.function.IntFunction;
 @OwnedBy("coordinator queue")
 final class StateRequests {
     private final ShareStates states;
-    private final Reentry reentry;
+    private final ShardExecutor executor;
     private final RequestOrder order = new RequestOrder();
 
     /// One entry per outstanding request.
@@ -51,9 +51,9 @@ final class StateRequests {
         }
     }
 
-    StateRequests(ShareStates states, Reentry reentry) {
+    StateRequests(ShareStates states, ShardExecutor executor) {
         this.states = states;
-        this.reentry = reentry;
+        this.executor = executor;
     }
 
     /// Returns whether the group has no initialization or deletion in flight.
@@ -151,12 +151,12 @@ final class StateRequests {
     }
 
     /// Continues on the shard's queue. May be called on any thread.
-    private void resume(ResponseFuture<?> waiting, Consumer<CoordinatorResult> decision) {
-        reentry.decide(
+    private void resume(ResponseFuture<?> waiting, Consumer<CoordinatorResult> action) {
+        executor.submit(
                 waiting,
                 next -> {
                     waitingClients.remove(waiting);
-                    decision.accept(next);
+                    action.accept(next);
                 });
     }
 
@@ -173,7 +173,7 @@ final class StateRequests {
     private static <R extends Message, A> StateResults results(
             ShareStateApi<?, R, ?, A> api, String groupId, R response) {
         var errors = new LinkedHashMap<SharePartitionKey, ErrorCode>();
-        for (Part<A> part : api.answers(response)) {
+        for (Part<A> part : api.results(response)) {
             errors.put(
                     new SharePartitionKey(groupId, part.topicId(), api.index(part.content())),
                     api.error(part.content()));
@@ -184,7 +184,7 @@ final class StateRequests {
     private static Map<SharePartitionKey, Summary> summaries(
             String groupId, ReadShareGroupStateSummaryResponse response) {
         var summaries = new LinkedHashMap<SharePartitionKey, Summary>();
-        for (var part : ShareStateApis.SUMMARIZE.answers(response)) {
+        for (var part : ShareStateApis.SUMMARIZE.results(response)) {
             var read = part.content();
             if (read.errorCode() == ErrorCode.NONE.code()) {
                 summaries.put(

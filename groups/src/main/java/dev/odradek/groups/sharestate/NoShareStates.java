@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 /// A [ShareStates] for nodes without share coordinators. Every partition fails with
 /// [ErrorCode#COORDINATOR_NOT_AVAILABLE].
 public final class NoShareStates implements ShareStates {
-    private static <Q extends Message, R extends Message> void refuse(
+    private static <Q extends Message, R extends Message> void reject(
             Api<Q, R> api, Q request, Consumer<R> then) {
         then.accept(api.errorReply(request, (short) 0, ErrorCode.COORDINATOR_NOT_AVAILABLE));
     }
@@ -28,31 +28,31 @@ public final class NoShareStates implements ShareStates {
     public void initialize(
             InitializeShareGroupStateRequest request,
             Consumer<InitializeShareGroupStateResponse> then) {
-        refuse(Apis.INITIALIZE_SHARE_GROUP_STATE, request, then);
+        reject(Apis.INITIALIZE_SHARE_GROUP_STATE, request, then);
     }
 
     @Override
     public void read(
             ReadShareGroupStateRequest request, Consumer<ReadShareGroupStateResponse> then) {
-        refuse(Apis.READ_SHARE_GROUP_STATE, request, then);
+        reject(Apis.READ_SHARE_GROUP_STATE, request, then);
     }
 
     @Override
     public void write(
             WriteShareGroupStateRequest request, Consumer<WriteShareGroupStateResponse> then) {
-        refuse(Apis.WRITE_SHARE_GROUP_STATE, request, then);
+        reject(Apis.WRITE_SHARE_GROUP_STATE, request, then);
     }
 
     @Override
     public void delete(
             DeleteShareGroupStateRequest request, Consumer<DeleteShareGroupStateResponse> then) {
-        refuse(Apis.DELETE_SHARE_GROUP_STATE, request, then);
+        reject(Apis.DELETE_SHARE_GROUP_STATE, request, then);
     }
 
     @Override
     public void summarize(
             ReadShareGroupStateSummaryRequest request,
             Consumer<ReadShareGroupStateSummaryResponse> then) {
-        refuse(Apis.READ_SHARE_GROUP_STATE_SUMMARY, request, then);
+        reject(Apis.READ_SHARE_GROUP_STATE_SUMMARY, request, then);
     }
 }

@@ -38,15 +38,15 @@ import org.jspecify.annotations.Nullable;
 @OwnedBy("coordinator queue")
 public final class ShareCoordinatorShard implements CoordinatorShard {
     /// The timer that snapshots share partitions without a recent snapshot.
-    private record ColdSnapshots() implements TimerKey {}
+    private record ColdSnapshotTimer() implements TimerKey {}
 
     /// The timer that prunes redundant records from the log.
-    private record Pruning() implements TimerKey {}
+    private record PruneTimer() implements TimerKey {}
 
     private final ShareCoordinatorSettings settings;
     private final Supplier<TopicsView> topics;
     private final LongConsumer discard;
-    private final UndoMap<SharePartitionKey, Known> known;
+    private final UndoMap<SharePartitionKey, PartitionEntry> entries;
     private final UndoValue<Long> newestSnapshotOffset;
 
     /// @param leaderEpochSeen the highest leader epoch seen
@@ -54,7 +54,7 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
     /// @param updateCount the number of updates since the last snapshot that was due
     /// @param neededFrom the offset of the record that the later updates build on
     /// @param hasProgress whether a leader has changed the state since it was initialized
-    private record Known(
+    private record PartitionEntry(
             ShareState state,
             int leaderEpochSeen,
             int stateEpochSeen,
@@ -67,42 +67,42 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
         this.settings = settings;
         this.topics = topics;
         discard = shard.discard();
-        known = new UndoMap<>(shard.undo());
+        entries = new UndoMap<>(shard.undo());
         newestSnapshotOffset = new UndoValue<>(shard.undo(), 0L);
     }
 
     /// @return the state, or null if the share partition is not initialized
     @Nullable ShareState state(SharePartitionKey key) {
-        Known current = known.get(key);
+        PartitionEntry current = entries.get(key);
         return current == null ? null : current.state();
     }
 
     /// Returns whether a higher leader epoch has been seen for the partition.
     boolean isFencedLeader(SharePartitionKey key, int leaderEpoch) {
-        Known current = known.get(key);
+        PartitionEntry current = entries.get(key);
         return current != null && leaderEpoch < current.leaderEpochSeen();
     }
 
     boolean isNewLeader(SharePartitionKey key, int leaderEpoch) {
-        Known current = known.get(key);
+        PartitionEntry current = entries.get(key);
         return current != null && leaderEpoch > current.leaderEpochSeen();
     }
 
     /// Returns whether the partition was initialized again with a higher state epoch.
     boolean isFencedState(SharePartitionKey key, int stateEpoch) {
-        Known current = known.get(key);
+        PartitionEntry current = entries.get(key);
         return current != null && stateEpoch < current.stateEpochSeen();
     }
 
     /// Returns whether a leader has stored a start offset or record states since the last
     /// initialization.
     boolean hasProgress(SharePartitionKey key) {
-        Known current = known.get(key);
+        PartitionEntry current = entries.get(key);
         return current != null && current.hasProgress();
     }
 
     /// Returns whether the topic partition exists in this node's metadata.
-    boolean isThere(SharePartitionKey key) {
+    boolean partitionExists(SharePartitionKey key) {
         TopicsView view = topics.get();
         return view.nameOf(key.topicId()) != null
                 && view.partitionCount(key.topicId()) > key.partition();
@@ -110,7 +110,7 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
 
     /// Returns whether the next change must be written as a snapshot.
     boolean isSnapshotDue(SharePartitionKey key) {
-        Known current = known.get(key);
+        PartitionEntry current = entries.get(key);
         return current != null && current.updateCount() >= settings.updatesPerSnapshot();
     }
 
@@ -139,27 +139,27 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
     private void replaySnapshot(
             SharePartitionKey key, @Nullable ShareSnapshotValue snapshot, long offset) {
         if (snapshot == null) {
-            known.remove(key);
+            entries.remove(key);
             return;
         }
-        Known before = known.get(key);
+        PartitionEntry before = entries.get(key);
         ShareState state = ShareState.of(snapshot);
         boolean hasProgress =
                 !state.batches().isEmpty()
                         || (before != null
                                 && before.hasProgress()
                                 && before.state().stateEpoch() == state.stateEpoch());
-        known.put(
+        entries.put(
                 key,
                 before == null
-                        ? new Known(
+                        ? new PartitionEntry(
                                 state,
                                 state.leaderEpoch(),
                                 state.stateEpoch(),
                                 0,
                                 offset,
                                 hasProgress)
-                        : new Known(
+                        : new PartitionEntry(
                                 state,
                                 Math.max(before.leaderEpochSeen(), state.leaderEpoch()),
                                 Math.max(before.stateEpochSeen(), state.stateEpoch()),
@@ -172,18 +172,19 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
     }
 
     private void replayUpdate(SharePartitionKey key, ShareUpdateValue update, long offset) {
-        Known before = known.get(key);
+        PartitionEntry before = entries.get(key);
         if (before == null) {
             ShareState state = ShareState.of(update);
-            known.put(
+            entries.put(
                     key,
-                    new Known(state, update.leaderEpoch(), Integer.MIN_VALUE, 1, offset, true));
+                    new PartitionEntry(
+                            state, update.leaderEpoch(), Integer.MIN_VALUE, 1, offset, true));
             return;
         }
         ShareState state = before.state().after(update);
-        known.put(
+        entries.put(
                 key,
-                new Known(
+                new PartitionEntry(
                         state,
                         Math.max(before.leaderEpochSeen(), update.leaderEpoch()),
                         before.stateEpochSeen(),
@@ -196,13 +197,16 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
 
     @Override
     public void replayMarker(long producerId, boolean committed) {
-        Invariant.check(false, "unexpected transaction marker of producer %d in the share state log", producerId);
+        Invariant.check(
+                false,
+                "unexpected transaction marker of producer %d in the share state log",
+                producerId);
     }
 
     @Override
     public void onLoaded(CoordinatorResult result) {
-        result.schedule(new ColdSnapshots(), settings.coldSnapshotMs());
-        result.schedule(new Pruning(), settings.pruneMs());
+        result.schedule(new ColdSnapshotTimer(), settings.coldSnapshotMs());
+        result.schedule(new PruneTimer(), settings.pruneMs());
     }
 
     @Override
@@ -211,13 +215,13 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
     @Override
     public void onTimer(TimerKey key, CoordinatorResult result) {
         switch (key) {
-            case ColdSnapshots timer -> {
+            case ColdSnapshotTimer timer -> {
                 snapshotCold(result);
                 result.schedule(timer, settings.coldSnapshotMs());
             }
-            case Pruning timer -> {
+            case PruneTimer timer -> {
                 // Delete the state of topics that were deleted while this shard had no leader.
-                forget(each -> topics.get().nameOf(each.topicId()) == null, result);
+                deleteIf(each -> topics.get().nameOf(each.topicId()) == null, result);
                 prune(result);
                 result.schedule(timer, settings.pruneMs());
             }
@@ -230,13 +234,13 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
     /// because nothing has changed since.
     private void snapshotCold(CoordinatorResult result) {
         boolean allCold =
-                known.view().values().stream()
+                entries.view().values().stream()
                         .allMatch(each -> each.state().createdMs() != each.state().writtenMs());
         if (allCold) {
             return;
         }
         result.allowSplit();
-        known.view()
+        entries.view()
                 .forEach((key, current) -> {
                     ShareState state = current.state();
                     if (result.nowMs() - state.writtenMs() >= settings.coldSnapshotMs()) {
@@ -260,8 +264,8 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
 
     /// Returns the offset of the oldest record that is still needed.
     long neededFrom() {
-        return known.view().values().stream()
-                .mapToLong(Known::neededFrom)
+        return entries.view().values().stream()
+                .mapToLong(PartitionEntry::neededFrom)
                 .min()
                 .orElseGet(newestSnapshotOffset::get);
     }
@@ -269,13 +273,13 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
     @Override
     public void onTopicsDeleted(Map<String, Uuid> deleted, CoordinatorResult result) {
         var ids = new HashSet<>(deleted.values());
-        forget(key -> ids.contains(key.topicId()), result);
+        deleteIf(key -> ids.contains(key.topicId()), result);
     }
 
-    private void forget(Predicate<SharePartitionKey> isGone, CoordinatorResult result) {
+    private void deleteIf(Predicate<SharePartitionKey> shouldDelete, CoordinatorResult result) {
         result.allowSplit();
-        for (SharePartitionKey key : known.view().keySet()) {
-            if (isGone.test(key)) {
+        for (SharePartitionKey key : entries.view().keySet()) {
+            if (shouldDelete.test(key)) {
                 result.append(ShareState.tombstone(key));
             }
         }

@@ -10,11 +10,11 @@ import java.util.List;
 /// partition.
 public final class ShareOperations {
     /// Handles the request for one share partition.
-    private interface Decision<P, A> {
-        A decide(
+    private interface PartitionHandler<P, A> {
+        A handle(
                 ShareCoordinatorShard shard,
                 SharePartitionKey key,
-                P asked,
+                P part,
                 CoordinatorResult result);
     }
 
@@ -22,26 +22,26 @@ public final class ShareOperations {
 
     public static OperationTable<ShareCoordinatorShard> table() {
         var table = new OperationTable<ShareCoordinatorShard>();
-        add(table, ShareStateApis.INITIALIZE, ShareStateDecisions::initialize);
-        add(table, ShareStateApis.READ, ShareStateDecisions::read);
-        add(table, ShareStateApis.WRITE, ShareStateDecisions::write);
-        add(table, ShareStateApis.DELETE, ShareStateDecisions::delete);
-        add(table, ShareStateApis.SUMMARIZE, ShareStateDecisions::summarize);
+        add(table, ShareStateApis.INITIALIZE, ShareStateHandlers::initialize);
+        add(table, ShareStateApis.READ, ShareStateHandlers::read);
+        add(table, ShareStateApis.WRITE, ShareStateHandlers::write);
+        add(table, ShareStateApis.DELETE, ShareStateHandlers::delete);
+        add(table, ShareStateApis.SUMMARIZE, ShareStateHandlers::summarize);
         return table;
     }
 
     private static <Q extends Message, R extends Message, P, A> void add(
             OperationTable<ShareCoordinatorShard> table,
             ShareStateApi<Q, R, P, A> api,
-            Decision<P, A> decision) {
+            PartitionHandler<P, A> handler) {
         table.on(
                 api.api(),
                 request -> api.key(api.groupId(request), api.parts(request).getFirst()).toString(),
                 (shard, _, request, result) -> {
-                    Part<P> asked = api.parts(request).getFirst();
-                    SharePartitionKey key = api.key(api.groupId(request), asked);
-                    A answer = decision.decide(shard, key, asked.content(), result);
-                    return api.response(List.of(new Part<>(asked.topicId(), answer)));
+                    Part<P> part = api.parts(request).getFirst();
+                    SharePartitionKey key = api.key(api.groupId(request), part);
+                    A partitionResult = handler.handle(shard, key, part.content(), result);
+                    return api.response(List.of(new Part<>(part.topicId(), partitionResult)));
                 });
     }
 }

@@ -102,7 +102,7 @@ record ShareState(
                         .deliveryCompleteCount(deliveryCompleteCount)
                         .createTimestamp(createdMs)
                         .writeTimestamp(writtenMs)
-                        .stateBatches(batches.stream().map(StateBatch::inSnapshot).toList()),
+                        .stateBatches(batches.stream().map(StateBatch::toSnapshotBatch).toList()),
                 VERSION);
     }
 

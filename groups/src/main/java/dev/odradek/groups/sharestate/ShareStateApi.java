@@ -51,7 +51,7 @@ public final class ShareStateApi<Q extends Message, R extends Message, P, A> {
                 byTopic.computeIfAbsent(part.topicId(), _ -> new ArrayList<>()).add(part.content());
             }
             var topics = new ArrayList<T>(byTopic.size());
-            byTopic.forEach((id, some) -> topics.add(topic.apply(id, some)));
+            byTopic.forEach((id, elements) -> topics.add(topic.apply(id, elements)));
             return topics;
         }
     }
@@ -71,11 +71,11 @@ public final class ShareStateApi<Q extends Message, R extends Message, P, A> {
             Function<List<Part<A>>, R> of,
             ToIntFunction<A> index,
             Function<A, Short> errorCode,
-            ErrorAnswer<A> error) {}
+            ErrorResultFactory<A> error) {}
 
     /// Builds the result of a partition that failed.
     @FunctionalInterface
-    interface ErrorAnswer<A> {
+    interface ErrorResultFactory<A> {
         A of(int index, short errorCode, @Nullable String message);
     }
 
@@ -112,24 +112,24 @@ public final class ShareStateApi<Q extends Message, R extends Message, P, A> {
     }
 
     /// Returns the partition results of a response, in order.
-    public List<Part<A>> answers(R response) {
+    public List<Part<A>> results(R response) {
         return responses.parts().apply(response);
     }
 
-    public R response(List<Part<A>> answers) {
-        return responses.of().apply(answers);
+    public R response(List<Part<A>> results) {
+        return responses.of().apply(results);
     }
 
     /// Returns the partition index of a result.
-    public int index(A answer) {
-        return responses.index().applyAsInt(answer);
+    public int index(A result) {
+        return responses.index().applyAsInt(result);
     }
 
-    public ErrorCode error(A answer) {
-        return ErrorCode.of(responses.errorCode().apply(answer));
+    public ErrorCode error(A result) {
+        return ErrorCode.of(responses.errorCode().apply(result));
     }
 
-    public Part<A> refusal(SharePartitionKey key, ErrorCode error, String message) {
+    public Part<A> errorResult(SharePartitionKey key, ErrorCode error, String message) {
         return new Part<>(
                 key.topicId(), responses.error().of(key.partition(), error.code(), message));
     }

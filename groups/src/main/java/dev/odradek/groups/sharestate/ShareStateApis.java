@@ -76,30 +76,36 @@ public final class ShareStateApis {
                     InitializeShareGroupStateRequest.PartitionData,
                     InitializeShareGroupStateResponse.PartitionResult>
             initialize() {
-        Topics<InitializeStateData, InitializeShareGroupStateRequest.PartitionData> asked =
+        Topics<InitializeStateData, InitializeShareGroupStateRequest.PartitionData> requestTopics =
                 new Topics<>(
                         InitializeStateData::topicId,
                         InitializeStateData::partitions,
-                        (id, some) -> new InitializeStateData().topicId(id).partitions(some));
-        Topics<InitializeStateResult, InitializeShareGroupStateResponse.PartitionResult> answered =
-                new Topics<>(
-                        InitializeStateResult::topicId,
-                        InitializeStateResult::partitions,
-                        (id, some) -> new InitializeStateResult().topicId(id).partitions(some));
+                        (id, partitions) ->
+                                new InitializeStateData().topicId(id).partitions(partitions));
+        Topics<InitializeStateResult, InitializeShareGroupStateResponse.PartitionResult>
+                responseTopics =
+                        new Topics<>(
+                                InitializeStateResult::topicId,
+                                InitializeStateResult::partitions,
+                                (id, partitions) ->
+                                        new InitializeStateResult()
+                                                .topicId(id)
+                                                .partitions(partitions));
         return new ShareStateApi<>(
                 Apis.INITIALIZE_SHARE_GROUP_STATE,
                 new Requests<>(
                         InitializeShareGroupStateRequest::groupId,
-                        request -> asked.parts(request.topics()),
+                        request -> requestTopics.parts(request.topics()),
                         (groupId, parts) ->
                                 new InitializeShareGroupStateRequest()
                                         .groupId(groupId)
-                                        .topics(asked.of(parts)),
+                                        .topics(requestTopics.of(parts)),
                         InitializeShareGroupStateRequest.PartitionData::partition),
                 new Responses<>(
-                        response -> answered.parts(response.results()),
+                        response -> responseTopics.parts(response.results()),
                         parts ->
-                                new InitializeShareGroupStateResponse().results(answered.of(parts)),
+                                new InitializeShareGroupStateResponse()
+                                        .results(responseTopics.of(parts)),
                         InitializeShareGroupStateResponse.PartitionResult::partition,
                         InitializeShareGroupStateResponse.PartitionResult::errorCode,
                         (index, error, message) ->
@@ -115,29 +121,31 @@ public final class ShareStateApis {
                     ReadShareGroupStateRequest.PartitionData,
                     ReadShareGroupStateResponse.PartitionResult>
             read() {
-        Topics<ReadStateData, ReadShareGroupStateRequest.PartitionData> asked =
+        Topics<ReadStateData, ReadShareGroupStateRequest.PartitionData> requestTopics =
                 new Topics<>(
                         ReadStateData::topicId,
                         ReadStateData::partitions,
-                        (id, some) -> new ReadStateData().topicId(id).partitions(some));
-        Topics<ReadStateResult, ReadShareGroupStateResponse.PartitionResult> answered =
+                        (id, partitions) -> new ReadStateData().topicId(id).partitions(partitions));
+        Topics<ReadStateResult, ReadShareGroupStateResponse.PartitionResult> responseTopics =
                 new Topics<>(
                         ReadStateResult::topicId,
                         ReadStateResult::partitions,
-                        (id, some) -> new ReadStateResult().topicId(id).partitions(some));
+                        (id, partitions) ->
+                                new ReadStateResult().topicId(id).partitions(partitions));
         return new ShareStateApi<>(
                 Apis.READ_SHARE_GROUP_STATE,
                 new Requests<>(
                         ReadShareGroupStateRequest::groupId,
-                        request -> asked.parts(request.topics()),
+                        request -> requestTopics.parts(request.topics()),
                         (groupId, parts) ->
                                 new ReadShareGroupStateRequest()
                                         .groupId(groupId)
-                                        .topics(asked.of(parts)),
+                                        .topics(requestTopics.of(parts)),
                         ReadShareGroupStateRequest.PartitionData::partition),
                 new Responses<>(
-                        response -> answered.parts(response.results()),
-                        parts -> new ReadShareGroupStateResponse().results(answered.of(parts)),
+                        response -> responseTopics.parts(response.results()),
+                        parts ->
+                                new ReadShareGroupStateResponse().results(responseTopics.of(parts)),
                         ReadShareGroupStateResponse.PartitionResult::partition,
                         ReadShareGroupStateResponse.PartitionResult::errorCode,
                         (index, error, message) ->
@@ -153,29 +161,33 @@ public final class ShareStateApis {
                     WriteShareGroupStateRequest.PartitionData,
                     WriteShareGroupStateResponse.PartitionResult>
             write() {
-        Topics<WriteStateData, WriteShareGroupStateRequest.PartitionData> asked =
+        Topics<WriteStateData, WriteShareGroupStateRequest.PartitionData> requestTopics =
                 new Topics<>(
                         WriteStateData::topicId,
                         WriteStateData::partitions,
-                        (id, some) -> new WriteStateData().topicId(id).partitions(some));
-        Topics<WriteStateResult, WriteShareGroupStateResponse.PartitionResult> answered =
+                        (id, partitions) ->
+                                new WriteStateData().topicId(id).partitions(partitions));
+        Topics<WriteStateResult, WriteShareGroupStateResponse.PartitionResult> responseTopics =
                 new Topics<>(
                         WriteStateResult::topicId,
                         WriteStateResult::partitions,
-                        (id, some) -> new WriteStateResult().topicId(id).partitions(some));
+                        (id, partitions) ->
+                                new WriteStateResult().topicId(id).partitions(partitions));
         return new ShareStateApi<>(
                 Apis.WRITE_SHARE_GROUP_STATE,
                 new Requests<>(
                         WriteShareGroupStateRequest::groupId,
-                        request -> asked.parts(request.topics()),
+                        request -> requestTopics.parts(request.topics()),
                         (groupId, parts) ->
                                 new WriteShareGroupStateRequest()
                                         .groupId(groupId)
-                                        .topics(asked.of(parts)),
+                                        .topics(requestTopics.of(parts)),
                         WriteShareGroupStateRequest.PartitionData::partition),
                 new Responses<>(
-                        response -> answered.parts(response.results()),
-                        parts -> new WriteShareGroupStateResponse().results(answered.of(parts)),
+                        response -> responseTopics.parts(response.results()),
+                        parts ->
+                                new WriteShareGroupStateResponse()
+                                        .results(responseTopics.of(parts)),
                         WriteShareGroupStateResponse.PartitionResult::partition,
                         WriteShareGroupStateResponse.PartitionResult::errorCode,
                         (index, error, message) ->
@@ -191,29 +203,33 @@ public final class ShareStateApis {
                     DeleteShareGroupStateRequest.PartitionData,
                     DeleteShareGroupStateResponse.PartitionResult>
             delete() {
-        Topics<DeleteStateData, DeleteShareGroupStateRequest.PartitionData> asked =
+        Topics<DeleteStateData, DeleteShareGroupStateRequest.PartitionData> requestTopics =
                 new Topics<>(
                         DeleteStateData::topicId,
                         DeleteStateData::partitions,
-                        (id, some) -> new DeleteStateData().topicId(id).partitions(some));
-        Topics<DeleteStateResult, DeleteShareGroupStateResponse.PartitionResult> answered =
+                        (id, partitions) ->
+                                new DeleteStateData().topicId(id).partitions(partitions));
+        Topics<DeleteStateResult, DeleteShareGroupStateResponse.PartitionResult> responseTopics =
                 new Topics<>(
                         DeleteStateResult::topicId,
                         DeleteStateResult::partitions,
-                        (id, some) -> new DeleteStateResult().topicId(id).partitions(some));
+                        (id, partitions) ->
+                                new DeleteStateResult().topicId(id).partitions(partitions));
         return new ShareStateApi<>(
                 Apis.DELETE_SHARE_GROUP_STATE,
                 new Requests<>(
                         DeleteShareGroupStateRequest::groupId,
-                        request -> asked.parts(request.topics()),
+                        request -> requestTopics.parts(request.topics()),
                         (groupId, parts) ->
                                 new DeleteShareGroupStateRequest()
                                         .groupId(groupId)
-                                        .topics(asked.of(parts)),
+                                        .topics(requestTopics.of(parts)),
                         DeleteShareGroupStateRequest.PartitionData::partition),
                 new Responses<>(
-                        response -> answered.parts(response.results()),
-                        parts -> new DeleteShareGroupStateResponse().results(answered.of(parts)),
+                        response -> responseTopics.parts(response.results()),
+                        parts ->
+                                new DeleteShareGroupStateResponse()
+                                        .results(responseTopics.of(parts)),
                         DeleteShareGroupStateResponse.PartitionResult::partition,
                         DeleteShareGroupStateResponse.PartitionResult::errorCode,
                         (index, error, message) ->
@@ -229,33 +245,39 @@ public final class ShareStateApis {
                     ReadShareGroupStateSummaryRequest.PartitionData,
                     ReadShareGroupStateSummaryResponse.PartitionResult>
             summarize() {
-        Topics<ReadStateSummaryData, ReadShareGroupStateSummaryRequest.PartitionData> asked =
-                new Topics<>(
-                        ReadStateSummaryData::topicId,
-                        ReadStateSummaryData::partitions,
-                        (id, some) -> new ReadStateSummaryData().topicId(id).partitions(some));
+        Topics<ReadStateSummaryData, ReadShareGroupStateSummaryRequest.PartitionData>
+                requestTopics =
+                        new Topics<>(
+                                ReadStateSummaryData::topicId,
+                                ReadStateSummaryData::partitions,
+                                (id, partitions) ->
+                                        new ReadStateSummaryData()
+                                                .topicId(id)
+                                                .partitions(partitions));
         Topics<ReadStateSummaryResult, ReadShareGroupStateSummaryResponse.PartitionResult>
-                answered =
+                responseTopics =
                         new Topics<>(
                                 ReadStateSummaryResult::topicId,
                                 ReadStateSummaryResult::partitions,
-                                (id, some) ->
-                                        new ReadStateSummaryResult().topicId(id).partitions(some));
+                                (id, partitions) ->
+                                        new ReadStateSummaryResult()
+                                                .topicId(id)
+                                                .partitions(partitions));
         return new ShareStateApi<>(
                 Apis.READ_SHARE_GROUP_STATE_SUMMARY,
                 new Requests<>(
                         ReadShareGroupStateSummaryRequest::groupId,
-                        request -> asked.parts(request.topics()),
+                        request -> requestTopics.parts(request.topics()),
                         (groupId, parts) ->
                                 new ReadShareGroupStateSummaryRequest()
                                         .groupId(groupId)
-                                        .topics(asked.of(parts)),
+                                        .topics(requestTopics.of(parts)),
                         ReadShareGroupStateSummaryRequest.PartitionData::partition),
                 new Responses<>(
-                        response -> answered.parts(response.results()),
+                        response -> responseTopics.parts(response.results()),
                         parts ->
                                 new ReadShareGroupStateSummaryResponse()
-                                        .results(answered.of(parts)),
+                                        .results(responseTopics.of(parts)),
                         ReadShareGroupStateSummaryResponse.PartitionResult::partition,
                         ReadShareGroupStateSummaryResponse.PartitionResult::errorCode,
                         (index, error, message) ->

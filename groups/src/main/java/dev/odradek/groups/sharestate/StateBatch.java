@@ -24,7 +24,7 @@ record StateBatch(long firstOffset, long lastOffset, byte deliveryState, short d
         return lastOffset < firstOffset;
     }
 
-    boolean isLike(StateBatch other) {
+    boolean hasSameDelivery(StateBatch other) {
         return compareDelivery(other) == 0;
     }
 
@@ -35,7 +35,7 @@ record StateBatch(long firstOffset, long lastOffset, byte deliveryState, short d
         return byCount != 0 ? byCount : Byte.compare(deliveryState, other.deliveryState);
     }
 
-    StateBatch between(long first, long last) {
+    StateBatch withRange(long first, long last) {
         return new StateBatch(first, last, deliveryState, deliveryCount);
     }
 
@@ -70,7 +70,7 @@ record StateBatch(long firstOffset, long lastOffset, byte deliveryState, short d
                 batch.deliveryCount());
     }
 
-    ShareSnapshotValue.StateBatch inSnapshot() {
+    ShareSnapshotValue.StateBatch toSnapshotBatch() {
         return new ShareSnapshotValue.StateBatch()
                 .firstOffset(firstOffset)
                 .lastOffset(lastOffset)
@@ -78,7 +78,7 @@ record StateBatch(long firstOffset, long lastOffset, byte deliveryState, short d
                 .deliveryCount(deliveryCount);
     }
 
-    ShareUpdateValue.StateBatch inUpdate() {
+    ShareUpdateValue.StateBatch toUpdateBatch() {
         return new ShareUpdateValue.StateBatch()
                 .firstOffset(firstOffset)
                 .lastOffset(lastOffset)
@@ -86,7 +86,7 @@ record StateBatch(long firstOffset, long lastOffset, byte deliveryState, short d
                 .deliveryCount(deliveryCount);
     }
 
-    ReadShareGroupStateResponse.StateBatch inAnswer() {
+    ReadShareGroupStateResponse.StateBatch toResponseBatch() {
         return new ReadShareGroupStateResponse.StateBatch()
                 .firstOffset(firstOffset)
                 .lastOffset(lastOffset)

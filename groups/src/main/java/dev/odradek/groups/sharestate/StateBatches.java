@@ -22,37 +22,37 @@ final class StateBatches {
     /// @return the batches in offset order
     static List<StateBatch> combine(
             Collection<StateBatch> known, Collection<StateBatch> newer, long startOffset) {
-        var ahead = new Ahead(known.size() + newer.size());
-        ahead.addAll(known, startOffset);
-        ahead.addAll(newer, startOffset);
-        ahead.sort();
-        var passed = new ArrayList<StateBatch>(known.size() + newer.size());
+        var queue = new SweepQueue(known.size() + newer.size());
+        queue.addAll(known, startOffset);
+        queue.addAll(newer, startOffset);
+        queue.sort();
+        var combined = new ArrayList<StateBatch>(known.size() + newer.size());
         StateBatch current = null;
-        while (!ahead.isEmpty()) {
-            StateBatch next = ahead.take();
+        while (!queue.isEmpty()) {
+            StateBatch next = queue.take();
             if (current == null) {
                 current = next;
                 continue;
             }
             boolean overlap = next.firstOffset() <= current.lastOffset();
             boolean touch = overlap || next.firstOffset() == current.lastOffset() + 1;
-            if (touch && next.isLike(current)) {
+            if (touch && next.hasSameDelivery(current)) {
                 current =
-                        current.between(
+                        current.withRange(
                                 current.firstOffset(),
                                 Math.max(current.lastOffset(), next.lastOffset()));
             } else if (overlap) {
-                ahead.overlay(current, next);
+                queue.overlay(current, next);
                 current = null;
             } else {
-                passed.add(current);
+                combined.add(current);
                 current = next;
             }
         }
         if (current != null) {
-            passed.add(current);
+            combined.add(current);
         }
-        return passed;
+        return combined;
     }
 
     /// Adds the batches that keep settled records settled in [#combine], where the higher delivery
@@ -103,13 +103,13 @@ final class StateBatches {
 
     /// The batches that the sweep has yet to visit. The input is sorted once; only the pieces of
     /// split batches go through the priority queue.
-    private static final class Ahead {
+    private static final class SweepQueue {
         private final List<StateBatch> sorted;
-        private final PriorityQueue<StateBatch> cut = new PriorityQueue<>();
+        private final PriorityQueue<StateBatch> fragments = new PriorityQueue<>();
         private int next;
 
-        Ahead(int sizeMax) {
-            sorted = new ArrayList<>(sizeMax);
+        SweepQueue(int capacity) {
+            sorted = new ArrayList<>(capacity);
         }
 
         void addAll(Collection<StateBatch> batches, long startOffset) {
@@ -120,7 +120,7 @@ final class StateBatches {
                 if (startOffset == SAME_START_OFFSET || batch.firstOffset() >= startOffset) {
                     sorted.add(batch);
                 } else if (batch.lastOffset() >= startOffset) {
-                    sorted.add(batch.between(startOffset, batch.lastOffset()));
+                    sorted.add(batch.withRange(startOffset, batch.lastOffset()));
                 }
             }
         }
@@ -130,15 +130,15 @@ final class StateBatches {
         }
 
         boolean isEmpty() {
-            return next == sorted.size() && cut.isEmpty();
+            return next == sorted.size() && fragments.isEmpty();
         }
 
         StateBatch take() {
-            StateBatch other = cut.peek();
+            StateBatch other = fragments.peek();
             if (other == null || (next < sorted.size() && sorted.get(next).compareTo(other) <= 0)) {
                 return sorted.get(next++);
             }
-            return cut.remove();
+            return fragments.remove();
         }
 
         /// Adds two overlapping batches as non-overlapping pieces. The greater delivery state wins
@@ -147,12 +147,12 @@ final class StateBatches {
             boolean oneWins = one.compareDelivery(other) > 0;
             StateBatch whole = oneWins ? one : other;
             StateBatch rest = oneWins ? other : one;
-            cut.add(whole);
+            fragments.add(whole);
             if (rest.firstOffset() < whole.firstOffset()) {
-                cut.add(rest.between(rest.firstOffset(), whole.firstOffset() - 1));
+                fragments.add(rest.withRange(rest.firstOffset(), whole.firstOffset() - 1));
             }
             if (rest.lastOffset() > whole.lastOffset()) {
-                cut.add(rest.between(whole.lastOffset() + 1, rest.lastOffset()));
+                fragments.add(rest.withRange(whole.lastOffset() + 1, rest.lastOffset()));
             }
         }
     }

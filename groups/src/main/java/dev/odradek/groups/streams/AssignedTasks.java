@@ -13,12 +13,12 @@ record AssignedTasks(Map<TaskId, Integer> active, Set<TaskId> standby, Set<TaskI
 
     AssignedTasks {
         active = Collections.unmodifiableMap(new TreeMap<>(active));
-        standby = Tasks.sorted(standby);
-        warmup = Tasks.sorted(warmup);
+        standby = TaskSet.sorted(standby);
+        warmup = TaskSet.sorted(warmup);
     }
 
-    Tasks tasks() {
-        return new Tasks(active.keySet(), standby, warmup);
+    TaskSet tasks() {
+        return new TaskSet(active.keySet(), standby, warmup);
     }
 
     boolean isEmpty() {

@@ -8,20 +8,20 @@ import org.jspecify.annotations.Nullable;
 
 /// A topology resolved against the existing topics.
 ///
-/// @param work the tasks of each subtopology, sorted by ID; empty if the topics are not compatible
-///   with the topology
+/// @param subtopologies the tasks of each subtopology, sorted by ID; empty if the topics are not
+///   compatible with the topology
 /// @param partitionCounts the actual or required partition counts of the internal topics
 /// @param missing the internal topics that must be created first, by name
 /// @param problem the reason that tasks cannot be assigned yet, or null if they can
 record ConfiguredTopology(
-        SortedMap<String, Work> work,
+        SortedMap<String, SubtopologyTasks> subtopologies,
         Map<String, Integer> partitionCounts,
         Map<String, CreatableTopic> missing,
         @Nullable Problem problem) {
     /// The tasks of one subtopology.
     ///
     /// @param isStateful whether the tasks have state, which standby tasks replicate
-    record Work(int taskCount, boolean isStateful) {}
+    record SubtopologyTasks(int taskCount, boolean isStateful) {}
 
     /// @param status null if the topology is invalid and the application must change it
     record Problem(@Nullable StatusCode status, String detail) {}

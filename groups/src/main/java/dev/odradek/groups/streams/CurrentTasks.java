@@ -15,11 +15,11 @@ record CurrentTasks(
         AssignedTasks assigned,
         AssignedTasks revoking) {
     /// The state of a joining member.
-    static final CurrentTasks NOTHING =
+    static final CurrentTasks EMPTY =
             new CurrentTasks(0, 0, MemberState.STABLE, AssignedTasks.NONE, AssignedTasks.NONE);
 
     /// The state of a member whose records are being deleted.
-    static final CurrentTasks GONE =
+    static final CurrentTasks DELETED =
             new CurrentTasks(
                     MemberEpochs.LEAVING,
                     MemberEpochs.LEAVING,

@@ -17,34 +17,35 @@ final class HeartbeatChecks {
 
     /// Limits the cost of resolving the dependencies between subtopologies, which takes repeated
     /// passes over all of them.
-    private static final int SUBTOPOLOGIES_MAX = 2_000;
+    private static final int MAX_SUBTOPOLOGIES = 2_000;
 
     private HeartbeatChecks() {}
 
     /// @return the error, or null if the request is valid
-    static @Nullable HeartbeatError check(StreamsGroupHeartbeatRequest q) {
-        String fault = unsupported(q);
-        fault = fault == null ? fault(q) : fault;
-        if (fault != null) {
-            return new HeartbeatError(ErrorCode.INVALID_REQUEST, fault);
+    static @Nullable HeartbeatError check(StreamsGroupHeartbeatRequest request) {
+        String validationError = unsupported(request);
+        validationError = validationError == null ? validationError(request) : validationError;
+        if (validationError != null) {
+            return new HeartbeatError(ErrorCode.INVALID_REQUEST, validationError);
         }
-        String badTopology = q.topology() == null ? null : fault(q.topology());
+        String badTopology =
+                request.topology() == null ? null : validationError(request.topology());
         return badTopology == null
                 ? null
                 : new HeartbeatError(ErrorCode.STREAMS_INVALID_TOPOLOGY, badTopology);
     }
 
-    private static @Nullable String unsupported(StreamsGroupHeartbeatRequest q) {
-        if (q.instanceId() != null) {
+    private static @Nullable String unsupported(StreamsGroupHeartbeatRequest request) {
+        if (request.instanceId() != null) {
             return "Static membership is not yet supported.";
-        } else if (q.taskOffsets() != null) {
+        } else if (request.taskOffsets() != null) {
             return "TaskOffsets are not supported yet.";
-        } else if (q.taskEndOffsets() != null) {
+        } else if (request.taskEndOffsets() != null) {
             return "TaskEndOffsets are not supported yet.";
-        } else if (q.warmupTasks() != null && !q.warmupTasks().isEmpty()) {
+        } else if (request.warmupTasks() != null && !request.warmupTasks().isEmpty()) {
             return "WarmupTasks are not supported yet.";
-        } else if (q.topology() != null) {
-            for (Subtopology subtopology : q.topology().subtopologies()) {
+        } else if (request.topology() != null) {
+            for (Subtopology subtopology : request.topology().subtopologies()) {
                 if (!subtopology.sourceTopicRegex().isEmpty()) {
                     return "Regular expressions for source topics are not supported yet.";
                 }
@@ -53,39 +54,43 @@ final class HeartbeatChecks {
         return null;
     }
 
-    private static @Nullable String fault(StreamsGroupHeartbeatRequest q) {
-        boolean joins = q.memberEpoch() == MemberEpochs.JOINING;
-        if (q.memberId().isBlank()) {
+    private static @Nullable String validationError(StreamsGroupHeartbeatRequest request) {
+        boolean joins = request.memberEpoch() == MemberEpochs.JOINING;
+        if (request.memberId().isBlank()) {
             return "MemberId can't be empty.";
-        } else if (q.groupId().isBlank()) {
+        } else if (request.groupId().isBlank()) {
             return "GroupId can't be empty.";
-        } else if (q.rackId() != null && q.rackId().isBlank()) {
+        } else if (request.rackId() != null && request.rackId().isBlank()) {
             return "RackId can't be empty.";
-        } else if (joins && q.rebalanceTimeoutMs() == UNCHANGED) {
+        } else if (joins && request.rebalanceTimeoutMs() == UNCHANGED) {
             return "RebalanceTimeoutMs must be provided in first request.";
-        } else if (joins && !isGivenAndEmpty(q.activeTasks())) {
+        } else if (joins && !isGivenAndEmpty(request.activeTasks())) {
             return "ActiveTasks must be empty when (re-)joining.";
-        } else if (joins && !isGivenAndEmpty(q.standbyTasks())) {
+        } else if (joins && !isGivenAndEmpty(request.standbyTasks())) {
             return "StandbyTasks must be empty when (re-)joining.";
-        } else if (joins && !isGivenAndEmpty(q.warmupTasks())) {
+        } else if (joins && !isGivenAndEmpty(request.warmupTasks())) {
             return "WarmupTasks must be empty when (re-)joining.";
-        } else if (joins && q.topology() == null) {
+        } else if (joins && request.topology() == null) {
             return "Topology must be non-null when (re-)joining.";
-        } else if (q.memberEpoch() == MemberEpochs.LEAVING_TEMPORARILY) {
+        } else if (request.memberEpoch() == MemberEpochs.LEAVING_TEMPORARILY) {
             return "InstanceId can't be null.";
-        } else if (q.memberEpoch() < MemberEpochs.LEAVING_TEMPORARILY) {
+        } else if (request.memberEpoch() < MemberEpochs.LEAVING_TEMPORARILY) {
             return "MemberEpoch is "
-                    + q.memberEpoch()
+                    + request.memberEpoch()
                     + ", but must be greater than or equal to -2.";
         }
         boolean hasAll =
-                q.activeTasks() != null && q.standbyTasks() != null && q.warmupTasks() != null;
+                request.activeTasks() != null
+                        && request.standbyTasks() != null
+                        && request.warmupTasks() != null;
         boolean hasAny =
-                q.activeTasks() != null || q.standbyTasks() != null || q.warmupTasks() != null;
+                request.activeTasks() != null
+                        || request.standbyTasks() != null
+                        || request.warmupTasks() != null;
         if (hasAny && !hasAll) {
             return "If one task-type is non-null, all must be non-null.";
         }
-        return joins || q.topology() == null
+        return joins || request.topology() == null
                 ? null
                 : "Topology can only be provided when (re-)joining.";
     }
@@ -95,13 +100,14 @@ final class HeartbeatChecks {
         return tasks != null && tasks.isEmpty();
     }
 
-    private static @Nullable String fault(StreamsGroupHeartbeatRequest.Topology topology) {
+    private static @Nullable String validationError(
+            StreamsGroupHeartbeatRequest.Topology topology) {
         int count = topology.subtopologies().size();
-        if (count > SUBTOPOLOGIES_MAX) {
+        if (count > MAX_SUBTOPOLOGIES) {
             return "The topology has "
                     + count
                     + " subtopologies, and must not have more than "
-                    + SUBTOPOLOGIES_MAX
+                    + MAX_SUBTOPOLOGIES
                     + ".";
         }
         for (Subtopology subtopology : topology.subtopologies()) {

@@ -14,11 +14,11 @@ public interface InternalTopics {
     ///   progress
     /// @param heartbeatIntervalMs the interval after which the member's next heartbeat repeats this
     ///   call
-    /// @param onBegun called on any thread with the reason that the topics cannot be created, for
+    /// @param onStarted called on any thread with the reason that the topics cannot be created, for
     ///   the member's log, or with an empty string if none is known
     void create(
             ClientContext member,
             Collection<CreatableTopic> topics,
             int heartbeatIntervalMs,
-            Consumer<String> onBegun);
+            Consumer<String> onStarted);
 }

@@ -1,6 +1,6 @@
 package dev.odradek.groups.streams;
 
-import dev.odradek.groups.streams.ConfiguredTopology.Work;
+import dev.odradek.groups.streams.ConfiguredTopology.SubtopologyTasks;
 import dev.odradek.groups.streams.StreamsClient.Worker;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,35 +20,35 @@ import org.jspecify.annotations.Nullable;
 /// Source of the rules: Kafka 4.3.2 StickyTaskAssignor, ProcessState.
 final class StickyTaskAssignor {
     /// @param before the member's tasks in the previous assignment
-    record Member(String processId, Tasks before) {}
+    record Member(String processId, TaskSet before) {}
 
     /// The maximum number of tasks per member. When a member reaches it, the quota is recomputed
     /// for the remaining tasks and members.
     private static final class Quota {
         private int tasks;
         private int members;
-        private int each;
+        private int perMember;
 
         Quota(int tasks, int members) {
             this.tasks = tasks;
             this.members = members;
-            share();
+            recompute();
         }
 
-        private void share() {
-            each = members == 0 ? 0 : Math.ceilDiv(tasks, members);
+        private void recompute() {
+            perMember = members == 0 ? 0 : Math.ceilDiv(tasks, members);
         }
 
         boolean hasRoom(Worker worker) {
-            return worker.taskCount() < each;
+            return worker.taskCount() < perMember;
         }
 
         /// @param count the number of tasks that the member has after an assignment
-        void took(int count) {
-            if (count == each) {
+        void onAssigned(int count) {
+            if (count == perMember) {
                 tasks -= count;
                 members--;
-                share();
+                recompute();
             }
         }
     }
@@ -65,13 +65,15 @@ final class StickyTaskAssignor {
     private final Map<TaskId, List<Worker>> standbyBefore = new HashMap<>();
 
     private StickyTaskAssignor(
-            Map<String, Member> members, Map<String, Work> subtopologies, int standbyReplicas) {
+            Map<String, Member> members,
+            Map<String, SubtopologyTasks> subtopologies,
+            int standbyReplicas) {
         this.standbyReplicas = standbyReplicas;
         int active = 0;
         int all = 0;
-        for (Work work : subtopologies.values()) {
-            active += work.taskCount();
-            all += work.taskCount() * (work.isStateful() ? 1 + standbyReplicas : 1);
+        for (SubtopologyTasks subtopology : subtopologies.values()) {
+            active += subtopology.taskCount();
+            all += subtopology.taskCount() * (subtopology.isStateful() ? 1 + standbyReplicas : 1);
         }
         activeQuota = new Quota(active, members.size());
         quota = new Quota(all, members.size());
@@ -95,22 +97,27 @@ final class StickyTaskAssignor {
     /// @param standbyReplicas the desired number of standbys per stateful task; fewer are assigned
     ///   if there are not enough processes
     /// @return the tasks of every member
-    static Map<String, Tasks> assign(
-            Map<String, Member> members, Map<String, Work> subtopologies, int standbyReplicas) {
+    static Map<String, TaskSet> assign(
+            Map<String, Member> members,
+            Map<String, SubtopologyTasks> subtopologies,
+            int standbyReplicas) {
         var assignor = new StickyTaskAssignor(members, subtopologies, standbyReplicas);
         assignor.assignActive(tasks(subtopologies, false));
         if (standbyReplicas > 0) {
             assignor.assignStandby(tasks(subtopologies, true));
         }
-        var assigned = new HashMap<String, Tasks>();
+        var assigned = new HashMap<String, TaskSet>();
         assignor.workers.forEach((memberId, worker) -> assigned.put(memberId, worker.tasks()));
         return assigned;
     }
 
-    private static List<TaskId> tasks(Map<String, Work> subtopologies, boolean onlyStateful) {
+    private static List<TaskId> tasks(
+            Map<String, SubtopologyTasks> subtopologies, boolean onlyStateful) {
         List<TaskId> tasks = new ArrayList<>();
-        subtopologies.forEach((id, work) -> {
-            for (int i = 0; i < work.taskCount() && (work.isStateful() || !onlyStateful); i++) {
+        subtopologies.forEach((id, subtopology) -> {
+            for (int i = 0;
+                    i < subtopology.taskCount() && (subtopology.isStateful() || !onlyStateful);
+                    i++) {
                 tasks.add(new TaskId(id, i));
             }
         });
@@ -121,29 +128,29 @@ final class StickyTaskAssignor {
 
     private void assignActive(List<TaskId> tasks) {
         tasks.sort(BY_PARTITION);
-        tasks.removeIf(task -> keepsActive(activeBefore.get(task), task));
-        tasks.removeIf(task -> keepsActive(leastLoaded(standbyBefore.get(task), null), task));
+        tasks.removeIf(task -> tryKeepActive(activeBefore.get(task), task));
+        tasks.removeIf(task -> tryKeepActive(leastLoaded(standbyBefore.get(task), null), task));
         // Adjacent tasks go to different processes.
         tasks.sort(null);
         PriorityQueue<StreamsClient> byLoad = clientsByLoad();
         for (TaskId task : tasks) {
             StreamsClient least = byLoad.remove();
-            tookActive(least.take(task, true));
+            onActiveAssigned(least.assign(task, true));
             byLoad.add(least);
         }
     }
 
-    private boolean keepsActive(@Nullable Worker before, TaskId task) {
+    private boolean tryKeepActive(@Nullable Worker before, TaskId task) {
         if (before == null || !activeQuota.hasRoom(before)) {
             return false;
         }
-        tookActive(before.take(task, true));
+        onActiveAssigned(before.assign(task, true));
         return true;
     }
 
-    private void tookActive(int count) {
-        activeQuota.took(count);
-        quota.took(count);
+    private void onActiveAssigned(int count) {
+        activeQuota.onAssigned(count);
+        quota.onAssigned(count);
     }
 
     private PriorityQueue<StreamsClient> clientsByLoad() {
@@ -178,52 +185,52 @@ final class StickyTaskAssignor {
 
     private void assignStandby(List<TaskId> tasks) {
         tasks.sort(BY_PARTITION.reversed());
-        var copiesLeft = new HashMap<TaskId, Integer>();
+        var standbysLeft = new HashMap<TaskId, Integer>();
         for (TaskId task : tasks) {
             int left = standbyReplicas;
-            while (left > 0 && keepsState(task)) {
+            while (left > 0 && tryKeepStandby(task)) {
                 left--;
             }
-            copiesLeft.put(task, left);
+            standbysLeft.put(task, left);
         }
         tasks.sort(Comparator.reverseOrder());
         PriorityQueue<StreamsClient> byLoad = clientsByLoad();
         for (TaskId task : tasks) {
-            int left = copiesLeft.getOrDefault(task, 0);
-            while (left > 0 && copyToLeastLoaded(task, byLoad)) {
+            int left = standbysLeft.getOrDefault(task, 0);
+            while (left > 0 && assignStandbyToLeastLoaded(task, byLoad)) {
                 left--;
             }
         }
     }
 
     /// Tries to assign a standby to a member that previously had the task as active or standby.
-    private boolean keepsState(TaskId task) {
+    private boolean tryKeepStandby(TaskId task) {
         Worker active = activeBefore.get(task);
         if (active != null && !active.client().has(task) && quota.hasRoom(active)) {
-            quota.took(active.take(task, false));
+            quota.onAssigned(active.assign(task, false));
             return true;
         }
         Worker standby = leastLoaded(standbyBefore.get(task), task);
         if (standby != null && quota.hasRoom(standby)) {
-            quota.took(standby.take(task, false));
+            quota.onAssigned(standby.assign(task, false));
             return true;
         }
         return false;
     }
 
     /// @return false if every process already has the task
-    private boolean copyToLeastLoaded(TaskId task, PriorityQueue<StreamsClient> byLoad) {
-        var passedOver = new ArrayDeque<StreamsClient>();
+    private boolean assignStandbyToLeastLoaded(TaskId task, PriorityQueue<StreamsClient> byLoad) {
+        var skipped = new ArrayDeque<StreamsClient>();
         StreamsClient least = byLoad.poll();
         while (least != null && least.has(task)) {
-            passedOver.push(least);
+            skipped.push(least);
             least = byLoad.poll();
         }
         if (least != null) {
-            quota.took(least.take(task, false));
+            quota.onAssigned(least.assign(task, false));
             byLoad.add(least);
         }
-        byLoad.addAll(passedOver);
+        byLoad.addAll(skipped);
         return least != null;
     }
 }

@@ -29,12 +29,12 @@ final class StreamsClient {
             return active.size() + standby.size();
         }
 
-        Tasks tasks() {
-            return new Tasks(active, standby, Set.of());
+        TaskSet tasks() {
+            return new TaskSet(active, standby, Set.of());
         }
 
         /// @return the member's task count after the assignment
-        int take(TaskId task, boolean isActive) {
+        int assign(TaskId task, boolean isActive) {
             client.byLoad = null;
             return add(task, isActive);
         }
@@ -72,7 +72,7 @@ final class StreamsClient {
     /// Assigns a task to the member with the fewest tasks.
     ///
     /// @return that member's task count after the assignment
-    int take(TaskId task, boolean isActive) {
+    int assign(TaskId task, boolean isActive) {
         if (byLoad == null) {
             byLoad = new PriorityQueue<>(Comparator.comparingInt(Worker::taskCount));
             byLoad.addAll(workers.values());

@@ -49,7 +49,7 @@ final class StreamsGroup extends HeartbeatGroup {
             assignmentConfigs = Map.copyOf(assignmentConfigs);
         }
 
-        Epochs ofGroup(
+        Epochs withGroupEpoch(
                 int newGroup,
                 long newMetadataHash,
                 int newValidatedTopology,
@@ -63,7 +63,7 @@ final class StreamsGroup extends HeartbeatGroup {
                     assignedAtMs);
         }
 
-        Epochs ofAssignment(int newAssignment, long atMs) {
+        Epochs withAssignmentEpoch(int newAssignment, long atMs) {
             return new Epochs(
                     group, metadataHash, validatedTopology, assignmentConfigs, newAssignment, atMs);
         }
@@ -75,7 +75,7 @@ final class StreamsGroup extends HeartbeatGroup {
     private final Supplier<TopicsView> topics;
     private final InitialDelays delays;
     private final UndoMap<String, StreamsMember> members;
-    private final UndoMap<String, Tasks> targets;
+    private final UndoMap<String, TaskSet> targets;
     private final TaskOwners owners;
     private final UndoValue<Epochs> epochs;
     private final UndoValue<Optional<Topology>> topology;
@@ -115,11 +115,11 @@ final class StreamsGroup extends HeartbeatGroup {
 
     /// Adds a member or replaces its previous state.
     void put(StreamsMember member) {
-        owners.changed(members.put(member.memberId(), member), member);
+        owners.onMemberChanged(members.put(member.memberId(), member), member);
     }
 
     void remove(String memberId) {
-        owners.changed(members.remove(memberId), null);
+        owners.onMemberChanged(members.remove(memberId), null);
         if (members.isEmpty()) {
             shutdownRequester = null;
         }
@@ -130,12 +130,12 @@ final class StreamsGroup extends HeartbeatGroup {
     }
 
     /// Returns the member's target assignment, or null if the member has none.
-    @Nullable Tasks target(String memberId) {
+    @Nullable TaskSet target(String memberId) {
         return targets.get(memberId);
     }
 
     /// @param tasks null to remove the member from the target assignment
-    void target(String memberId, @Nullable Tasks tasks) {
+    void target(String memberId, @Nullable TaskSet tasks) {
         if (tasks == null) {
             targets.remove(memberId);
         } else {
@@ -192,7 +192,7 @@ final class StreamsGroup extends HeartbeatGroup {
         return endpointsEpoch;
     }
 
-    void raiseEndpointsEpoch() {
+    void bumpEndpointsEpoch() {
         endpointsEpoch++;
     }
 
@@ -243,33 +243,34 @@ final class StreamsGroup extends HeartbeatGroup {
     }
 
     @Override
-    public ErrorCode checkCommit(ClaimedMember who) {
-        return OffsetChecks.checkCommit(this, who, member(who.memberId()));
+    public ErrorCode checkCommit(ClaimedMember caller) {
+        return OffsetChecks.checkCommit(this, caller, member(caller.memberId()));
     }
 
     /// A member with a stale epoch may still commit for a task that it has owned since that epoch.
     @Override
-    public ErrorCode checkCommit(ClaimedMember who, Uuid topicId, int partition) {
-        StreamsMember member = member(who.memberId());
-        if (member == null || who.generationOrEpoch() >= member.epoch()) {
+    public ErrorCode checkCommit(ClaimedMember caller, Uuid topicId, int partition) {
+        StreamsMember member = member(caller.memberId());
+        if (member == null || caller.generationOrEpoch() >= member.epoch()) {
             return ErrorCode.NONE;
         }
         Topology known = topology();
         String name = topics.get().nameOf(topicId);
-        String reader = known == null || name == null ? null : known.readers().get(name);
-        if (reader == null) {
+        String subtopologyId =
+                known == null || name == null ? null : known.subtopologyByTopic().get(name);
+        if (subtopologyId == null) {
             return ErrorCode.STALE_MEMBER_EPOCH;
         }
-        var task = new TaskId(reader, partition);
+        var task = new TaskId(subtopologyId, partition);
         CurrentTasks current = member.current();
         Integer since = current.assigned().active().get(task);
         since = since == null ? current.revoking().active().get(task) : since;
-        return OffsetChecks.checkOldEpoch(who, member, since);
+        return OffsetChecks.checkStaleEpoch(caller, member, since);
     }
 
     @Override
-    public ErrorCode checkFetch(ClaimedMember who) {
-        return OffsetChecks.checkFetch(who, member(who.memberId()));
+    public ErrorCode checkFetch(ClaimedMember caller) {
+        return OffsetChecks.checkFetch(caller, member(caller.memberId()));
     }
 
     @Override
@@ -285,7 +286,7 @@ final class StreamsGroup extends HeartbeatGroup {
     @Override
     public boolean isSubscribedTo(String topic) {
         Topology known = topology();
-        return !isEmpty() && known != null && known.readers().containsKey(topic);
+        return !isEmpty() && known != null && known.subtopologyByTopic().containsKey(topic);
     }
 
     @Override

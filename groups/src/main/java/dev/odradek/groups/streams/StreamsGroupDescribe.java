@@ -110,7 +110,7 @@ public final class StreamsGroupDescribe {
         return new ArrayList<>(byName.values());
     }
 
-    private static Member describe(StreamsMember member, @Nullable Tasks target) {
+    private static Member describe(StreamsMember member, @Nullable TaskSet target) {
         MemberProfile profile = member.profile();
         MemberProfile.Endpoint endpoint = profile.endpoint();
         AssignedTasks assigned = member.current().assigned();

@@ -62,60 +62,65 @@ public final class StreamsGroupHeartbeat {
     public static @Nullable StreamsGroupHeartbeatResponse checkRequest(
             StreamsGroupHeartbeatRequest request) {
         HeartbeatError rejection = HeartbeatChecks.check(request);
-        return rejection == null ? null : rejected(rejection);
+        return rejection == null ? null : errorResponse(rejection);
     }
 
-    private static StreamsGroupHeartbeatResponse rejected(HeartbeatError rejection) {
+    private static StreamsGroupHeartbeatResponse errorResponse(HeartbeatError rejection) {
         return new StreamsGroupHeartbeatResponse()
                 .errorCode(rejection.error().code())
                 .errorMessage(rejection.message());
     }
 
-    /// @param q a request that passed [#checkRequest]
+    /// @param request a request that passed [#checkRequest]
     public void heartbeat(
             ClientContext client,
-            StreamsGroupHeartbeatRequest q,
+            StreamsGroupHeartbeatRequest request,
             ResponseFuture<StreamsGroupHeartbeatResponse> future,
             CoordinatorResult result) {
-        Group known = directory.get(q.groupId());
-        if (q.memberEpoch() < MemberEpochs.JOINING) {
-            result.complete(future, leave(known, q, result));
+        Group known = directory.get(request.groupId());
+        if (request.memberEpoch() < MemberEpochs.JOINING) {
+            result.complete(future, leave(known, request, result));
             return;
         }
-        HeartbeatError rejection = checkGroup(known, q);
+        HeartbeatError rejection = checkGroup(known, request);
         StreamsGroup group =
-                known instanceof StreamsGroup streams ? streams : store.unlisted(q.groupId());
-        StreamsMember member = group.member(q.memberId());
-        rejection = rejection == null ? checkMember(member, q) : rejection;
+                known instanceof StreamsGroup streams
+                        ? streams
+                        : store.newDetachedGroup(request.groupId());
+        StreamsMember member = group.member(request.memberId());
+        rejection = rejection == null ? checkMember(member, request) : rejection;
         if (rejection != null) {
-            result.complete(future, rejected(rejection));
+            result.complete(future, errorResponse(rejection));
             return;
         }
-        var report =
-                new MemberReport(
+        var processor =
+                new HeartbeatProcessor(
                         client,
-                        q,
+                        request,
                         group,
-                        member == null ? StreamsMember.unknown(q.memberId()) : member,
-                        settings.of(q.groupId()),
+                        member == null ? StreamsMember.unknown(request.memberId()) : member,
+                        settings.of(request.groupId()),
                         topics.get(),
                         delays);
-        rejection = report.decide(result);
+        rejection = processor.process(result);
         if (rejection != null) {
-            result.complete(future, rejected(rejection));
+            result.complete(future, errorResponse(rejection));
             return;
         }
         if (known instanceof ClassicGroup classic) {
             classic.onDelete(result);
             classic.tombstones().forEach(result::append);
         }
-        report.records().forEach(result::append);
-        if (report.isRebalance()) {
+        processor.records().forEach(result::append);
+        if (processor.isRebalance()) {
             onRebalance.run();
         }
         MemberTimers.awaitHeartbeat(
-                group, q.memberId(), settings.of(q.groupId()).sessionTimeoutMs(), result);
-        StreamsGroupHeartbeatResponse response = report.response();
+                group,
+                request.memberId(),
+                settings.of(request.groupId()).sessionTimeoutMs(),
+                result);
+        StreamsGroupHeartbeatResponse response = processor.response();
         if (known != null) {
             response.endpointInformationEpoch(group.endpointsEpoch());
         }
@@ -123,7 +128,7 @@ public final class StreamsGroupHeartbeat {
         result.complete(
                 configured == null || configured.missing().isEmpty()
                         ? future
-                        : creatingFirst(
+                        : withTopicCreation(
                                 client,
                                 List.copyOf(configured.missing().values()),
                                 response.heartbeatIntervalMs(),
@@ -134,29 +139,29 @@ public final class StreamsGroupHeartbeat {
     // Member validation
 
     private @Nullable HeartbeatError checkGroup(
-            @Nullable Group known, StreamsGroupHeartbeatRequest q) {
-        boolean joins = q.memberEpoch() == MemberEpochs.JOINING;
+            @Nullable Group known, StreamsGroupHeartbeatRequest request) {
+        boolean joins = request.memberEpoch() == MemberEpochs.JOINING;
         if (known instanceof StreamsGroup group) {
-            boolean isNew = joins && group.member(q.memberId()) == null;
+            boolean isNew = joins && group.member(request.memberId()) == null;
             return !isNew || group.memberCount() < settings.maxSize()
                     ? null
                     : HeartbeatError.groupFull(GroupType.STREAMS, settings.maxSize());
         } else if (joins && (known == null || (known instanceof ClassicGroup && known.isEmpty()))) {
             return null;
         }
-        return HeartbeatError.groupNotFound(GroupType.STREAMS, known, q.groupId());
+        return HeartbeatError.groupNotFound(GroupType.STREAMS, known, request.groupId());
     }
 
     private static @Nullable HeartbeatError checkMember(
-            @Nullable StreamsMember member, StreamsGroupHeartbeatRequest q) {
-        int received = q.memberEpoch();
+            @Nullable StreamsMember member, StreamsGroupHeartbeatRequest request) {
+        int received = request.memberEpoch();
         if (member == null) {
             return received == MemberEpochs.JOINING
                     ? null
-                    : HeartbeatError.unknownMember(q.groupId(), q.memberId());
+                    : HeartbeatError.unknownMember(request.groupId(), request.memberId());
         }
         CurrentTasks current = member.current();
-        Tasks owned = MemberReport.owned(q);
+        TaskSet owned = HeartbeatProcessor.owned(request);
         if (current.state() == MemberState.UNKNOWN && (owned == null || !owned.isEmpty())) {
             return new HeartbeatError(
                     ErrorCode.FENCED_MEMBER_EPOCH,
@@ -164,13 +169,13 @@ public final class StreamsGroupHeartbeat {
                             + " its tasks and rejoin.");
         }
         // The response that carried the latest epoch may have been lost.
-        boolean missedOne =
+        boolean missedResponse =
                 received == current.previousEpoch()
                         && owned != null
-                        && owned.areWithin(current.assigned());
+                        && owned.isSubsetOf(current.assigned());
         if (received == MemberEpochs.JOINING
                 || received == current.epoch()
-                || (received < current.epoch() && missedOne)) {
+                || (received < current.epoch() && missedResponse)) {
             return null;
         }
         return HeartbeatError.fencedEpoch(GroupType.STREAMS, received, current.epoch());
@@ -180,7 +185,7 @@ public final class StreamsGroupHeartbeat {
 
     /// Wraps `future` so that creation of the internal topics starts before the response is sent.
     /// The response does not wait for the creation, but reports any known obstacle to it.
-    private ResponseFuture<StreamsGroupHeartbeatResponse> creatingFirst(
+    private ResponseFuture<StreamsGroupHeartbeatResponse> withTopicCreation(
             ClientContext client,
             List<CreatableTopic> missing,
             int heartbeatIntervalMs,
@@ -218,22 +223,24 @@ public final class StreamsGroupHeartbeat {
     // Leaving the group
 
     private StreamsGroupHeartbeatResponse leave(
-            @Nullable Group known, StreamsGroupHeartbeatRequest q, CoordinatorResult result) {
+            @Nullable Group known, StreamsGroupHeartbeatRequest request, CoordinatorResult result) {
         if (!(known instanceof StreamsGroup group)) {
-            return rejected(
-                    HeartbeatError.groupNotFoundOnLeave(GroupType.STREAMS, known, q.groupId()));
+            return errorResponse(
+                    HeartbeatError.groupNotFoundOnLeave(
+                            GroupType.STREAMS, known, request.groupId()));
         }
-        if (q.shutdownApplication()) {
-            group.requestShutdown(q.memberId());
+        if (request.shutdownApplication()) {
+            group.requestShutdown(request.memberId());
         }
-        StreamsMember member = group.member(q.memberId());
+        StreamsMember member = group.member(request.memberId());
         if (member == null) {
-            return rejected(HeartbeatError.unknownMember(q.groupId(), q.memberId()));
+            return errorResponse(
+                    HeartbeatError.unknownMember(request.groupId(), request.memberId()));
         }
         members.remove(group, member, result);
         return new StreamsGroupHeartbeatResponse()
-                .memberId(q.memberId())
-                .memberEpoch(q.memberEpoch())
+                .memberId(request.memberId())
+                .memberEpoch(request.memberEpoch())
                 .status(new ArrayList<>());
     }
 }

@@ -47,7 +47,7 @@ final class StreamsGroupStore {
 
     /// Returns a temporary group that is not in the directory. The permanent group is created when
     /// its first record is replayed.
-    StreamsGroup unlisted(String groupId) {
+    StreamsGroup newDetachedGroup(String groupId) {
         return new StreamsGroup(groupId, topics, delays, undo);
     }
 
@@ -60,7 +60,7 @@ final class StreamsGroupStore {
                     StreamsGroup group = getOrCreate(key.groupId());
                     group.epochs(
                             group.epochs()
-                                    .ofGroup(
+                                    .withGroupEpoch(
                                             v.epoch(),
                                             v.metadataHash(),
                                             v.validatedTopologyEpoch(),
@@ -82,9 +82,9 @@ final class StreamsGroupStore {
                     group.epochs(
                             value instanceof StreamsGroupTargetAssignmentMetadataValue v
                                     ? group.epochs()
-                                            .ofAssignment(
+                                            .withAssignmentEpoch(
                                                     v.assignmentEpoch(), v.assignmentTimestamp())
-                                    : group.epochs().ofAssignment(-1, 0));
+                                    : group.epochs().withAssignmentEpoch(-1, 0));
                 }
             }
             case StreamsGroupTargetAssignmentMemberKey key -> {
@@ -100,7 +100,7 @@ final class StreamsGroupStore {
             case StreamsGroupMemberMetadataKey key -> {
                 if (value instanceof StreamsGroupMemberMetadataValue v) {
                     StreamsGroup group = getOrCreate(key.groupId());
-                    group.put(known(group, key.memberId()).with(StreamsRecords.profile(v)));
+                    group.put(existing(group, key.memberId()).with(StreamsRecords.profile(v)));
                 } else if (get(key.groupId()) instanceof StreamsGroup group) {
                     group.remove(key.memberId());
                 }
@@ -109,10 +109,10 @@ final class StreamsGroupStore {
                 // After compaction, this record may precede the member's metadata record.
                 if (value instanceof StreamsGroupCurrentMemberAssignmentValue v) {
                     StreamsGroup group = getOrCreate(key.groupId());
-                    group.put(known(group, key.memberId()).with(StreamsRecords.current(v)));
+                    group.put(existing(group, key.memberId()).with(StreamsRecords.current(v)));
                 } else if (get(key.groupId()) instanceof StreamsGroup group
                         && group.member(key.memberId()) instanceof StreamsMember member) {
-                    group.put(member.with(CurrentTasks.GONE));
+                    group.put(member.with(CurrentTasks.DELETED));
                 }
             }
             default -> {
@@ -123,11 +123,11 @@ final class StreamsGroupStore {
     }
 
     private StreamsGroup getOrCreate(String groupId) {
-        StreamsGroup known = get(groupId);
-        if (known != null) {
-            return known;
+        StreamsGroup existing = get(groupId);
+        if (existing != null) {
+            return existing;
         }
-        StreamsGroup group = unlisted(groupId);
+        StreamsGroup group = newDetachedGroup(groupId);
         directory.put(group);
         return group;
     }
@@ -137,7 +137,7 @@ final class StreamsGroupStore {
         return value == null ? get(groupId) : getOrCreate(groupId);
     }
 
-    private static StreamsMember known(StreamsGroup group, String memberId) {
+    private static StreamsMember existing(StreamsGroup group, String memberId) {
         StreamsMember member = group.member(memberId);
         return member == null ? StreamsMember.unknown(memberId) : member;
     }

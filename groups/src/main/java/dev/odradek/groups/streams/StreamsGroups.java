@@ -66,7 +66,7 @@ public final class StreamsGroups {
     /// Deletes the group so that a classic group can replace it. Committed offsets are kept.
     ///
     /// @param groupId the ID of an empty streams group
-    public void giveWay(String groupId, CoordinatorResult result) {
+    public void deleteForConversion(String groupId, CoordinatorResult result) {
         if (store.get(groupId) instanceof StreamsGroup group) {
             group.onDelete(result);
             for (CoordinatorRecord tombstone : group.tombstones()) {
@@ -83,7 +83,7 @@ public final class StreamsGroups {
 
     public void onLoaded(CoordinatorResult result) {
         for (Group group : directory.all()) {
-            members.await(group.groupId(), result);
+            members.startTimers(group.groupId(), result);
         }
     }
 
@@ -112,7 +112,7 @@ public final class StreamsGroups {
         if (group.isEmpty()
                 || configured == null
                 || epochs.assignment() >= epochs.group()
-                || !TargetTasks.isTime(group, intervalMs, result.nowMs())) {
+                || !TargetTasks.hasIntervalElapsed(group, intervalMs, result.nowMs())) {
             return;
         }
         var records = new ArrayList<CoordinatorRecord>();

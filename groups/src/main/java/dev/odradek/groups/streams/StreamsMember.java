@@ -6,7 +6,7 @@ import dev.odradek.groups.heartbeat.HeartbeatMember;
 record StreamsMember(String memberId, MemberProfile profile, CurrentTasks current)
         implements HeartbeatMember {
     static StreamsMember unknown(String memberId) {
-        return new StreamsMember(memberId, MemberProfile.UNKNOWN, CurrentTasks.NOTHING);
+        return new StreamsMember(memberId, MemberProfile.UNKNOWN, CurrentTasks.EMPTY);
     }
 
     StreamsMember with(MemberProfile newProfile) {

@@ -20,15 +20,15 @@ final class StreamsMembers {
         // This operation cancels timers, so restart them if its records are not committed.
         result.whenCommitted((error, next) -> {
             if (error != ErrorCode.NONE) {
-                await(groupId, next);
+                startTimers(groupId, next);
             }
         });
-        StreamsRecords.withoutMember(groupId, member.memberId()).forEach(result::append);
+        StreamsRecords.memberTombstones(groupId, member.memberId()).forEach(result::append);
         StreamsGroup.Epochs epochs = group.epochs();
         result.append(
                 StreamsRecords.group(
                         groupId,
-                        epochs.ofGroup(
+                        epochs.withGroupEpoch(
                                 epochs.group() + 1,
                                 epochs.metadataHash(),
                                 epochs.validatedTopology(),
@@ -41,7 +41,7 @@ final class StreamsMembers {
     }
 
     /// Starts the timers of all members, as after loading.
-    void await(String groupId, CoordinatorResult result) {
+    void startTimers(String groupId, CoordinatorResult result) {
         StreamsGroup group = store.get(groupId);
         if (group != null) {
             for (StreamsMember member : group.members()) {

@@ -124,7 +124,7 @@ final class StreamsRecords {
         String groupId = group.groupId();
         var tombstones = new ArrayList<CoordinatorRecord>();
         for (StreamsMember member : group.members()) {
-            tombstones.addAll(withoutMember(groupId, member.memberId()));
+            tombstones.addAll(memberTombstones(groupId, member.memberId()));
         }
         for (Message key :
                 List.of(
@@ -199,11 +199,11 @@ final class StreamsRecords {
                         .previousMemberEpoch(current.previousEpoch())
                         .state(current.state().code())
                         .activeTasks(withEpochs(assigned.active()))
-                        .standbyTasks(plain(assigned.standby()))
-                        .warmupTasks(plain(assigned.warmup()))
+                        .standbyTasks(withoutEpochs(assigned.standby()))
+                        .warmupTasks(withoutEpochs(assigned.warmup()))
                         .activeTasksPendingRevocation(withEpochs(revoking.active()))
-                        .standbyTasksPendingRevocation(plain(revoking.standby()))
-                        .warmupTasksPendingRevocation(plain(revoking.warmup())));
+                        .standbyTasksPendingRevocation(withoutEpochs(revoking.standby()))
+                        .warmupTasksPendingRevocation(withoutEpochs(revoking.warmup())));
     }
 
     static CurrentTasks current(StreamsGroupCurrentMemberAssignmentValue value) {
@@ -222,7 +222,7 @@ final class StreamsRecords {
                         epochs(value.warmupTasksPendingRevocation(), epoch).keySet()));
     }
 
-    static List<CoordinatorRecord> withoutMember(String groupId, String memberId) {
+    static List<CoordinatorRecord> memberTombstones(String groupId, String memberId) {
         return List.of(
                 CoordinatorRecord.tombstone(
                         new StreamsGroupCurrentMemberAssignmentKey()
@@ -238,7 +238,7 @@ final class StreamsRecords {
 
     // Target assignments
 
-    static CoordinatorRecord target(String groupId, String memberId, Tasks tasks) {
+    static CoordinatorRecord target(String groupId, String memberId, TaskSet tasks) {
         return record(
                 new StreamsGroupTargetAssignmentMemberKey().groupId(groupId).memberId(memberId),
                 new StreamsGroupTargetAssignmentMemberValue()
@@ -258,8 +258,8 @@ final class StreamsRecords {
         return all;
     }
 
-    static Tasks target(StreamsGroupTargetAssignmentMemberValue value) {
-        return new Tasks(
+    static TaskSet target(StreamsGroupTargetAssignmentMemberValue value) {
+        return new TaskSet(
                 tasks(value.activeTasks()),
                 tasks(value.standbyTasks()),
                 tasks(value.warmupTasks()));
@@ -285,7 +285,8 @@ final class StreamsRecords {
         return all;
     }
 
-    private static List<StreamsGroupCurrentMemberAssignmentValue.TaskIds> plain(Set<TaskId> tasks) {
+    private static List<StreamsGroupCurrentMemberAssignmentValue.TaskIds> withoutEpochs(
+            Set<TaskId> tasks) {
         var all = new ArrayList<StreamsGroupCurrentMemberAssignmentValue.TaskIds>();
         bySubtopology(tasks)
                 .forEach((id, partitions) ->
@@ -298,7 +299,7 @@ final class StreamsRecords {
 
     private static List<StreamsGroupCurrentMemberAssignmentValue.TaskIds> withEpochs(
             Map<TaskId, Integer> tasks) {
-        List<StreamsGroupCurrentMemberAssignmentValue.TaskIds> all = plain(tasks.keySet());
+        List<StreamsGroupCurrentMemberAssignmentValue.TaskIds> all = withoutEpochs(tasks.keySet());
         for (var each : all) {
             each.assignmentEpochs(
                     each.partitions().stream()

@@ -5,8 +5,8 @@ import java.util.function.Function;
 /// The broker settings that apply to streams groups.
 ///
 /// @param maxSize `group.streams.max.size`
-/// @param ofGroup the settings that can be overridden per group; called on each use
-public record StreamsSettings(int maxSize, Function<String, OfGroup> ofGroup) {
+/// @param perGroup the settings that can be overridden per group; called on each use
+public record StreamsSettings(int maxSize, Function<String, PerGroup> perGroup) {
     /// The effective settings of one group.
     ///
     /// @param sessionTimeoutMs how long a member may go without a heartbeat
@@ -14,14 +14,14 @@ public record StreamsSettings(int maxSize, Function<String, OfGroup> ofGroup) {
     /// @param assignmentIntervalMs the minimum time between two target assignments
     /// @param initialDelayMs how long the first assignment waits for more members
     /// @param standbyReplicas the number of standby replicas per stateful task
-    public record OfGroup(
+    public record PerGroup(
             int sessionTimeoutMs,
             int heartbeatIntervalMs,
             int assignmentIntervalMs,
             int initialDelayMs,
             int standbyReplicas) {}
 
-    OfGroup of(String groupId) {
-        return ofGroup.apply(groupId);
+    PerGroup of(String groupId) {
+        return perGroup.apply(groupId);
     }
 }

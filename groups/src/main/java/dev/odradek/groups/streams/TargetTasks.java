@@ -16,12 +16,12 @@ final class TargetTasks {
     private TargetTasks() {}
 
     /// Returns the assignment configs in the form that the group's records store.
-    static Map<String, String> configs(StreamsSettings.OfGroup settings) {
+    static Map<String, String> configs(StreamsSettings.PerGroup settings) {
         return Map.of(STANDBY_REPLICAS, Integer.toString(settings.standbyReplicas()));
     }
 
     /// Returns whether the assignment interval has elapsed since the last target assignment.
-    static boolean isTime(StreamsGroup group, int intervalMs, long nowMs) {
+    static boolean hasIntervalElapsed(StreamsGroup group, int intervalMs, long nowMs) {
         return HeartbeatTimes.mayAssign(group.epochs().assignedAtMs(), intervalMs, nowMs);
     }
 
@@ -32,7 +32,7 @@ final class TargetTasks {
     /// @param configs see [#configs]
     /// @param records receives the records of the changes
     /// @return the tasks of each member
-    static Map<String, Tasks> assign(
+    static Map<String, TaskSet> assign(
             StreamsGroup group,
             @Nullable StreamsMember updated,
             ConfiguredTopology configured,
@@ -46,16 +46,16 @@ final class TargetTasks {
         if (updated != null) {
             members.put(updated.memberId(), spec(group, updated));
         }
-        Map<String, Tasks> assigned = new HashMap<>();
+        Map<String, TaskSet> assigned = new HashMap<>();
         if (configured.isReady()) {
             assigned =
                     StickyTaskAssignor.assign(
                             members,
-                            configured.work(),
+                            configured.subtopologies(),
                             Integer.parseInt(configs.getOrDefault(STANDBY_REPLICAS, "0")));
         }
         for (String memberId : members.keySet()) {
-            Tasks tasks = assigned.computeIfAbsent(memberId, _ -> Tasks.NONE);
+            TaskSet tasks = assigned.computeIfAbsent(memberId, _ -> TaskSet.NONE);
             if (!tasks.equals(group.target(memberId))) {
                 records.add(StreamsRecords.target(groupId, memberId, tasks));
             }
@@ -65,8 +65,8 @@ final class TargetTasks {
     }
 
     private static StickyTaskAssignor.Member spec(StreamsGroup group, StreamsMember member) {
-        Tasks before = group.target(member.memberId());
+        TaskSet before = group.target(member.memberId());
         return new StickyTaskAssignor.Member(
-                member.processId(), before == null ? Tasks.NONE : before);
+                member.processId(), before == null ? TaskSet.NONE : before);
     }
 }

@@ -20,18 +20,18 @@ final class TaskOwners {
     }
 
     /// Updates the owners when a member joins, leaves or changes.
-    void changed(@Nullable StreamsMember before, @Nullable StreamsMember now) {
+    void onMemberChanged(@Nullable StreamsMember before, @Nullable StreamsMember now) {
         if (before != null) {
             release(before.current().assigned(), before.processId());
             release(before.current().revoking(), before.processId());
         }
         if (now != null) {
-            own(now.current().assigned(), now.processId());
-            own(now.current().revoking(), now.processId());
+            addOwner(now.current().assigned(), now.processId());
+            addOwner(now.current().revoking(), now.processId());
         }
     }
 
-    private void own(AssignedTasks tasks, String processId) {
+    private void addOwner(AssignedTasks tasks, String processId) {
         tasks.active().keySet().forEach(task -> active.put(task, processId));
         tasks.standby().forEach(task -> add(standby, task, processId));
         tasks.warmup().forEach(task -> add(warmup, task, processId));
@@ -75,11 +75,11 @@ final class TaskOwners {
 
     /// Returns whether a Streams client owns the task in any role.
     boolean has(String processId, TaskId task) {
-        return processId.equals(active.get(task)) || hasCopy(processId, task);
+        return processId.equals(active.get(task)) || hasStandbyOrWarmup(processId, task);
     }
 
     /// Returns whether a Streams client owns the task as a standby or warm-up task.
-    boolean hasCopy(String processId, TaskId task) {
+    boolean hasStandbyOrWarmup(String processId, TaskId task) {
         return of(standby, task).contains(processId) || of(warmup, task).contains(processId);
     }
 }

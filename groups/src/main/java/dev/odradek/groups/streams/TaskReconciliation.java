@@ -15,8 +15,8 @@ final class TaskReconciliation {
     private final TaskOwners owners;
     private final StreamsMember member;
     private final int targetEpoch;
-    private final Tasks target;
-    private final @Nullable Tasks owned;
+    private final TaskSet target;
+    private final @Nullable TaskSet owned;
     private boolean isComplete = true;
 
     /// @param owned the tasks that the member reports as owned, or null if not reported
@@ -24,8 +24,8 @@ final class TaskReconciliation {
             TaskOwners owners,
             StreamsMember member,
             int targetEpoch,
-            Tasks target,
-            @Nullable Tasks owned) {
+            TaskSet target,
+            @Nullable TaskSet owned) {
         this.owners = owners;
         this.member = member;
         this.targetEpoch = targetEpoch;
@@ -48,25 +48,25 @@ final class TaskReconciliation {
 
     /// @param epoch the epoch that the member keeps while it has tasks to revoke
     private CurrentTasks advanceFrom(int epoch) {
-        AssignedTasks had = member.current().assigned();
-        var keptActive = new HashMap<>(had.active());
+        AssignedTasks previous = member.current().assigned();
+        var keptActive = new HashMap<>(previous.active());
         keptActive.keySet().retainAll(target.active());
         var kept =
                 new AssignedTasks(
                         keptActive,
-                        both(had.standby(), target.standby()),
-                        both(had.warmup(), target.warmup()));
-        var revokedActive = new HashMap<>(had.active());
+                        intersection(previous.standby(), target.standby()),
+                        intersection(previous.warmup(), target.warmup()));
+        var revokedActive = new HashMap<>(previous.active());
         revokedActive.keySet().removeAll(target.active());
         var revoked =
                 new AssignedTasks(
                         revokedActive,
-                        without(had.standby(), target.standby()),
-                        without(had.warmup(), target.warmup()));
+                        without(previous.standby(), target.standby()),
+                        without(previous.warmup(), target.warmup()));
         if (!revoked.isEmpty() && (owned == null || owned.hasAnyOf(revoked))) {
             return next(epoch, MemberState.UNREVOKED_TASKS, kept, revoked);
         }
-        AssignedTasks all = withNew(kept);
+        AssignedTasks all = withNewTasks(kept);
         return next(
                 targetEpoch,
                 isComplete ? MemberState.STABLE : MemberState.UNRELEASED_TASKS,
@@ -80,36 +80,39 @@ final class TaskReconciliation {
     }
 
     /// Adds the target tasks that have no conflicting owner.
-    private AssignedTasks withNew(AssignedTasks kept) {
+    private AssignedTasks withNewTasks(AssignedTasks kept) {
         String processId = member.processId();
         var active = new HashMap<>(kept.active());
         for (TaskId task :
-                free(
+                retainAvailable(
                         without(target.active(), kept.active().keySet()),
-                        task -> !owners.isActive(task) && !owners.hasCopy(processId, task))) {
+                        task ->
+                                !owners.isActive(task)
+                                        && !owners.hasStandbyOrWarmup(processId, task))) {
             active.put(task, targetEpoch);
         }
         return new AssignedTasks(
                 active,
-                withFree(kept.standby(), target.standby(), processId),
-                withFree(kept.warmup(), target.warmup(), processId));
+                withAvailable(kept.standby(), target.standby(), processId),
+                withAvailable(kept.warmup(), target.warmup(), processId));
     }
 
-    private Set<TaskId> withFree(Set<TaskId> kept, Set<TaskId> wanted, String processId) {
-        Set<TaskId> all = free(without(wanted, kept), task -> !owners.has(processId, task));
+    private Set<TaskId> withAvailable(Set<TaskId> kept, Set<TaskId> targetTasks, String processId) {
+        Set<TaskId> all =
+                retainAvailable(without(targetTasks, kept), task -> !owners.has(processId, task));
         all.addAll(kept);
         return all;
     }
 
-    private Set<TaskId> free(Set<TaskId> tasks, Predicate<TaskId> isFree) {
-        isComplete &= !tasks.retainAll(tasks.stream().filter(isFree).toList());
+    private Set<TaskId> retainAvailable(Set<TaskId> tasks, Predicate<TaskId> isAvailable) {
+        isComplete &= !tasks.retainAll(tasks.stream().filter(isAvailable).toList());
         return tasks;
     }
 
-    private static Set<TaskId> both(Set<TaskId> some, Set<TaskId> others) {
-        var both = new HashSet<>(some);
-        both.retainAll(others);
-        return both;
+    private static Set<TaskId> intersection(Set<TaskId> some, Set<TaskId> others) {
+        var intersection = new HashSet<>(some);
+        intersection.retainAll(others);
+        return intersection;
     }
 
     private static Set<TaskId> without(Set<TaskId> some, Set<TaskId> others) {

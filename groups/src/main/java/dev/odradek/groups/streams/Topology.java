@@ -15,17 +15,19 @@ import java.util.Set;
 ///
 /// @param subtopologies the subtopologies by ID; must not be modified. The hash table has the same
 ///   capacity as Kafka's, because interdependent partition counts depend on its iteration order
-/// @param readers the ID of the subtopology that reads each topic, by topic name
-record Topology(int epoch, Map<String, Subtopology> subtopologies, Map<String, String> readers) {
+/// @param subtopologyByTopic the ID of the subtopology that reads each topic, by topic name
+record Topology(
+        int epoch, Map<String, Subtopology> subtopologies, Map<String, String> subtopologyByTopic) {
     static Topology of(StreamsGroupTopologyValue value) {
         var subtopologies = new HashMap<String, Subtopology>();
         value.subtopologies().forEach(each -> subtopologies.put(each.subtopologyId(), each));
-        var readers = new HashMap<String, String>();
-        subtopologies.forEach((id, each) -> sources(each).forEach(name -> readers.put(name, id)));
+        var subtopologyByTopic = new HashMap<String, String>();
+        subtopologies.forEach(
+                (id, each) -> sources(each).forEach(name -> subtopologyByTopic.put(name, id)));
         return new Topology(
                 value.epoch(),
                 Collections.unmodifiableMap(subtopologies),
-                Collections.unmodifiableMap(readers));
+                Collections.unmodifiableMap(subtopologyByTopic));
     }
 
     /// Returns all topics that a subtopology reads.
@@ -37,7 +39,7 @@ record Topology(int epoch, Map<String, Subtopology> subtopologies, Map<String, S
 
     /// Returns all topics that must exist before tasks can be assigned.
     Set<String> requiredTopics() {
-        var required = new HashSet<>(readers.keySet());
+        var required = new HashSet<>(subtopologyByTopic.keySet());
         for (Subtopology subtopology : subtopologies.values()) {
             for (TopicInfo changelog : subtopology.stateChangelogTopics()) {
                 required.add(changelog.name());

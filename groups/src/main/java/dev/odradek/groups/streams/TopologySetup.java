@@ -31,14 +31,14 @@ import org.jspecify.annotations.Nullable;
 /// compute. Source: Kafka 4.3.1 InternalTopicManager, RepartitionTopics,
 /// CopartitionedTopicsEnforcer, ChangelogTopics.
 final class TopologySetup {
-    private static final int NAMED_MAX = 3;
-    private static final short BY_BROKER = -1;
+    private static final int MAX_NAMES_LISTED = 3;
+    private static final short DEFAULT_REPLICATION_FACTOR = -1;
 
     private final Topology topology;
     private final TopicsView topics;
 
     /// The partition counts of internal topics that have been determined so far.
-    private final Map<String, Integer> decided = new HashMap<>();
+    private final Map<String, Integer> partitionCounts = new HashMap<>();
 
     /// The repartition topics with and without a partition count set by the application.
     private final Set<String> fixed = new HashSet<>();
@@ -60,7 +60,7 @@ final class TopologySetup {
     }
 
     private ConfiguredTopology configure() {
-        Problem problem = findSources();
+        Problem problem = checkSourceTopics();
         problem = problem == null ? countRepartitions() : problem;
         problem = problem == null ? copartition() : problem;
         if (problem != null) {
@@ -72,11 +72,11 @@ final class TopologySetup {
             internal(subtopology).forEach(topic -> missing.put(topic.name(), creatable(topic)));
         }
         for (String name : topology.requiredTopics()) {
-            int found = existing(name);
+            int found = existingPartitions(name);
             CreatableTopic expected = found == 0 ? null : missing.remove(name);
             if (expected != null && expected.numPartitions() != found) {
                 return ConfiguredTopology.failed(
-                        unfit(
+                        incorrectlyPartitioned(
                                 "Existing topic "
                                         + name
                                         + " has different number of partitions: expected "
@@ -85,32 +85,32 @@ final class TopologySetup {
                                         + found));
             }
         }
-        var work = new TreeMap<String, ConfiguredTopology.Work>();
+        var subtopologyTasks = new TreeMap<String, ConfiguredTopology.SubtopologyTasks>();
         topology.subtopologies()
                 .forEach((id, each) ->
-                        work.put(
+                        subtopologyTasks.put(
                                 id,
-                                new ConfiguredTopology.Work(
-                                        mostPartitions(each),
+                                new ConfiguredTopology.SubtopologyTasks(
+                                        maxInputPartitions(each),
                                         !each.stateChangelogTopics().isEmpty())));
         return new ConfiguredTopology(
-                work,
-                decided,
+                subtopologyTasks,
+                partitionCounts,
                 missing,
                 missing.isEmpty()
                         ? null
                         : new Problem(
                                 StatusCode.MISSING_INTERNAL_TOPICS,
-                                "Internal topics are missing: " + some(missing.keySet())));
+                                "Internal topics are missing: " + summarize(missing.keySet())));
     }
 
     // Steps, each of which returns null on success
 
-    private @Nullable Problem findSources() {
+    private @Nullable Problem checkSourceTopics() {
         var missing = new TreeSet<String>();
         for (Subtopology subtopology : topology.subtopologies().values()) {
             for (String name : subtopology.sourceTopics()) {
-                if (existing(name) == 0) {
+                if (existingPartitions(name) == 0) {
                     missing.add(name);
                 }
             }
@@ -123,7 +123,7 @@ final class TopologySetup {
                 ? null
                 : new Problem(
                         StatusCode.MISSING_SOURCE_TOPICS,
-                        "Source topics " + some(missing) + " are missing.");
+                        "Source topics " + summarize(missing) + " are missing.");
     }
 
     /// A repartition topic has the partition count that the application set, or else that of the
@@ -132,7 +132,7 @@ final class TopologySetup {
         for (Subtopology subtopology : topology.subtopologies().values()) {
             for (TopicInfo topic : subtopology.repartitionSourceTopics()) {
                 if (topic.partitions() != 0) {
-                    decided.put(topic.name(), topic.partitions());
+                    partitionCounts.put(topic.name(), topic.partitions());
                 }
             }
         }
@@ -142,10 +142,10 @@ final class TopologySetup {
             boolean hasNew = false;
             for (Subtopology subtopology : topology.subtopologies().values()) {
                 for (String sink : subtopology.repartitionSinkTopics()) {
-                    if (!decided.containsKey(sink)) {
+                    if (!partitionCounts.containsKey(sink)) {
                         int count = partitionsSoFar(subtopology);
                         if (count > 0) {
-                            decided.put(sink, count);
+                            partitionCounts.put(sink, count);
                             hasNew = true;
                         } else {
                             isComplete = false;
@@ -159,7 +159,7 @@ final class TopologySetup {
                                 + " may be loops in the topology that cannot be resolved.");
             }
         }
-        return decided.keySet().containsAll(flexible)
+        return partitionCounts.keySet().containsAll(flexible)
                 ? null
                 : invalid(
                         "Failed to compute number of partitions for all repartition topics, because"
@@ -171,7 +171,7 @@ final class TopologySetup {
     private int partitionsSoFar(Subtopology subtopology) {
         int most = 0;
         for (TopicInfo topic : subtopology.repartitionSourceTopics()) {
-            most = Math.max(most, decided.getOrDefault(topic.name(), 0));
+            most = Math.max(most, partitionCounts.getOrDefault(topic.name(), 0));
         }
         for (String name : subtopology.sourceTopics()) {
             most = Math.max(most, partitions(name));
@@ -233,7 +233,7 @@ final class TopologySetup {
             fixed.forEach(name -> deciding.put(name, partitions(name)));
         }
         if (new HashSet<>(deciding.values()).size() > 1) {
-            return unfit(
+            return incorrectlyPartitioned(
                     "Following topics do not have the same number of partitions: ["
                             + (external.isEmpty() ? internal : external)
                             + "]");
@@ -242,7 +242,7 @@ final class TopologySetup {
         int count = counts.stream().mapToInt(each -> each).max().orElse(0);
         for (Map.Entry<String, Integer> topic : internal.entrySet()) {
             if (fixed.contains(topic.getKey()) && topic.getValue() != count) {
-                return unfit(
+                return incorrectlyPartitioned(
                         "Number of partitions ["
                                 + topic.getValue()
                                 + "] of repartition topic ["
@@ -251,7 +251,7 @@ final class TopologySetup {
                                 + count
                                 + "] of the source topic.");
             }
-            decided.put(topic.getKey(), count);
+            partitionCounts.put(topic.getKey(), count);
         }
         return null;
     }
@@ -259,27 +259,27 @@ final class TopologySetup {
     private void countChangelogs() {
         var counts = new HashMap<String, Integer>();
         for (Subtopology subtopology : topology.subtopologies().values()) {
-            int most = mostPartitions(subtopology);
+            int most = maxInputPartitions(subtopology);
             subtopology.stateChangelogTopics().forEach(topic -> counts.put(topic.name(), most));
         }
-        decided.putAll(counts);
+        partitionCounts.putAll(counts);
     }
 
     // Topics
 
     /// Returns the topic's partition count, or 0 if the topic does not exist.
-    private int existing(String name) {
+    private int existingPartitions(String name) {
         Uuid id = topics.idOf(name);
         return id.isZero() ? 0 : topics.partitionCount(id);
     }
 
     /// Returns the partition count of an existing topic, or the count determined for a missing one.
     private int partitions(String name) {
-        int existing = existing(name);
-        return existing > 0 ? existing : decided.getOrDefault(name, 0);
+        int existingPartitions = existingPartitions(name);
+        return existingPartitions > 0 ? existingPartitions : partitionCounts.getOrDefault(name, 0);
     }
 
-    private int mostPartitions(Subtopology subtopology) {
+    private int maxInputPartitions(Subtopology subtopology) {
         int most = 0;
         for (String name : Topology.sources(subtopology)) {
             most = Math.max(most, partitions(name));
@@ -301,11 +301,11 @@ final class TopologySetup {
                         .name(topic.name())
                         .numPartitions(
                                 topic.partitions() == 0
-                                        ? decided.getOrDefault(topic.name(), 0)
+                                        ? partitionCounts.getOrDefault(topic.name(), 0)
                                         : topic.partitions())
                         .replicationFactor(
                                 topic.replicationFactor() == 0
-                                        ? BY_BROKER
+                                        ? DEFAULT_REPLICATION_FACTOR
                                         : topic.replicationFactor());
         configs.forEach((name, value) ->
                 creatable.configs().add(new CreatableTopicConfig().name(name).value(value)));
@@ -318,13 +318,13 @@ final class TopologySetup {
         return new Problem(null, detail);
     }
 
-    private static Problem unfit(String detail) {
+    private static Problem incorrectlyPartitioned(String detail) {
         return new Problem(StatusCode.INCORRECTLY_PARTITIONED_TOPICS, detail);
     }
 
-    private static String some(Collection<String> names) {
-        int more = names.size() - NAMED_MAX;
-        return names.stream().limit(NAMED_MAX).collect(Collectors.joining(", "))
+    private static String summarize(Collection<String> names) {
+        int more = names.size() - MAX_NAMES_LISTED;
+        return names.stream().limit(MAX_NAMES_LISTED).collect(Collectors.joining(", "))
                 + (more > 0 ? " and " + more + " additional topics" : "");
     }
 }

@@ -34,7 +34,7 @@ public final class AddPartitionsToTxn {
 
     private final TransactionCluster cluster;
     private final Transactions transactions;
-    private final EndAwaiters awaiters;
+    private final CompletionWaiters waiters;
     private final ForcedAborts aborts;
     private final int brokerWaitMs;
 
@@ -52,12 +52,12 @@ public final class AddPartitionsToTxn {
     AddPartitionsToTxn(
             TransactionCluster cluster,
             Transactions transactions,
-            EndAwaiters awaiters,
+            CompletionWaiters waiters,
             ForcedAborts aborts,
             int brokerWaitMs) {
         this.cluster = cluster;
         this.transactions = transactions;
-        this.awaiters = awaiters;
+        this.waiters = waiters;
         this.aborts = aborts;
         this.brokerWaitMs = brokerWaitMs;
     }
@@ -76,20 +76,20 @@ public final class AddPartitionsToTxn {
                             request.v3AndBelowProducerEpoch(),
                             partitions(request.v3AndBelowTopics()),
                             (short) 0,
-                            EndAwaiters.CLIENT_WAIT_MS);
+                            CompletionWaiters.CLIENT_WAIT_MS);
             add(addition, future, response(request, apiVersion, _ -> ErrorCode.NONE), result);
             return;
         }
-        AddPartitionsToTxnTransaction asked = request.transactions().getFirst();
-        if (asked.verifyOnly()) {
-            verify(request, asked, apiVersion, future, result);
+        AddPartitionsToTxnTransaction requested = request.transactions().getFirst();
+        if (requested.verifyOnly()) {
+            verify(request, requested, apiVersion, future, result);
         } else {
             var addition =
                     new Addition(
-                            asked.transactionalId(),
-                            asked.producerId(),
-                            asked.producerEpoch(),
-                            partitions(asked.topics()),
+                            requested.transactionalId(),
+                            requested.producerId(),
+                            requested.producerEpoch(),
+                            partitions(requested.topics()),
                             EPOCH_BUMP_SINCE,
                             client.isThisBroker() ? brokerWaitMs : NO_WAIT);
             add(addition, future, response(request, apiVersion, _ -> ErrorCode.NONE), result);
@@ -111,39 +111,41 @@ public final class AddPartitionsToTxn {
                         request.producerEpoch(),
                         List.of(offsets),
                         (short) 0,
-                        EndAwaiters.CLIENT_WAIT_MS);
+                        CompletionWaiters.CLIENT_WAIT_MS);
         add(addition, future, new AddOffsetsToTxnResponse(), result);
     }
 
     private <R> void add(
-            Addition asked, ResponseFuture<R> future, R success, CoordinatorResult result) {
-        TransactionMetadata known = transactions.get(asked.transactionalId());
+            Addition requested, ResponseFuture<R> future, R success, CoordinatorResult result) {
+        TransactionMetadata known = transactions.get(requested.transactionalId());
         if (known == null) {
             result.fail(future, ErrorCode.INVALID_PRODUCER_ID_MAPPING);
-        } else if (known.state().isEnding() && asked.waitMs() == NO_WAIT) {
+        } else if (known.state().isPrepared() && requested.waitMs() == NO_WAIT) {
             result.fail(future, ErrorCode.CONCURRENT_TRANSACTIONS);
-        } else if (known.state().isEnding()) {
+        } else if (known.state().isPrepared()) {
             // Wait before validating the producer, whose new producer ID may only become valid on
             // completion.
-            awaiters.await(
-                    asked.transactionalId(),
+            waiters.await(
+                    requested.transactionalId(),
                     future,
-                    next -> add(asked, future, success, next),
-                    asked.waitMs(),
+                    next -> add(requested, future, success, next),
+                    requested.waitMs(),
                     result);
-        } else if (known.producerId() != asked.producerId()) {
-            result.fail(future, known.errorForOtherId(asked.producerId()));
-        } else if (known.producerEpoch() != asked.producerEpoch()) {
+        } else if (known.producerId() != requested.producerId()) {
+            result.fail(future, known.errorForOtherId(requested.producerId()));
+        } else if (known.producerEpoch() != requested.producerEpoch()) {
             result.fail(future, ErrorCode.PRODUCER_FENCED);
         } else {
             boolean isOpen = known.state() == TransactionState.ONGOING;
-            if (!isOpen || !known.partitions().containsAll(asked.partitions())) {
+            if (!isOpen || !known.partitions().containsAll(requested.partitions())) {
                 TransactionMetadata changed =
                         known.withPartitions(
-                                asked.partitions(), asked.transactionVersion(), result.nowMs());
-                transactions.put(asked.transactionalId(), changed, result);
+                                requested.partitions(),
+                                requested.transactionVersion(),
+                                result.nowMs());
+                transactions.put(requested.transactionalId(), changed, result);
                 if (!isOpen) {
-                    aborts.watch(asked.transactionalId(), changed, result);
+                    aborts.scheduleTimeout(requested.transactionalId(), changed, result);
                 }
             }
             result.complete(future, success);
@@ -152,18 +154,18 @@ public final class AddPartitionsToTxn {
 
     private void verify(
             AddPartitionsToTxnRequest request,
-            AddPartitionsToTxnTransaction asked,
+            AddPartitionsToTxnTransaction requested,
             int apiVersion,
             ResponseFuture<AddPartitionsToTxnResponse> future,
             CoordinatorResult result) {
-        TransactionMetadata known = transactions.get(asked.transactionalId());
+        TransactionMetadata known = transactions.get(requested.transactionalId());
         if (known == null) {
             result.fail(future, ErrorCode.INVALID_PRODUCER_ID_MAPPING);
-        } else if (known.producerId() != asked.producerId()) {
-            result.fail(future, known.errorForOtherId(asked.producerId()));
-        } else if (known.producerEpoch() != asked.producerEpoch()) {
+        } else if (known.producerId() != requested.producerId()) {
+            result.fail(future, known.errorForOtherId(requested.producerId()));
+        } else if (known.producerEpoch() != requested.producerEpoch()) {
             result.fail(future, ErrorCode.PRODUCER_FENCED);
-        } else if (known.state().isEnding()) {
+        } else if (known.state().isPrepared()) {
             result.fail(future, ErrorCode.CONCURRENT_TRANSACTIONS);
         } else {
             result.complete(

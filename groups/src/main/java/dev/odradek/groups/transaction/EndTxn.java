@@ -6,8 +6,8 @@ import static dev.odradek.groups.transaction.TransactionMetadata.NO_PRODUCER_ID;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.groups.shard.CoordinatorResult;
-import dev.odradek.groups.shard.Reentry;
 import dev.odradek.groups.shard.ResponseFuture;
+import dev.odradek.groups.shard.ShardExecutor;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.EndTxnRequest;
 import dev.odradek.wire.message.EndTxnResponse;
@@ -19,20 +19,20 @@ import dev.odradek.wire.message.EndTxnResponse;
 final class EndTxn {
     private static final int EPOCH_BUMP_SINCE_VERSION = 5;
 
-    private final Reentry reentry;
+    private final ShardExecutor executor;
     private final TransactionCluster cluster;
     private final Transactions transactions;
-    private final Endings endings;
+    private final TransactionCompleter completer;
 
     EndTxn(
-            Reentry reentry,
+            ShardExecutor executor,
             TransactionCluster cluster,
             Transactions transactions,
-            Endings endings) {
-        this.reentry = reentry;
+            TransactionCompleter completer) {
+        this.executor = executor;
         this.cluster = cluster;
         this.transactions = transactions;
-        this.endings = endings;
+        this.completer = completer;
     }
 
     void end(
@@ -59,15 +59,15 @@ final class EndTxn {
             result.fail(future, known.errorForOtherId(request.producerId()));
         } else if (known.producerEpoch() != request.producerEpoch()) {
             result.fail(future, ErrorCode.PRODUCER_FENCED);
-        } else if (known.state().isEnding()) {
+        } else if (known.state().isPrepared()) {
             result.fail(future, ErrorCode.CONCURRENT_TRANSACTIONS);
         } else if (known.state() == TransactionState.ONGOING) {
-            endings.prepare(
+            completer.prepare(
                     request.transactionalId(),
                     known.prepared(request.committed(), (short) 0, NO_PRODUCER_ID, result.nowMs()),
                     result);
             result.complete(future, new EndTxnResponse());
-        } else if (hasEndedSo(known, request)) {
+        } else if (hasSameOutcome(known, request)) {
             result.complete(future, new EndTxnResponse());
         } else {
             result.fail(future, ErrorCode.INVALID_TXN_STATE);
@@ -85,7 +85,7 @@ final class EndTxn {
             long freshProducerId,
             ResponseFuture<EndTxnResponse> future,
             CoordinatorResult result) {
-        if (known.state().isEnding()) {
+        if (known.state().isPrepared()) {
             result.fail(future, ErrorCode.CONCURRENT_TRANSACTIONS);
             return;
         }
@@ -102,8 +102,8 @@ final class EndTxn {
             result.fail(future, known.errorForOtherId(request.producerId()));
         } else if (known.producerEpoch() != request.producerEpoch() && !isRetry) {
             result.fail(future, ErrorCode.PRODUCER_FENCED);
-        } else if (isRetry && hasEndedSo(known, request)) {
-            result.complete(future, producer(known));
+        } else if (isRetry && hasSameOutcome(known, request)) {
+            result.complete(future, responseFor(known));
         } else if (isRetry && request.committed()) {
             // The coordinator aborted the transaction, for example after a timeout. Clients recover
             // from being fenced, but not from an invalid state (KAFKA-20785).
@@ -112,7 +112,7 @@ final class EndTxn {
             result.fail(future, ErrorCode.INVALID_TXN_STATE);
         } else if (known.isEpochExhausted() && freshProducerId == NO_PRODUCER_ID) {
             cluster.nextProducerId((producerId, error) ->
-                    reentry.decide(
+                    executor.submit(
                             future,
                             next -> endWithFreshId(request, producerId, error, future, next)));
         } else {
@@ -122,8 +122,8 @@ final class EndTxn {
                             EPOCH_BUMP_SINCE,
                             known.isEpochExhausted() ? freshProducerId : NO_PRODUCER_ID,
                             result.nowMs());
-            endings.prepare(request.transactionalId(), prepared, result);
-            result.complete(future, producer(prepared.completed(result.nowMs())));
+            completer.prepare(request.transactionalId(), prepared, result);
+            result.complete(future, responseFor(prepared.completed(result.nowMs())));
         }
     }
 
@@ -143,7 +143,7 @@ final class EndTxn {
         }
     }
 
-    private static boolean hasEndedSo(TransactionMetadata known, EndTxnRequest request) {
+    private static boolean hasSameOutcome(TransactionMetadata known, EndTxnRequest request) {
         return known.state()
                 == (request.committed()
                         ? TransactionState.COMPLETE_COMMIT
@@ -151,7 +151,7 @@ final class EndTxn {
     }
 
     /// Builds the response with the producer ID and epoch for the next transaction.
-    private static EndTxnResponse producer(TransactionMetadata metadata) {
+    private static EndTxnResponse responseFor(TransactionMetadata metadata) {
         return new EndTxnResponse()
                 .producerId(metadata.producerId())
                 .producerEpoch(metadata.producerEpoch());

@@ -5,8 +5,8 @@ import static dev.odradek.groups.transaction.TransactionMetadata.NO_PRODUCER_ID;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.groups.shard.CoordinatorResult;
-import dev.odradek.groups.shard.Reentry;
 import dev.odradek.groups.shard.ResponseFuture;
+import dev.odradek.groups.shard.ShardExecutor;
 import dev.odradek.groups.shard.TimerKey;
 import dev.odradek.wire.ErrorCode;
 
@@ -18,30 +18,31 @@ final class ForcedAborts {
     /// The timeout of an open transaction. The timer stays active until the transaction completes.
     record TransactionTimeout(String transactionalId) implements TimerKey {}
 
-    private final Reentry reentry;
+    private final ShardExecutor executor;
     private final TransactionCluster cluster;
     private final Transactions transactions;
-    private final Endings endings;
+    private final TransactionCompleter completer;
     private final int checkMs;
 
     /// @param checkMs timeouts are rounded up to a multiple of this interval
     ForcedAborts(
-            Reentry reentry,
+            ShardExecutor executor,
             TransactionCluster cluster,
             Transactions transactions,
-            Endings endings,
+            TransactionCompleter completer,
             int checkMs) {
-        this.reentry = reentry;
+        this.executor = executor;
         this.cluster = cluster;
         this.transactions = transactions;
-        this.endings = endings;
+        this.completer = completer;
         this.checkMs = checkMs;
     }
 
     /// Schedules the abort of a transaction that exceeds the producer's timeout. Setting the clock
     /// back does not extend the timeout: timers are monotonic, and the wall clock matters only
     /// after a failover.
-    void watch(String transactionalId, TransactionMetadata open, CoordinatorResult result) {
+    void scheduleTimeout(
+            String transactionalId, TransactionMetadata open, CoordinatorResult result) {
         // A producer in a two-phase commit has no timeout.
         if (open.timeoutMs() != Integer.MAX_VALUE) {
             long passedMs = Math.max(0, result.nowMs() - open.startedAtMs());
@@ -56,7 +57,7 @@ final class ForcedAborts {
             return;
         }
         boolean isOpen = known.state() == TransactionState.ONGOING;
-        if (isOpen || known.state().isEnding()) {
+        if (isOpen || known.state().isPrepared()) {
             // Check again later, because the records that end the transaction may fail to be
             // written.
             result.schedule(timeout, RETRY_MS);
@@ -70,11 +71,11 @@ final class ForcedAborts {
     void abort(String transactionalId, TransactionMetadata open, CoordinatorResult result) {
         short version = cluster.transactionVersion();
         if (version < EPOCH_BUMP_SINCE) {
-            endings.prepare(transactionalId, open.fenced(result.nowMs()), result);
+            completer.prepare(transactionalId, open.fenced(result.nowMs()), result);
         } else if (open.isEpochExhausted()) {
             cluster.nextProducerId((producerId, error) ->
-                    reentry.decide(
-                            ResponseFuture.NOBODY,
+                    executor.submit(
+                            ResponseFuture.IGNORED,
                             next -> {
                                 boolean isSame = open.equals(transactions.get(transactionalId));
                                 if (isSame && error == ErrorCode.NONE) {
@@ -92,7 +93,7 @@ final class ForcedAborts {
             short version,
             long newProducerId,
             CoordinatorResult result) {
-        endings.prepare(
+        completer.prepare(
                 transactionalId,
                 open.prepared(false, version, newProducerId, result.nowMs()),
                 result);

@@ -6,8 +6,8 @@ import static dev.odradek.groups.transaction.TransactionMetadata.NO_PRODUCER_ID;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.groups.shard.CoordinatorResult;
-import dev.odradek.groups.shard.Reentry;
 import dev.odradek.groups.shard.ResponseFuture;
+import dev.odradek.groups.shard.ShardExecutor;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.InitProducerIdRequest;
 import dev.odradek.wire.message.InitProducerIdResponse;
@@ -19,22 +19,22 @@ import dev.odradek.wire.message.InitProducerIdResponse;
 /// Source: Kafka 4.3.1 TransactionCoordinator.handleInitProducerId.
 @OwnedBy("coordinator queue")
 final class InitProducerId {
-    private final Reentry reentry;
+    private final ShardExecutor executor;
     private final TransactionCluster cluster;
     private final Transactions transactions;
-    private final EndAwaiters awaiters;
+    private final CompletionWaiters waiters;
     private final ForcedAborts aborts;
 
     InitProducerId(
-            Reentry reentry,
+            ShardExecutor executor,
             TransactionCluster cluster,
             Transactions transactions,
-            EndAwaiters awaiters,
+            CompletionWaiters waiters,
             ForcedAborts aborts) {
-        this.reentry = reentry;
+        this.executor = executor;
         this.cluster = cluster;
         this.transactions = transactions;
-        this.awaiters = awaiters;
+        this.waiters = waiters;
         this.aborts = aborts;
     }
 
@@ -55,18 +55,18 @@ final class InitProducerId {
         TransactionMetadata known = transactions.get(transactionalId);
         if (known == null) {
             if (freshProducerId == NO_PRODUCER_ID) {
-                askForId(request, future);
+                allocateProducerId(request, future);
             } else {
                 TransactionMetadata unused = TransactionMetadata.unused(freshProducerId);
                 accept(request, unused, (short) 0, NO_EPOCH, future, result);
             }
-        } else if (known.state().isEnding()) {
-            awaitEnd(request, freshProducerId, future, result);
+        } else if (known.state().isPrepared()) {
+            awaitCompletion(request, freshProducerId, future, result);
         } else if (isReplaced(request, known)) {
             result.fail(future, ErrorCode.PRODUCER_FENCED);
         } else if (known.state() == TransactionState.ONGOING) {
             aborts.abort(transactionalId, known, result);
-            awaitEnd(request, freshProducerId, future, result);
+            awaitCompletion(request, freshProducerId, future, result);
         } else if (isRetry(request, known)) {
             accept(
                     request,
@@ -81,7 +81,7 @@ final class InitProducerId {
                 short epoch = (short) (known.producerEpoch() + 1);
                 accept(request, known, epoch, lastEpoch, future, result);
             } else if (freshProducerId == NO_PRODUCER_ID) {
-                askForId(request, future);
+                allocateProducerId(request, future);
             } else {
                 accept(
                         request,
@@ -120,10 +120,10 @@ final class InitProducerId {
                         .producerEpoch(accepted.producerEpoch()));
     }
 
-    private void askForId(
+    private void allocateProducerId(
             InitProducerIdRequest request, ResponseFuture<InitProducerIdResponse> future) {
         cluster.nextProducerId((producerId, error) ->
-                reentry.decide(
+                executor.submit(
                         future,
                         next -> {
                             if (error == ErrorCode.NONE) {
@@ -134,16 +134,16 @@ final class InitProducerId {
                         }));
     }
 
-    private void awaitEnd(
+    private void awaitCompletion(
             InitProducerIdRequest request,
             long freshProducerId,
             ResponseFuture<InitProducerIdResponse> future,
             CoordinatorResult result) {
-        awaiters.await(
+        waiters.await(
                 transactionalId(request),
                 future,
                 next -> init(request, freshProducerId, future, next),
-                EndAwaiters.CLIENT_WAIT_MS,
+                CompletionWaiters.CLIENT_WAIT_MS,
                 result);
     }
 
@@ -184,7 +184,9 @@ final class InitProducerId {
     private static String transactionalId(InitProducerIdRequest request) {
         String transactionalId = request.transactionalId();
         if (transactionalId == null) {
-            throw new IllegalArgumentException("InitProducerId without a transactional ID was routed to the transaction" + " coordinator");
+            throw new IllegalArgumentException(
+                    "InitProducerId without a transactional ID was routed to the transaction"
+                            + " coordinator");
         }
         return transactionalId;
     }

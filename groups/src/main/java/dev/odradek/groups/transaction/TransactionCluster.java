@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 public interface TransactionCluster {
     /// Receives a producer ID or an error.
     @FunctionalInterface
-    interface ProducerIdTaker {
+    interface ProducerIdCallback {
         void onProducerId(long producerId, ErrorCode error);
     }
 
@@ -21,11 +21,12 @@ public interface TransactionCluster {
     int offsetsPartitionOf(String groupId);
 
     /// Allocates a producer ID that has never been used.
-    void nextProducerId(ProducerIdTaker taker);
+    void nextProducerId(ProducerIdCallback callback);
 
     /// Makes one attempt to write a transaction's markers to its partitions.
     ///
-    /// @param onAnswer receives the result of each partition exactly once, in one or more calls. A
+    /// @param onResults receives the result of each partition exactly once, in one or more calls. A
     ///   deleted partition is reported as NONE
-    void writeMarkers(TransactionMarkers end, Consumer<Map<TopicPartition, ErrorCode>> onAnswer);
+    void writeMarkers(
+            TransactionMarkers markers, Consumer<Map<TopicPartition, ErrorCode>> onResults);
 }

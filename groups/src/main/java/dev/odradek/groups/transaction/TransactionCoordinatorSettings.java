@@ -2,7 +2,7 @@ package dev.odradek.groups.transaction;
 
 /// The broker settings that apply to transactions.
 ///
-/// @param timeoutMsMax the maximum transaction timeout that a producer may request
+/// @param maxTimeoutMs the maximum transaction timeout that a producer may request
 /// @param timeoutCheckMs a transaction that times out is aborted at a multiple of this interval
 ///   after its start
 /// @param isTwoPhaseCommitEnabled whether producers may use two-phase commit, which has no timeout
@@ -11,7 +11,7 @@ package dev.odradek.groups.transaction;
 /// @param brokerWaitMs how long a broker that adds a partition waits for the previous transaction
 ///   to complete
 public record TransactionCoordinatorSettings(
-        int timeoutMsMax,
+        int maxTimeoutMs,
         int timeoutCheckMs,
         boolean isTwoPhaseCommitEnabled,
         int idExpirationMs,

@@ -20,8 +20,8 @@ public final class TransactionCoordinatorShard implements CoordinatorShard {
 
     private final TransactionCoordinatorSettings settings;
     private final Transactions transactions;
-    private final EndAwaiters awaiters;
-    private final Endings endings;
+    private final CompletionWaiters waiters;
+    private final TransactionCompleter completer;
     private final ForcedAborts aborts;
     private final InitProducerId initProducerId;
     private final AddPartitionsToTxn addPartitions;
@@ -34,17 +34,21 @@ public final class TransactionCoordinatorShard implements CoordinatorShard {
             ShardContext shard) {
         this.settings = settings;
         transactions = new Transactions(shard.undo(), cluster);
-        awaiters = new EndAwaiters(shard.reentry());
-        endings = new Endings(shard, cluster, transactions, awaiters);
+        waiters = new CompletionWaiters(shard.executor());
+        completer = new TransactionCompleter(shard, cluster, transactions, waiters);
         aborts =
                 new ForcedAborts(
-                        shard.reentry(), cluster, transactions, endings, settings.timeoutCheckMs());
+                        shard.executor(),
+                        cluster,
+                        transactions,
+                        completer,
+                        settings.timeoutCheckMs());
         initProducerId =
-                new InitProducerId(shard.reentry(), cluster, transactions, awaiters, aborts);
+                new InitProducerId(shard.executor(), cluster, transactions, waiters, aborts);
         addPartitions =
                 new AddPartitionsToTxn(
-                        cluster, transactions, awaiters, aborts, settings.brokerWaitMs());
-        endTxn = new EndTxn(shard.reentry(), cluster, transactions, endings);
+                        cluster, transactions, waiters, aborts, settings.brokerWaitMs());
+        endTxn = new EndTxn(shard.executor(), cluster, transactions, completer);
         queries = new TransactionQueries(transactions);
     }
 
@@ -55,7 +59,10 @@ public final class TransactionCoordinatorShard implements CoordinatorShard {
 
     @Override
     public void replayMarker(long producerId, boolean committed) {
-        Invariant.check(false, "unexpected transaction marker of producer %d in the transaction state log", producerId);
+        Invariant.check(
+                false,
+                "unexpected transaction marker of producer %d in the transaction state log",
+                producerId);
     }
 
     @Override
@@ -65,29 +72,29 @@ public final class TransactionCoordinatorShard implements CoordinatorShard {
                 .all()
                 .forEach((transactionalId, known) -> {
                     if (known.state() == TransactionState.ONGOING) {
-                        aborts.watch(transactionalId, known, result);
-                    } else if (known.state().isEnding()) {
+                        aborts.scheduleTimeout(transactionalId, known, result);
+                    } else if (known.state().isPrepared()) {
                         prepared.put(transactionalId, known);
                     }
                 });
         // Wait for the commit: the latest records, including a prepare record, may still be lost.
-        result.whenCommitted((_, _) -> prepared.forEach(endings::begin));
+        result.whenCommitted((_, _) -> prepared.forEach(completer::begin));
         result.schedule(new IdExpiry(), settings.idExpirationCheckMs());
     }
 
     @Override
     public void onUnloaded(CoordinatorResult result) {
-        awaiters.onUnloaded(result);
+        waiters.onUnloaded(result);
     }
 
     @Override
     public void onTimer(TimerKey key, CoordinatorResult result) {
         switch (key) {
-            case EndAwaiters.WaitTimeout timeout -> awaiters.onTimeout(timeout, result);
-            case Endings.EndingRetry retry -> endings.onRetry(retry, result);
+            case CompletionWaiters.WaitTimeout timeout -> waiters.onTimeout(timeout, result);
+            case TransactionCompleter.CompletionRetry retry -> completer.onRetry(retry, result);
             case ForcedAborts.TransactionTimeout timeout -> aborts.onTimeout(timeout, result);
             case IdExpiry expiry -> {
-                forgetIdleIds(result);
+                expireIdleIds(result);
                 result.schedule(expiry, settings.idExpirationCheckMs());
             }
             default -> Invariant.check(false, "no handler for timer %s", key);
@@ -114,14 +121,15 @@ public final class TransactionCoordinatorShard implements CoordinatorShard {
         return queries;
     }
 
-    private void forgetIdleIds(CoordinatorResult result) {
+    private void expireIdleIds(CoordinatorResult result) {
         long untilMs = result.nowMs() - settings.idExpirationMs();
         var idle = new ArrayList<String>();
         transactions
                 .all()
                 .forEach((transactionalId, known) -> {
                     boolean isIdle =
-                            known.state() != TransactionState.ONGOING && !known.state().isEnding();
+                            known.state() != TransactionState.ONGOING
+                                    && !known.state().isPrepared();
                     if (isIdle && known.updatedAtMs() <= untilMs) {
                         idle.add(transactionalId);
                     }

@@ -156,7 +156,7 @@ final class TransactionMetadata {
                                 : TransactionState.PREPARE_ABORT,
                         nowMs);
         if (version >= EPOCH_BUMP_SINCE) {
-            next.producerEpoch = epochAbove();
+            next.producerEpoch = nextEpoch();
             next.lastProducerEpoch = producerEpoch;
         }
         if (state != TransactionState.ONGOING) {
@@ -171,7 +171,7 @@ final class TransactionMetadata {
     /// per-transaction epoch bumps. Bumps the epoch to fence the producer.
     TransactionMetadata fenced(long nowMs) {
         TransactionMetadata next = prepared(false, (short) 0, NO_PRODUCER_ID, nowMs);
-        next.producerEpoch = epochAbove();
+        next.producerEpoch = nextEpoch();
         next.lastProducerEpoch = NO_EPOCH;
         return next;
     }
@@ -209,7 +209,7 @@ final class TransactionMetadata {
     }
 
     /// Returns the next epoch. It saturates at the maximum, because an epoch must never decrease.
-    private short epochAbove() {
+    private short nextEpoch() {
         return producerEpoch == Short.MAX_VALUE ? producerEpoch : (short) (producerEpoch + 1);
     }
 

@@ -42,8 +42,8 @@ public final class TransactionOperations {
                                 shard.addPartitions().add(q, client, future, result))
                 .checkedBy((q, _) -> checkId(AddPartitionsToTxnMessages.transactionalId(q)))
                 .failingWith((q, version, error) -> {
-                    ErrorCode told = ErrorCode.of(fenced(error, version, 2));
-                    return AddPartitionsToTxnMessages.response(q, version, _ -> told);
+                    ErrorCode reported = ErrorCode.of(fenced(error, version, 2));
+                    return AddPartitionsToTxnMessages.response(q, version, _ -> reported);
                 });
         table.onDeferred(
                         Apis.ADD_OFFSETS_TO_TXN,
@@ -88,8 +88,8 @@ public final class TransactionOperations {
             return ErrorCode.UNSUPPORTED_VERSION;
         }
         int timeoutMs = request.transactionTimeoutMs();
-        boolean isWithin = timeoutMs > 0 && timeoutMs <= settings.timeoutMsMax();
-        return request.enable2Pc() || isWithin
+        boolean isTimeoutInRange = timeoutMs > 0 && timeoutMs <= settings.maxTimeoutMs();
+        return request.enable2Pc() || isTimeoutInRange
                 ? ErrorCode.NONE
                 : ErrorCode.INVALID_TRANSACTION_TIMEOUT;
     }

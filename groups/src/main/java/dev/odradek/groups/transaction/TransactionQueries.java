@@ -1,7 +1,7 @@
 package dev.odradek.groups.transaction;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.text.PatientText;
+import dev.odradek.base.text.BoundedRegexMatcher;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.coordinator.TransactionLogValue.PartitionsSchema;
 import dev.odradek.wire.message.DescribeTransactionsRequest;
@@ -41,13 +41,13 @@ final class TransactionQueries {
         try {
             Pattern ids =
                     idPattern == null || idPattern.isEmpty() ? null : Pattern.compile(idPattern);
-            var ofAll = new PatientText();
+            var matcher = new BoundedRegexMatcher();
             transactions
                     .all()
                     .forEach((transactionalId, known) -> {
                         if ((request.stateFilters().isEmpty() || states.contains(known.state()))
-                                && isAskedFor(request, known, nowMs)
-                                && (ids == null || ofAll.matches(ids, transactionalId))) {
+                                && matchesFilters(request, known, nowMs)
+                                && (ids == null || matcher.matches(ids, transactionalId))) {
                             response.transactionStates()
                                     .add(
                                             new ListTransactionsResponse.TransactionState()
@@ -57,13 +57,13 @@ final class TransactionQueries {
                         }
                     });
             return response;
-        } catch (PatternSyntaxException | PatientText.OverException _) {
+        } catch (PatternSyntaxException | BoundedRegexMatcher.BudgetExceededException _) {
             return new ListTransactionsResponse()
                     .errorCode(ErrorCode.INVALID_REGULAR_EXPRESSION.code());
         }
     }
 
-    private static boolean isAskedFor(
+    private static boolean matchesFilters(
             ListTransactionsRequest request, TransactionMetadata known, long nowMs) {
         return (request.producerIdFilters().isEmpty()
                         || request.producerIdFilters().contains(known.producerId()))

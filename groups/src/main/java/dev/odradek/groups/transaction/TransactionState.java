@@ -51,7 +51,7 @@ enum TransactionState {
 
     /// Returns whether the transaction is prepared: its outcome is decided, but markers may still
     /// be missing.
-    boolean isEnding() {
+    boolean isPrepared() {
         return this == PREPARE_COMMIT || this == PREPARE_ABORT;
     }
 }

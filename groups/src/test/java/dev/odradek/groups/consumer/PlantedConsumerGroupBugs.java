@@ -26,16 +26,23 @@ final class PlantedConsumerGroupBugs {
                             .describedAs(
                                     "KAFKA-12890: a new coordinator never expires dead members")
                             .plantedBy(
-                                    dropCall("groups.consumer.ConsumerGroups", "onLoaded", "await"))
+                                    dropCall(
+                                            "groups.consumer.ConsumerGroups",
+                                            "onLoaded",
+                                            "startTimers"))
                             .foundBy(Law.SETTLES.name(), 1, BUILD),
                     bug(38, "AT_REST_FOR_EVER")
                             .describedAs("an idle member is never woken for a new assignment")
                             .plantedBy(
-                                    dropStore("groups.consumer.RestingMembers", "wake", "byGroup"))
+                                    dropStore(
+                                            "groups.consumer.HeartbeatFastPath",
+                                            "invalidate",
+                                            "byGroup"))
                             .foundBy(Law.SETTLES.name(), 1, BUILD),
                     bug(38, "NO_REBALANCE_WHEN_A_MEMBER_GOES")
                             .describedAs("the partitions of a removed member are not reassigned")
-                            .plantedBy(dropCall("groups.consumer.Members", "remove", "raiseEpoch"))
+                            .plantedBy(
+                                    dropCall("groups.consumer.Members", "remove", "maybeBumpEpoch"))
                             .foundBy(Law.SETTLES.name(), 2, BUILD));
 
     /// For [SubscriptionSchedule].
@@ -65,7 +72,7 @@ final class PlantedConsumerGroupBugs {
                                     dropCall(
                                             "groups.consumer.Members",
                                             "assignForClassicMembers",
-                                            "raiseEpoch"))
+                                            "maybeBumpEpoch"))
                             .foundBy(Law.SETTLES.name(), 3, BUILD));
 
     private PlantedConsumerGroupBugs() {}

@@ -22,7 +22,7 @@ public final class ReplayedGroup {
             new ConsumerGroupStore(
                     directory,
                     new UndoLog(),
-                    new RestingMembers(
+                    new HeartbeatFastPath(
                             new ConsumerGroupSettings(
                                     0,
                                     List.of(),

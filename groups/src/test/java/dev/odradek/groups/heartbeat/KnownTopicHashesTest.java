@@ -10,7 +10,7 @@ class KnownTopicHashesTest {
     private static final Set<String> NAMES = Set.of("a", "b", "missing");
 
     private final ScenarioTopics topics = new ScenarioTopics();
-    private final KnownTopicHashes hashes = new KnownTopicHashes();
+    private final TopicHashCache hashes = new TopicHashCache();
 
     @Test
     void aHashIsThatOfTheTopicsAsTheyAreNow() {

@@ -291,7 +291,7 @@ class ShareCoordinatorAgreesWithKafkaTest {
                             assertThat(withoutMessage(answer))
                                     .isEqualTo(
                                             withoutMessage(
-                                                    api.answers(
+                                                    api.results(
                                                                     KafkaShareShard.ours(
                                                                             expected, response))
                                                             .getFirst()

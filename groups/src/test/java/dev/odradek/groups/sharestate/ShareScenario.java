@@ -132,7 +132,7 @@ final class ShareScenario {
     /// Asks about one partition.
     <Q extends Message, R extends Message, P, A> A ask(
             ShareStateApi<Q, R, P, A> api, Uuid topicId, P asked) {
-        return api.answers(reply(api, topicId, asked).get()).getFirst().content();
+        return api.results(reply(api, topicId, asked).get()).getFirst().content();
     }
 
     <Q extends Message, R extends Message, P, A> Reply<R> reply(
@@ -140,12 +140,12 @@ final class ShareScenario {
         Q request = api.request(GROUP, List.of(new Part<>(topicId, asked)));
         var reply = new Reply<R>();
         var operation = ShareOperations.table().of(api.api());
-        decide((shares, result) -> operation.decide(shares, new Broker(), request, reply, result));
+        decide((shares, result) -> operation.handle(shares, new Broker(), request, reply, result));
         return reply;
     }
 
     private void decide(BiConsumer<ShareCoordinatorShard, CoordinatorResult> decision) {
-        shard.decide(nowMs(), decision);
+        shard.execute(nowMs(), decision);
         flush();
     }
 

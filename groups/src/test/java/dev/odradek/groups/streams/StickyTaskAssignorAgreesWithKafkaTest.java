@@ -2,7 +2,7 @@ package dev.odradek.groups.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.groups.streams.ConfiguredTopology.Work;
+import dev.odradek.groups.streams.ConfiguredTopology.SubtopologyTasks;
 import dev.odradek.sim.Seeds;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,12 +45,12 @@ class StickyTaskAssignorAgreesWithKafkaTest {
                                 new org.apache.kafka.coordinator.group.streams.assignor
                                                 .StickyTaskAssignor()
                                         .assign(group.spec(), group);
-                        Map<String, Tasks> assigned =
+                        Map<String, TaskSet> assigned =
                                 StickyTaskAssignor.assign(
                                         group.ourMembers(),
                                         group.subtopologies,
                                         group.standbyReplicas);
-                        var theirs = new HashMap<String, Tasks>();
+                        var theirs = new HashMap<String, TaskSet>();
                         expected.members().forEach((id, tasks) -> theirs.put(id, ours(tasks)));
                         assertThat(assigned).as("step %d, %s", step, group).isEqualTo(theirs);
                         group.assigned = assigned;
@@ -58,8 +58,8 @@ class StickyTaskAssignorAgreesWithKafkaTest {
                 });
     }
 
-    private static Tasks ours(MemberAssignment assignment) {
-        return new Tasks(
+    private static TaskSet ours(MemberAssignment assignment) {
+        return new TaskSet(
                 ours(assignment.activeTasks()),
                 ours(assignment.standbyTasks()),
                 ours(assignment.warmupTasks()));
@@ -81,9 +81,9 @@ class StickyTaskAssignorAgreesWithKafkaTest {
     /// Threads and processes come and go; topics grow, and the wish for standbys changes.
     private static final class RandomGroup implements TopologyDescriber {
         private final Random random;
-        private final Map<String, Work> subtopologies = new TreeMap<>();
+        private final Map<String, SubtopologyTasks> subtopologies = new TreeMap<>();
         private final Map<String, String> processes = new HashMap<>();
-        private Map<String, Tasks> assigned = Map.of();
+        private Map<String, TaskSet> assigned = Map.of();
         private int standbyReplicas;
 
         RandomGroup(Random random) {
@@ -92,7 +92,7 @@ class StickyTaskAssignorAgreesWithKafkaTest {
             for (int i = 0; i < count; i++) {
                 subtopologies.put(
                         Integer.toString(i),
-                        new Work(1 + random.nextInt(20), random.nextBoolean()));
+                        new SubtopologyTasks(1 + random.nextInt(20), random.nextBoolean()));
             }
             standbyReplicas = random.nextInt(3);
         }
@@ -100,7 +100,8 @@ class StickyTaskAssignorAgreesWithKafkaTest {
         void change() {
             if (random.nextInt(4) == 0) {
                 subtopologies.replaceAll((_, work) ->
-                        new Work(work.taskCount() + random.nextInt(4), work.isStateful()));
+                        new SubtopologyTasks(
+                                work.taskCount() + random.nextInt(4), work.isStateful()));
             }
             if (random.nextInt(8) == 0) {
                 standbyReplicas = random.nextInt(3);
@@ -118,14 +119,14 @@ class StickyTaskAssignorAgreesWithKafkaTest {
                     members.put(
                             id,
                             new StickyTaskAssignor.Member(
-                                    process, assigned.getOrDefault(id, Tasks.NONE))));
+                                    process, assigned.getOrDefault(id, TaskSet.NONE))));
             return members;
         }
 
         GroupSpecImpl spec() {
             var members = new HashMap<String, AssignmentMemberSpec>();
             processes.forEach((id, process) -> {
-                Tasks before = assigned.getOrDefault(id, Tasks.NONE);
+                TaskSet before = assigned.getOrDefault(id, TaskSet.NONE);
                 members.put(
                         id,
                         new AssignmentMemberSpec(

@@ -48,13 +48,13 @@ final class StreamsGroupSchedule {
         final String processId;
         String memberId = "";
         int epoch;
-        Tasks owned = Tasks.NONE;
+        TaskSet owned = TaskSet.NONE;
 
         /// What the coordinator said last.
-        Tasks assigned = Tasks.NONE;
+        TaskSet assigned = TaskSet.NONE;
 
         /// What it has said that it has; null when it has to say so again.
-        @Nullable Tasks told;
+        @Nullable TaskSet told;
 
         @Nullable Reply<StreamsGroupHeartbeatResponse> heartbeat;
 
@@ -79,8 +79,8 @@ final class StreamsGroupSchedule {
 
         void startOver() {
             epoch = 0;
-            owned = Tasks.NONE;
-            assigned = Tasks.NONE;
+            owned = TaskSet.NONE;
+            assigned = TaskSet.NONE;
             told = null;
             heartbeat = null;
             askedAtMs = Long.MAX_VALUE;
@@ -105,7 +105,7 @@ final class StreamsGroupSchedule {
     }
 
     private void configure() {
-        scenario.streams(new StreamsSettings.OfGroup(SESSION_MS, HEARTBEAT_MS, 0, 3_000, 1));
+        scenario.streams(new StreamsSettings.PerGroup(SESSION_MS, HEARTBEAT_MS, 0, 3_000, 1));
     }
 
     void run() {
@@ -208,7 +208,7 @@ final class StreamsGroupSchedule {
         member.askedAtMs = Long.MAX_VALUE;
         if (response.activeTasks() != null && response.standbyTasks() != null) {
             member.assigned =
-                    new Tasks(
+                    new TaskSet(
                             tasks(response.activeTasks()),
                             tasks(response.standbyTasks()),
                             Set.of());

@@ -30,7 +30,7 @@ class StreamsGroupTest {
 
     StreamsGroupTest() {
         scenario.topics().put("words", 2);
-        scenario.streams(new StreamsSettings.OfGroup(45_000, 5_000, 0, 0, 0));
+        scenario.streams(new StreamsSettings.PerGroup(45_000, 5_000, 0, 0, 0));
     }
 
     private static Topology counting() {
@@ -161,7 +161,7 @@ class StreamsGroupTest {
     @Test
     void theFirstAssignmentWaitsForMoreMembers() {
         scenario.topics().put(CHANGELOG, 2);
-        scenario.streams(new StreamsSettings.OfGroup(45_000, 5_000, 0, INITIAL_DELAY_MS, 0));
+        scenario.streams(new StreamsSettings.PerGroup(45_000, 5_000, 0, INITIAL_DELAY_MS, 0));
 
         StreamsGroupHeartbeatResponse first = ask(joining("a", counting()));
         StreamsGroupHeartbeatResponse second = ask(joining("b", counting()));

@@ -350,7 +350,7 @@ class StreamsGroupsAgreeWithKafkaTest {
 
         private void configure() {
             kafka.configure(Map.of("streams.num.standby.replicas", Integer.toString(standbys)));
-            scenario.streams(new StreamsSettings.OfGroup(45_000, 5_000, 1_000, 3_000, standbys));
+            scenario.streams(new StreamsSettings.PerGroup(45_000, 5_000, 1_000, 3_000, standbys));
         }
 
         private void delete() {

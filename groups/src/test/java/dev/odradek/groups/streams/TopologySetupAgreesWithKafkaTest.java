@@ -58,7 +58,7 @@ class TopologySetupAgreesWithKafkaTest {
             return "invalid: " + problem.detail();
         }
         var tasks = new TreeMap<String, Integer>();
-        configured.work().forEach((id, work) -> tasks.put(id, work.taskCount()));
+        configured.subtopologies().forEach((id, work) -> tasks.put(id, work.taskCount()));
         var missing = new TreeMap<String, Integer>();
         configured.missing().forEach((name, topic) -> missing.put(name, topic.numPartitions()));
         return (problem == null ? "ready" : problem.status() + text(problem.detail()))

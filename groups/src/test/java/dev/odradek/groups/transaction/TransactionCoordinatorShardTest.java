@@ -181,7 +181,7 @@ class TransactionCoordinatorShardTest {
         scenario.answerMarkers(false);
 
         var second = scenario.askToInit(null);
-        scenario.advance(EndAwaiters.CLIENT_WAIT_MS - 1);
+        scenario.advance(CompletionWaiters.CLIENT_WAIT_MS - 1);
         assertThat(second.isGiven()).isFalse();
         scenario.advance(1);
         assertThat(error(second)).isEqualTo(ErrorCode.CONCURRENT_TRANSACTIONS);

@@ -138,7 +138,7 @@ final class TransactionScenario implements TransactionCluster {
     }
 
     private void reenter(ResponseFuture<?> waiting, Consumer<CoordinatorResult> decision) {
-        reentries.add(() -> shard.decide(wallMs(), (_, result) -> decision.accept(result)));
+        reentries.add(() -> shard.execute(wallMs(), (_, result) -> decision.accept(result)));
     }
 
     /// As the owner of a shard does it: records are written after the decisions that wait.
@@ -187,7 +187,7 @@ final class TransactionScenario implements TransactionCluster {
     }
 
     @Override
-    public void nextProducerId(ProducerIdTaker taker) {
+    public void nextProducerId(ProducerIdCallback taker) {
         if (producerIdError == null) {
             taker.onProducerId(producerIds++, ErrorCode.NONE);
         } else {
@@ -339,17 +339,17 @@ final class TransactionScenario implements TransactionCluster {
 
                     @Override
                     public void fail(ErrorCode error) {
-                        reply.complete(operation.errorReply(request, version, error));
+                        reply.complete(operation.errorResponse(request, version, error));
                     }
                 };
         ErrorCode error = operation.check(request, version);
         if (error != ErrorCode.NONE) {
             future.fail(error);
         } else {
-            shard.decide(
+            shard.execute(
                     wallMs(),
                     (transactions, result) ->
-                            operation.decide(transactions, client, request, future, result));
+                            operation.handle(transactions, client, request, future, result));
             settle();
         }
         return reply;

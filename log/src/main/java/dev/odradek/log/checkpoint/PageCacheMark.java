@@ -29,7 +29,7 @@ public final class PageCacheMark {
     private PageCacheMark() {}
 
     /// Whether everything previously written in `directory` can be read back, flushed or not.
-    public static boolean holds(Disk disk, Path directory) throws IOException {
+    public static boolean isValid(Disk disk, Path directory) throws IOException {
         String now = disk.incarnation(directory);
         return now != null && now.equals(content(disk, directory));
     }
@@ -47,19 +47,19 @@ public final class PageCacheMark {
     /// Whether the page cache may hold data whose writeback failed. This is ruled out only if
     /// everything was flushed, or the kernel boot or the mount has changed. A corrupt mark, which
     /// failing writes can cause, proves neither.
-    public static boolean mayHideRefused(Disk disk, Path directory) throws IOException {
-        String then = content(disk, directory);
-        if (then == null || !then.startsWith(INCARNATION)) {
-            return !ALL_FLUSHED.equals(then);
+    public static boolean mayHideFailedWrites(Disk disk, Path directory) throws IOException {
+        String recorded = content(disk, directory);
+        if (recorded == null || !recorded.startsWith(INCARNATION)) {
+            return !ALL_FLUSHED.equals(recorded);
         }
         String now = disk.incarnation(directory);
-        return now == null || now.equals(then);
+        return now == null || now.equals(recorded);
     }
 
     /// Records the current incarnation. An up-to-date mark is not rewritten, because a crash during
     /// the rewrite would leave it untrusted.
     public static void write(Disk disk, Path directory) throws IOException {
-        if (holds(disk, directory)) {
+        if (isValid(disk, directory)) {
             return;
         }
         String now = disk.incarnation(directory);

@@ -77,12 +77,13 @@ public final class PartitionMetadata {
 
     /// Syncs the file, but not its directory entry. Does nothing if the file does not exist.
     ///
-    /// @param mayHideRefused whether the page cache may hold content whose writeback failed
-    public static void force(Disk disk, Path directory, boolean mayHideRefused) throws IOException {
+    /// @param mayHideFailedWrites whether the page cache may hold content whose writeback failed
+    public static void force(Disk disk, Path directory, boolean mayHideFailedWrites)
+            throws IOException {
         Path file = directory.resolve(FILE_NAME);
         try {
-            if (mayHideRefused) {
-                disk.forceAgain(file, 0);
+            if (mayHideFailedWrites) {
+                disk.rewriteAndForce(file, 0);
             } else {
                 disk.force(file);
             }

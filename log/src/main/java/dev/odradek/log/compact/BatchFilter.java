@@ -89,7 +89,7 @@ final class BatchFilter implements AutoCloseable {
         if (batch.isControl()) {
             filterMarker(batch, target);
         } else if (transactions.isAborted(batch)) {
-            keepPlace(batch, target);
+            keepHeaderIfNeeded(batch, target);
         } else if (batch.magic() == BatchLayout.MAGIC) {
             filterRecords(batch, target);
         } else {
@@ -103,7 +103,7 @@ final class BatchFilter implements AutoCloseable {
         boolean obsolete = transactions.isObsoleteMarker(batch);
         boolean expired = obsolete && batch.hasDeleteHorizon() && batch.deleteHorizonMs() <= nowMs;
         if (expired || batch.recordCount() == 0) {
-            keepPlace(batch, target);
+            keepHeaderIfNeeded(batch, target);
             return;
         }
         recordsKept = batch.recordCount();
@@ -123,7 +123,7 @@ final class BatchFilter implements AutoCloseable {
     private void filterRecords(RecordBatchView batch, ByteBuf target) {
         boolean needsHorizon;
         try (RecordBatchBuilder rebuilt = rebuild(batch, target, batch.deleteHorizonMs())) {
-            keepSurvivors(batch, rebuilt);
+            appendRetained(batch, rebuilt);
             needsHorizon =
                     tombstonesKept && !batch.hasDeleteHorizon() && newHorizonMs != NO_HORIZON;
             boolean shorter = recordsKept > 0 && recordsKept < recordsRead;
@@ -133,12 +133,12 @@ final class BatchFilter implements AutoCloseable {
             }
         }
         if (recordsKept == 0) {
-            keepPlace(batch, target);
+            keepHeaderIfNeeded(batch, target);
         } else if (needsHorizon) {
             // Timestamp deltas are now relative to the horizon, so rebuild the batch from its first
             // record.
             try (RecordBatchBuilder withHorizon = rebuild(batch, target, newHorizonMs)) {
-                keepSurvivors(batch, withHorizon);
+                appendRetained(batch, withHorizon);
                 withHorizon.finish();
             }
         } else {
@@ -146,12 +146,12 @@ final class BatchFilter implements AutoCloseable {
         }
     }
 
-    private void keepSurvivors(RecordBatchView batch, RecordBatchBuilder rebuilt) {
+    private void appendRetained(RecordBatchView batch, RecordBatchBuilder rebuilt) {
         boolean tombstonesExpired = batch.hasDeleteHorizon() && batch.deleteHorizonMs() <= nowMs;
         recordsKept = 0;
         cursor.open(batch);
         while (cursor.next()) {
-            if (survives(tombstonesExpired)) {
+            if (isRetained(tombstonesExpired)) {
                 recordsKept++;
                 tombstonesKept |= !cursor.hasValue();
                 rebuilt.append(cursor);
@@ -159,7 +159,7 @@ final class BatchFilter implements AutoCloseable {
         }
     }
 
-    private boolean survives(boolean tombstonesExpired) {
+    private boolean isRetained(boolean tombstonesExpired) {
         long offset = cursor.offset();
         if (offset > latestOffset) {
             return true;
@@ -175,27 +175,27 @@ final class BatchFilter implements AutoCloseable {
         List<LegacyRecord> records =
                 LegacyBatches.records(batch, rules.decompressedBytesMax(), rules.recordBytesMax());
         recordsRead = records.size();
-        var survivors = new ArrayList<LegacyRecord>();
+        var retained = new ArrayList<LegacyRecord>();
         for (LegacyRecord record : records) {
-            if (survives(record)) {
-                survivors.add(record);
+            if (isRetained(record)) {
+                retained.add(record);
                 tombstonesKept |= record.value() == null;
             }
         }
-        recordsKept = survivors.size();
-        if (survivors.isEmpty()) {
-            keepPlace(batch, target);
+        recordsKept = retained.size();
+        if (retained.isEmpty()) {
+            keepHeaderIfNeeded(batch, target);
             return;
         }
         try (var modern = new RecordBatchBuilder(target, Codec.of(batch.compression()))) {
-            modern.baseOffset(survivors.getFirst().offset());
+            modern.baseOffset(retained.getFirst().offset());
             if (batch.isLogAppendTime()) {
                 modern.logAppendTime(batch.maxTimestamp());
             }
             if (tombstonesKept && newHorizonMs != NO_HORIZON) {
                 modern.deleteHorizonMs(newHorizonMs);
             }
-            for (LegacyRecord record : survivors) {
+            for (LegacyRecord record : retained) {
                 modern.append(
                         record.offset(),
                         record.timestampMs(),
@@ -207,7 +207,7 @@ final class BatchFilter implements AutoCloseable {
         }
     }
 
-    private boolean survives(LegacyRecord record) {
+    private boolean isRetained(LegacyRecord record) {
         if (record.offset() > latestOffset) {
             return true;
         }
@@ -225,7 +225,7 @@ final class BatchFilter implements AutoCloseable {
 
     /// Writes only the header of a batch with no retained records, if its offsets or sequence
     /// number must be preserved.
-    private void keepPlace(RecordBatchView batch, ByteBuf target) {
+    private void keepHeaderIfNeeded(RecordBatchView batch, ByteBuf target) {
         if (batch.nextOffset() == roundEndOffset || isLastOfProducer(batch)) {
             EmptiedBatch.write(batch, target);
         }

@@ -20,7 +20,7 @@ public interface CleanableLog {
 
     /// Whether the snapshot is still valid: the log has not been truncated or closed and has not
     /// failed.
-    boolean isStillAs(LogSnapshot seen);
+    boolean isUnchangedSince(LogSnapshot snapshot);
 
     /// Returns the last batch of each known producer, by producer ID.
     Map<Long, LastBatch> lastBatches();
@@ -41,5 +41,6 @@ public interface CleanableLog {
     /// @throws IOException if the disk failed. Either nothing has changed and the new segment is
     ///   deleted, or the log has failed and the swap is completed or rolled back when it is next
     ///   opened
-    boolean replace(LogSnapshot seen, Segment cleaned, List<Segment> replaced) throws IOException;
+    boolean replace(LogSnapshot snapshot, Segment cleaned, List<Segment> replaced)
+            throws IOException;
 }

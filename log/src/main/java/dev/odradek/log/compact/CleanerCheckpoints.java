@@ -11,5 +11,5 @@ public interface CleanerCheckpoints {
 
     /// Records that the log is clean up to `offset`. Does nothing if the snapshot is no longer
     /// valid.
-    void cleaned(CleanableLog log, LogSnapshot seen, long offset) throws IOException;
+    void cleaned(CleanableLog log, LogSnapshot snapshot, long offset) throws IOException;
 }

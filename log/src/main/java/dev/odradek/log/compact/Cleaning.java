@@ -65,7 +65,7 @@ final class Cleaning implements AutoCloseable {
     /// @throws CleaningAbortedException if the log has changed and the cleaning must start over
     /// @throws UncleanableLogException or another unchecked exception if the log cannot be cleaned
     boolean step() throws IOException {
-        if (!plan.log().isStillAs(plan.snapshot())) {
+        if (!plan.log().isUnchangedSince(plan.snapshot())) {
             throw new CleaningAbortedException("the log was truncated or closed, or has failed");
         }
         try {
@@ -80,7 +80,7 @@ final class Cleaning implements AutoCloseable {
     }
 
     private boolean isOutdated() {
-        if (!plan.log().isStillAs(plan.snapshot())) {
+        if (!plan.log().isUnchangedSince(plan.snapshot())) {
             return true;
         }
         for (int i = groupIndex; i < groups.size(); i++) {

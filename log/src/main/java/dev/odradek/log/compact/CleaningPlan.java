@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param cleanBytes the size of the segments that start before the first dirty offset
 /// @param dirtyBytes the size of the cleanable segments from the first dirty offset on
 /// @param overdueMs the time by which the oldest dirty record exceeds `max.compaction.lag.ms`, or 0
-/// @param checkpointIsWrong whether the checkpointed offset was outside the log
+/// @param checkpointInvalid whether the checkpointed offset was outside the log
 record CleaningPlan(
         CleanableLog log,
         LogSnapshot snapshot,
@@ -32,7 +32,7 @@ record CleaningPlan(
         long cleanBytes,
         long dirtyBytes,
         long overdueMs,
-        boolean checkpointIsWrong) {
+        boolean checkpointInvalid) {
 
     /// @param cleanedUpTo the checkpointed offset, or null if the log has no checkpoint
     static CleaningPlan of(CleanableLog log, @Nullable Long cleanedUpTo, long nowMs)
@@ -40,13 +40,13 @@ record CleaningPlan(
         LogSnapshot snapshot = log.snapshot();
         CleanRules rules = log.rules();
         long dirty = cleanedUpTo == null ? snapshot.startOffset() : cleanedUpTo;
-        boolean wrong = dirty < snapshot.startOffset() || dirty > snapshot.endOffset();
-        if (wrong) {
+        boolean invalid = dirty < snapshot.startOffset() || dirty > snapshot.endOffset();
+        if (invalid) {
             dirty = snapshot.startOffset();
         }
         long limit = Math.min(snapshot.lastStableOffset(), snapshot.active().baseOffset());
-        limit = Math.min(limit, firstYoung(snapshot, rules, dirty, nowMs));
-        long uncleanable = wholeSegments(snapshot, Math.max(dirty, limit));
+        limit = Math.min(limit, firstTooRecentOffset(snapshot, rules, dirty, nowMs));
+        long uncleanable = segmentStart(snapshot, Math.max(dirty, limit));
         return new CleaningPlan(
                 log,
                 snapshot,
@@ -57,11 +57,11 @@ record CleaningPlan(
                 bytes(snapshot.between(-1, dirty)),
                 bytes(snapshot.between(Math.min(dirty, uncleanable), uncleanable)),
                 overdueMs(snapshot, rules, dirty, nowMs),
-                wrong);
+                invalid);
     }
 
-    private static long firstYoung(LogSnapshot snapshot, CleanRules rules, long dirty, long nowMs)
-            throws IOException {
+    private static long firstTooRecentOffset(
+            LogSnapshot snapshot, CleanRules rules, long dirty, long nowMs) throws IOException {
         if (rules.compaction().lagMinMs() > 0) {
             for (Segment segment : snapshot.sealedFrom(dirty)) {
                 if (segment.largestTimestampMs() > nowMs - rules.compaction().lagMinMs()) {
@@ -73,7 +73,7 @@ record CleaningPlan(
     }
 
     /// Returns the base offset of the segment that contains `limit`.
-    private static long wholeSegments(LogSnapshot snapshot, long limit) {
+    private static long segmentStart(LogSnapshot snapshot, long limit) {
         List<Segment> rest = snapshot.sealedFrom(limit);
         return rest.isEmpty() ? snapshot.active().baseOffset() : rest.getFirst().baseOffset();
     }
@@ -110,7 +110,7 @@ record CleaningPlan(
     }
 
     /// Whether the log exceeds the minimum dirty ratio or the maximum compaction lag.
-    boolean isWorthIt() {
+    boolean needsCleaning() {
         return dirtyBytes > 0
                 && (overdueMs > 0 || dirtyRatio() > rules.compaction().dirtyRatioMin());
     }

@@ -9,7 +9,7 @@ public final class CleaningStats {
     long recordsKept;
     long keylessRecords;
     int segmentsRead;
-    int segmentsMade;
+    int segmentsWritten;
     double bufferUtilization;
     long elapsedMs;
 
@@ -47,8 +47,8 @@ public final class CleaningStats {
         return segmentsRead;
     }
 
-    public int segmentsMade() {
-        return segmentsMade;
+    public int segmentsWritten() {
+        return segmentsWritten;
     }
 
     /// Returns the utilization of the offset map, from 0 to 1.
@@ -61,12 +61,27 @@ public final class CleaningStats {
     }
 
     /// Returns the total bytes read and written so far.
-    long movedBytes() {
+    long ioBytes() {
         return scannedBytes + readBytes + writtenBytes;
     }
 
     @Override
     public String toString() {
-        return segmentsRead + " segments into " + segmentsMade + ", " + readBytes + " bytes into " + writtenBytes + ", " + recordsRead + " records into " + recordsKept + ", " + scannedBytes + " bytes scanned for the offset map, in " + elapsedMs + " ms";
+        return segmentsRead
+                + " segments into "
+                + segmentsWritten
+                + ", "
+                + readBytes
+                + " bytes into "
+                + writtenBytes
+                + ", "
+                + recordsRead
+                + " records into "
+                + recordsKept
+                + ", "
+                + scannedBytes
+                + " bytes scanned for the offset map, in "
+                + elapsedMs
+                + " ms";
     }
 }

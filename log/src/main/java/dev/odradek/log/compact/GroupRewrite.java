@@ -114,7 +114,11 @@ final class GroupRewrite implements AutoCloseable {
     private void check(RecordBatchView batch) {
         if (!cleaned.offsetIndex().canAppend(batch.lastOffset())) {
             throw new UncleanableLogException(
-                    "offset " + batch.lastOffset() + " is too far from base offset " + cleaned.baseOffset() + " to fit in one segment");
+                    "offset "
+                            + batch.lastOffset()
+                            + " is too far from base offset "
+                            + cleaned.baseOffset()
+                            + " to fit in one segment");
         }
         if ((long) cleaned.sizeBytes() + output.writerIndex() > Integer.MAX_VALUE) {
             throw new UncleanableLogException(
@@ -146,7 +150,7 @@ final class GroupRewrite implements AutoCloseable {
         cleaned.force();
         cleaned.file().setLastModifiedMs(group.getLast().lastModifiedMs());
         cleaned.file().forceNames();
-        stats.segmentsMade++;
+        stats.segmentsWritten++;
         return cleaned;
     }
 
@@ -155,8 +159,8 @@ final class GroupRewrite implements AutoCloseable {
     }
 
     /// Sets whether the log owns the new segment. If not, [#close] deletes it.
-    void handedOver(boolean isTheLogs) {
-        handedOver = isTheLogs;
+    void handedOver(boolean ownedByLog) {
+        handedOver = ownedByLog;
     }
 
     @Override

@@ -83,7 +83,7 @@ final class KeyScan implements AutoCloseable {
         stats.scannedBytes += batch.sizeBytes();
         transactions.prepareFor(batch, plan.snapshot());
         try {
-            done = !note(batch);
+            done = !addBatch(batch);
         } catch (MalformedBatchException
                 | MalformedCompressionException
                 | DecompressionLimitException
@@ -96,17 +96,17 @@ final class KeyScan implements AutoCloseable {
     }
 
     /// @return false if the map filled up before the end of the batch
-    private boolean note(RecordBatchView batch) {
+    private boolean addBatch(RecordBatchView batch) {
         if (batch.isControl()) {
             transactions.isObsoleteMarker(batch);
             return true;
         }
-        return transactions.isAborted(batch) || noteKeys(batch);
+        return transactions.isAborted(batch) || addKeys(batch);
     }
 
-    private boolean noteKeys(RecordBatchView batch) {
+    private boolean addKeys(RecordBatchView batch) {
         if (batch.magic() != BatchLayout.MAGIC) {
-            return noteLegacyKeys(batch);
+            return addLegacyKeys(batch);
         }
         cursor.open(batch);
         long before = batch.baseOffset() - 1;
@@ -115,12 +115,13 @@ final class KeyScan implements AutoCloseable {
             if (cursor.offset() <= before || cursor.offset() > batch.lastOffset()) {
                 throw new MalformedBatchException(
                         cursor.position(),
-                        "invalid offset %d after offset %d in a batch that ends at %d".formatted(cursor.offset(), before, batch.lastOffset()));
+                        "invalid offset %d after offset %d in a batch that ends at %d"
+                                .formatted(cursor.offset(), before, batch.lastOffset()));
             }
             before = cursor.offset();
             if (cursor.hasKey()) {
                 hash.hash(cursor.buffer(), cursor.keyAt(), cursor.keySizeBytes());
-                if (!noteKey(cursor.offset())) {
+                if (!addKey(cursor.offset())) {
                     return false;
                 }
             } else {
@@ -130,7 +131,7 @@ final class KeyScan implements AutoCloseable {
         return true;
     }
 
-    private boolean noteLegacyKeys(RecordBatchView batch) {
+    private boolean addLegacyKeys(RecordBatchView batch) {
         for (LegacyRecord record :
                 LegacyBatches.records(
                         batch,
@@ -139,7 +140,7 @@ final class KeyScan implements AutoCloseable {
             ByteBuf key = record.key();
             if (key != null) {
                 hash.hash(key, key.readerIndex(), key.readableBytes());
-                if (!noteKey(record.offset())) {
+                if (!addKey(record.offset())) {
                     return false;
                 }
             }
@@ -147,7 +148,7 @@ final class KeyScan implements AutoCloseable {
         return true;
     }
 
-    private boolean noteKey(long offset) {
+    private boolean addKey(long offset) {
         if (offset >= plan.firstDirtyOffset()) {
             if (map.isFull()) {
                 return false;

@@ -48,7 +48,7 @@ public final class LogCleaner implements AutoCloseable {
     private final long secret1;
     private final Throttle throttle = new Throttle(Double.MAX_VALUE);
     private final Meter io;
-    private final Set<TopicPartition> atWork = ConcurrentHashMap.newKeySet();
+    private final Set<TopicPartition> inProgress = ConcurrentHashMap.newKeySet();
     private final Map<TopicPartition, UncleanableLog> uncleanable = new ConcurrentHashMap<>();
     private volatile CleanerLimits limits = CleanerLimits.defaults();
     // Includes stopped slots until they have aborted their cleaning.
@@ -58,7 +58,7 @@ public final class LogCleaner implements AutoCloseable {
     private @Nullable WorkerPool pool;
     private volatile double dirtyRatioMax;
     private volatile long overdueMsMax;
-    private volatile long lastChoiceMs;
+    private volatile long lastRunMs;
 
     /// @param timer schedules pauses; its tasks only hand work to the cleaner threads
     /// @param random the source of the key hash secret, which must be unpredictable
@@ -78,7 +78,7 @@ public final class LogCleaner implements AutoCloseable {
         this.checkpoints = checkpoints;
         this.secret0 = random.nextLong();
         this.secret1 = random.nextLong();
-        this.lastChoiceMs = clock.monotonicMs();
+        this.lastRunMs = clock.monotonicMs();
     }
 
     /// Starts or reconfigures the cleaner. Cleanings in progress start over. Returns once all
@@ -156,7 +156,7 @@ public final class LogCleaner implements AutoCloseable {
         return io;
     }
 
-    public CleanerFigures figures() {
+    public CleanerStatus status() {
         var last = new ArrayList<CleaningStats>();
         for (Slot slot : slots) {
             CleaningStats stats = slot.last;
@@ -164,11 +164,11 @@ public final class LogCleaner implements AutoCloseable {
                 last.add(stats);
             }
         }
-        return new CleanerFigures(
+        return new CleanerStatus(
                 last,
                 dirtyRatioMax,
                 overdueMsMax,
-                clock.monotonicMs() - lastChoiceMs,
+                clock.monotonicMs() - lastRunMs,
                 uncleanable.values());
     }
 
@@ -181,14 +181,20 @@ public final class LogCleaner implements AutoCloseable {
             return null;
         }
         try {
-            noteBegin(chosen);
+            ensureCheckpointed(chosen);
             return new Cleaning(chosen, limits, new KeyHash(secret0, secret1));
         } catch (CleaningAbortedException e) {
-            log.debug("Skipped cleaning {} because the log has changed: {}", chosen.log().topicPartition(), e.getMessage());
+            log.debug(
+                    "Skipped cleaning {} because the log has changed: {}",
+                    chosen.log().topicPartition(),
+                    e.getMessage());
         } catch (NoSuchFileException e) {
-            log.debug("Skipped cleaning {} because the log has changed: {}", chosen.log().topicPartition(), e.toString());
+            log.debug(
+                    "Skipped cleaning {} because the log has changed: {}",
+                    chosen.log().topicPartition(),
+                    e.toString());
         } catch (IOException | RuntimeException | LinkageError | VirtualMachineError e) {
-            setAside(chosen.log().topicPartition(), e);
+            markUncleanable(chosen.log().topicPartition(), e);
         }
         release(chosen);
         return null;
@@ -196,10 +202,10 @@ public final class LogCleaner implements AutoCloseable {
 
     private @Nullable CleaningPlan claimDirtiest(Slot slot) {
         for (CleaningPlan seen = dirtiest(slot); seen != null; seen = dirtiest(slot)) {
-            if (atWork.add(seen.log().topicPartition())) {
+            if (inProgress.add(seen.log().topicPartition())) {
                 // Another slot may have cleaned the log while this slot examined the other logs.
                 CleaningPlan plan = planFor(slot, seen.log(), clock.wallMs());
-                if (plan != null && plan.isWorthIt()) {
+                if (plan != null && plan.needsCleaning()) {
                     return plan;
                 }
                 release(seen);
@@ -210,7 +216,7 @@ public final class LogCleaner implements AutoCloseable {
 
     /// Ensures that the log has a cleaner checkpoint before its first swap. Recovery takes that
     /// entry as evidence that offset gaps may be due to compaction.
-    private void noteBegin(CleaningPlan chosen) throws IOException {
+    private void ensureCheckpointed(CleaningPlan chosen) throws IOException {
         if (checkpoints.cleanedUpTo(chosen.log().topicPartition()) == null) {
             checkpoints.cleaned(chosen.log(), chosen.snapshot(), chosen.firstDirtyOffset());
         }
@@ -218,7 +224,7 @@ public final class LogCleaner implements AutoCloseable {
 
     private @Nullable CleaningPlan dirtiest(Slot slot) {
         long nowMs = clock.wallMs();
-        lastChoiceMs = clock.monotonicMs();
+        lastRunMs = clock.monotonicMs();
         CleaningPlan dirtiest = null;
         double ratioMax = 0;
         long overdueMax = 0;
@@ -227,7 +233,7 @@ public final class LogCleaner implements AutoCloseable {
             known.add(each.topicPartition());
             if (!each.rules().compaction().enabled()
                     || each.isStalled()
-                    || atWork.contains(each.topicPartition())
+                    || inProgress.contains(each.topicPartition())
                     || waitsForRetry(each.topicPartition())) {
                 continue;
             }
@@ -237,7 +243,7 @@ public final class LogCleaner implements AutoCloseable {
             }
             ratioMax = Math.max(ratioMax, plan.dirtyRatio());
             overdueMax = Math.max(overdueMax, plan.overdueMs());
-            if (plan.isWorthIt()
+            if (plan.needsCleaning()
                     && (dirtiest == null || plan.dirtyRatio() > dirtiest.dirtyRatio())) {
                 dirtiest = plan;
             }
@@ -249,23 +255,28 @@ public final class LogCleaner implements AutoCloseable {
     }
 
     private boolean waitsForRetry(TopicPartition partition) {
-        UncleanableLog aside = uncleanable.get(partition);
-        return aside != null && clock.monotonicMs() < aside.retryAtMs();
+        UncleanableLog entry = uncleanable.get(partition);
+        return entry != null && clock.monotonicMs() < entry.retryAtMs();
     }
 
     private @Nullable CleaningPlan planFor(Slot slot, CleanableLog each, long nowMs) {
-        slot.visited = each;
+        slot.currentLog = each;
         try {
             Long cleanedUpTo = checkpoints.cleanedUpTo(each.topicPartition());
             CleaningPlan plan = CleaningPlan.of(each, cleanedUpTo, nowMs);
-            if (!each.isStillAs(plan.snapshot())) {
+            if (!each.isUnchangedSince(plan.snapshot())) {
                 // The log is closed or has failed, so there is nothing to clean.
                 return null;
             }
-            if (plan.checkpointIsWrong()) {
+            if (plan.checkpointInvalid()) {
                 if (!plan.rules().deletes()) {
                     log.warn(
-                            "Resetting first dirty offset of {} to the log start offset because" + " the checkpointed offset {} is outside the range {}..{}", each.topicPartition(), cleanedUpTo, plan.snapshot().startOffset(), plan.snapshot().endOffset());
+                            "Resetting first dirty offset of {} to the log start offset because"
+                                    + " the checkpointed offset {} is outside the range {}..{}",
+                            each.topicPartition(),
+                            cleanedUpTo,
+                            plan.snapshot().startOffset(),
+                            plan.snapshot().endOffset());
                 }
                 checkpoints.cleaned(each, plan.snapshot(), plan.firstDirtyOffset());
             }
@@ -274,12 +285,12 @@ public final class LogCleaner implements AutoCloseable {
             // Retention deleted a segment concurrently. Retry in the next round.
             return null;
         } catch (IOException | RuntimeException | LinkageError | VirtualMachineError e) {
-            setAside(each.topicPartition(), e);
+            markUncleanable(each.topicPartition(), e);
             return null;
         }
     }
 
-    private void setAside(TopicPartition partition, Throwable cause) {
+    private void markUncleanable(TopicPartition partition, Throwable cause) {
         UncleanableLog before = uncleanable.get(partition);
         int failures = before == null ? 1 : before.failures() + 1;
         long waitMs = ExponentialBackoff.delayMs(RETRY_MS_MIN, failures - 1, RETRY_MS_MAX);
@@ -287,16 +298,20 @@ public final class LogCleaner implements AutoCloseable {
                 cause instanceof UncleanableLogException
                         || cause instanceof CodecUnavailableException;
         String reason = expected ? String.valueOf(cause.getMessage()) : cause.toString();
-        var aside = new UncleanableLog(partition, reason, failures, clock.monotonicMs() + waitMs);
-        uncleanable.put(partition, aside);
+        var entry = new UncleanableLog(partition, reason, failures, clock.monotonicMs() + waitMs);
+        uncleanable.put(partition, entry);
         if (before == null || !before.reason().equals(reason)) {
             log.warn(
-                    "Failed to clean {}; marking it as uncleanable. The log grows until a retry" + " succeeds: {}", partition, reason, cause instanceof IOException || expected ? null : cause);
+                    "Failed to clean {}; marking it as uncleanable. The log grows until a retry"
+                            + " succeeds: {}",
+                    partition,
+                    reason,
+                    cause instanceof IOException || expected ? null : cause);
         }
     }
 
     private void release(CleaningPlan plan) {
-        atWork.remove(plan.log().topicPartition());
+        inProgress.remove(plan.log().topicPartition());
     }
 
     /// One logical cleaner thread, which cleans one log at a time.
@@ -305,7 +320,7 @@ public final class LogCleaner implements AutoCloseable {
         volatile boolean stopped;
         volatile @Nullable CleaningStats last;
         // The log that this slot is planning for or cleaning.
-        volatile @Nullable CleanableLog visited;
+        volatile @Nullable CleanableLog currentLog;
         @Nullable Cleaning cleaning;
         private long startedMs;
         private volatile boolean isRunning;
@@ -335,7 +350,7 @@ public final class LogCleaner implements AutoCloseable {
         }
 
         boolean isBlocked() {
-            CleanableLog current = visited;
+            CleanableLog current = currentLog;
             return current != null && current.isStalled();
         }
 
@@ -349,7 +364,7 @@ public final class LogCleaner implements AutoCloseable {
         private void checkForStall() {
             isWatched.set(false);
             synchronized (slotsLock) {
-                CleanableLog current = visited;
+                CleanableLog current = currentLog;
                 if (stopped || !isRunning || worker == null) {
                     return;
                 }
@@ -358,7 +373,9 @@ public final class LogCleaner implements AutoCloseable {
                     return;
                 }
                 log.warn(
-                        "Cleaning of {} is blocked in a stalled log directory; starting another" + " thread for the other logs", current.topicPartition());
+                        "Cleaning of {} is blocked in a stalled log directory; starting another"
+                                + " thread for the other logs",
+                        current.topicPartition());
                 stopped = true;
                 addSlot(worker);
             }
@@ -372,10 +389,10 @@ public final class LogCleaner implements AutoCloseable {
                 if (cleaning == null && !begin()) {
                     return limits.backoffMs();
                 }
-                long moved = advance();
+                long ioBytes = advance();
                 long nowNanos = clock.nanoTime();
-                io.mark(moved, nowNanos);
-                long pauseMs = throttle.moved(moved, nowNanos);
+                io.mark(ioBytes, nowNanos);
+                long pauseMs = throttle.transferred(ioBytes, nowNanos);
                 if (pauseMs > 0) {
                     return pauseMs;
                 }
@@ -388,7 +405,7 @@ public final class LogCleaner implements AutoCloseable {
             startedMs = clock.monotonicMs();
             cleaning = choose(this);
             if (cleaning == null) {
-                visited = null;
+                currentLog = null;
             }
             return cleaning != null;
         }
@@ -410,7 +427,7 @@ public final class LogCleaner implements AutoCloseable {
                 return 0;
             }
             TopicPartition partition = current.plan().log().topicPartition();
-            long movedBefore = current.stats().movedBytes();
+            long ioBytesBefore = current.stats().ioBytes();
             boolean more = false;
             try {
                 more = current.step();
@@ -421,14 +438,14 @@ public final class LogCleaner implements AutoCloseable {
                 log.info("Aborted cleaning of {}: {}", partition, e.getMessage());
                 more = false;
             } catch (IOException | RuntimeException | LinkageError | VirtualMachineError e) {
-                setAside(partition, e);
+                markUncleanable(partition, e);
                 more = false;
             } finally {
                 if (!more) {
                     abandon();
                 }
             }
-            return current.stats().movedBytes() - movedBefore;
+            return current.stats().ioBytes() - ioBytesBefore;
         }
 
         private void finish(Cleaning done) throws IOException {
@@ -439,9 +456,16 @@ public final class LogCleaner implements AutoCloseable {
             checkpoints.cleaned(plan.log(), plan.snapshot(), done.cleanedUpTo());
             TopicPartition partition = plan.log().topicPartition();
             log.info(
-                    "Cleaned log {} (dirty section [{}, {})): {}", partition, plan.firstDirtyOffset(), done.cleanedUpTo(), stats);
+                    "Cleaned log {} (dirty section [{}, {})): {}",
+                    partition,
+                    plan.firstDirtyOffset(),
+                    done.cleanedUpTo(),
+                    stats);
             if (stats.keylessRecords() > 0) {
-                log.warn("Found {} records without a key while compacting {}", stats.keylessRecords(), partition);
+                log.warn(
+                        "Found {} records without a key while compacting {}",
+                        stats.keylessRecords(),
+                        partition);
             }
             if (uncleanable.remove(partition) != null) {
                 log.info("Log {} is no longer marked as uncleanable", partition);
@@ -457,7 +481,10 @@ public final class LogCleaner implements AutoCloseable {
                 } catch (IOException e) {
                     // The next startup deletes the remaining files.
                     log.warn(
-                            "Failed to delete the temporary cleaner files of {}; they will be" + " deleted at the next startup: {}", unfinished.plan().log().topicPartition(), e.toString());
+                            "Failed to delete the temporary cleaner files of {}; they will be"
+                                    + " deleted at the next startup: {}",
+                            unfinished.plan().log().topicPartition(),
+                            e.toString());
                 } finally {
                     release(unfinished.plan());
                 }

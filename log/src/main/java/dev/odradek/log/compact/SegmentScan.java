@@ -61,13 +61,24 @@ final class SegmentScan implements AutoCloseable {
         if (!scan.nextWhole()) {
             if (scan.end() != BatchFileScan.End.COMPLETE) {
                 throw new UncleanableLogException(
-                        segment.logFile() + " is corrupt at byte " + scan.nextPosition() + " (" + scan.end() + ")");
+                        segment.logFile()
+                                + " is corrupt at byte "
+                                + scan.nextPosition()
+                                + " ("
+                                + scan.end()
+                                + ")");
             }
             return false;
         }
         if (!scan.isWhole()) {
             throw new UncleanableLogException(
-                    segment.logFile() + " has a batch of " + scan.batch().sizeBytes() + " bytes at byte " + scan.position() + ", which exceeds the maximum of " + BatchFileScan.WHOLE_BYTES_MAX);
+                    segment.logFile()
+                            + " has a batch of "
+                            + scan.batch().sizeBytes()
+                            + " bytes at byte "
+                            + scan.position()
+                            + ", which exceeds the maximum of "
+                            + BatchFileScan.WHOLE_BYTES_MAX);
         }
         return true;
     }
@@ -75,7 +86,11 @@ final class SegmentScan implements AutoCloseable {
     /// Returns the exception to throw when the records of the current batch cannot be parsed.
     UncleanableLogException unreadable(RuntimeException cause) {
         return new UncleanableLogException(
-                segment.logFile() + " has an unreadable batch at offset " + batch().baseOffset() + ": " + cause.getMessage());
+                segment.logFile()
+                        + " has an unreadable batch at offset "
+                        + batch().baseOffset()
+                        + ": "
+                        + cause.getMessage());
     }
 
     RecordBatchView batch() {

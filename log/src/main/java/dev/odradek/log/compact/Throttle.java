@@ -8,7 +8,7 @@ public final class Throttle {
     /// Shorter pauses are accumulated until they reach this length.
     private static final long PAUSE_MS_MIN = 10;
 
-    private record Limit(double bytesPerSecond, RateLimiter moved) {}
+    private record Limit(double bytesPerSecond, RateLimiter transferred) {}
 
     private volatile Limit limit;
 
@@ -28,10 +28,10 @@ public final class Throttle {
     /// @param bytes the bytes transferred since the last call
     /// @param nowNanos monotonic time
     /// @return the pause in ms, or 0 for no pause
-    public long moved(long bytes, long nowNanos) {
+    public long transferred(long bytes, long nowNanos) {
         Limit now = limit;
-        now.moved().count(bytes, now.bytesPerSecond(), nowNanos);
-        long pauseMs = now.moved().waitMs(0, now.bytesPerSecond(), nowNanos);
+        now.transferred().count(bytes, now.bytesPerSecond(), nowNanos);
+        long pauseMs = now.transferred().waitMs(0, now.bytesPerSecond(), nowNanos);
         return pauseMs < PAUSE_MS_MIN ? 0 : pauseMs;
     }
 }

@@ -25,20 +25,20 @@ final class TransactionFilter {
     /// however many transactions were aborted.
     private static final int LOADED_OFFSETS = 20_000;
 
-    private static final class Aborting {
+    private static final class OngoingAbort {
         final AbortedTransaction transaction;
         boolean seen;
 
-        Aborting(AbortedTransaction transaction) {
+        OngoingAbort(AbortedTransaction transaction) {
             this.transaction = transaction;
         }
     }
 
-    private final PriorityQueue<AbortedTransaction> toCome =
+    private final PriorityQueue<AbortedTransaction> upcoming =
             new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
-    private final Map<Long, Aborting> aborting = new HashMap<>();
+    private final Map<Long, OngoingAbort> ongoingAborts = new HashMap<>();
     // Producers with scanned batches in a transaction that is or will be committed.
-    private final Set<Long> committing = new HashSet<>();
+    private final Set<Long> ongoingCommits = new HashSet<>();
     private @Nullable AbortedTransaction kept;
     private long loadedUntil;
 
@@ -49,7 +49,7 @@ final class TransactionFilter {
         if (offset >= loadedUntil) {
             loadedUntil = offset + LOADED_OFFSETS;
             // Some transactions may already be loaded. Duplicates are harmless.
-            toCome.addAll(log.abortedIn(offset, loadedUntil));
+            upcoming.addAll(log.abortedIn(offset, loadedUntil));
         }
     }
 
@@ -61,9 +61,9 @@ final class TransactionFilter {
         if (!batch.isTransactional()) {
             return false;
         }
-        Aborting known = aborting.get(batch.producerId());
+        OngoingAbort known = ongoingAborts.get(batch.producerId());
         if (known == null) {
-            committing.add(batch.producerId());
+            ongoingCommits.add(batch.producerId());
             return false;
         }
         known.seen = true;
@@ -87,10 +87,10 @@ final class TransactionFilter {
             type = ControlRecords.typeOf(cursor);
         }
         if (type == ControlRecordType.COMMIT) {
-            return !committing.remove(batch.producerId());
+            return !ongoingCommits.remove(batch.producerId());
         }
         if (type == ControlRecordType.ABORT) {
-            Aborting ended = aborting.remove(batch.producerId());
+            OngoingAbort ended = ongoingAborts.remove(batch.producerId());
             if (ended != null && ended.seen) {
                 kept = ended.transaction;
                 return false;
@@ -107,12 +107,12 @@ final class TransactionFilter {
 
     private void beginUpTo(long offset) {
         while (true) {
-            AbortedTransaction next = toCome.peek();
+            AbortedTransaction next = upcoming.peek();
             if (next == null || next.firstOffset() > offset) {
                 return;
             }
-            toCome.remove();
-            aborting.putIfAbsent(next.producerId(), new Aborting(next));
+            upcoming.remove();
+            ongoingAborts.putIfAbsent(next.producerId(), new OngoingAbort(next));
         }
     }
 }

@@ -3,7 +3,7 @@ package dev.odradek.log.compact;
 /// Thrown when a log's content prevents cleaning, such as a corrupt batch or offsets too far apart
 /// for one segment.
 final class UncleanableLogException extends RuntimeException {
-    UncleanableLogException(String what) {
-        super(what);
+    UncleanableLogException(String message) {
+        super(message);
     }
 }

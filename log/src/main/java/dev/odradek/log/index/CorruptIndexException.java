@@ -5,7 +5,7 @@ import java.nio.file.Path;
 
 /// Thrown when an index file is inconsistent. The index can be rebuilt from its segment.
 public final class CorruptIndexException extends IOException {
-    public CorruptIndexException(Path file, String what) {
-        super(file + " " + what);
+    public CorruptIndexException(Path file, String problem) {
+        super(file + " " + problem);
     }
 }

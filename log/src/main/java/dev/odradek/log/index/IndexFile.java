@@ -68,7 +68,8 @@ public abstract class IndexFile {
     final int entriesIn(long sizeBytes) throws CorruptIndexException {
         if (sizeBytes % entryBytes() != 0 || sizeBytes > Integer.MAX_VALUE) {
             throw new CorruptIndexException(
-                    file(), "has " + sizeBytes + " bytes, which is not a multiple of " + entryBytes());
+                    file(),
+                    "has " + sizeBytes + " bytes, which is not a multiple of " + entryBytes());
         }
         return (int) (sizeBytes / entryBytes());
     }

@@ -66,7 +66,8 @@ public final class OffsetIndex extends BufferedIndex {
                 || last.position() < positionMin
                 || last.position() >= segmentBytes) {
             throw new CorruptIndexException(
-                    file(), "has the invalid last entry " + last + " for base offset " + baseOffset);
+                    file(),
+                    "has the invalid last entry " + last + " for base offset " + baseOffset);
         }
     }
 

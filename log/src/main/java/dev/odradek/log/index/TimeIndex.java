@@ -56,7 +56,12 @@ public final class TimeIndex extends BufferedIndex {
                 || (first != null && last.timestampMs() <= first.timestampMs())) {
             throw new CorruptIndexException(
                     file(),
-                    "has the invalid last entry " + last + " for first entry " + (first == null ? last : first) + " and base offset " + baseOffset);
+                    "has the invalid last entry "
+                            + last
+                            + " for first entry "
+                            + (first == null ? last : first)
+                            + " and base offset "
+                            + baseOffset);
         }
     }
 

@@ -52,7 +52,8 @@ public final class TransactionIndex extends IndexFile {
                 AbortedTransaction entry = entryAt(block, at);
                 if (block.getShort(at) != VERSION || entry.lastOffset() < startOffset) {
                     throw new CorruptIndexException(
-                            file(), "has the invalid entry " + entry + " for base offset " + startOffset);
+                            file(),
+                            "has the invalid entry " + entry + " for base offset " + startOffset);
                 }
                 lastOffsetMax = entry.lastOffset();
             }
@@ -90,7 +91,7 @@ public final class TransactionIndex extends IndexFile {
     }
 
     /// Releases reserved space that was not used.
-    public void cutReserved() throws IOException {
+    public void releaseReserved() throws IOException {
         if (exists()) {
             trim();
         }
@@ -139,7 +140,7 @@ public final class TransactionIndex extends IndexFile {
     /// Removes all entries.
     public void clear() throws IOException {
         entriesInFile(0);
-        cutReserved();
+        releaseReserved();
     }
 
     @Override

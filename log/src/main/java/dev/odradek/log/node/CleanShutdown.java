@@ -47,7 +47,7 @@ final class CleanShutdown {
     boolean close(Path directory, Collection<PartitionLog> logs) {
         List<PartitionLog> dirty = new ArrayList<>();
         for (PartitionLog each : logs) {
-            if (each.upkeep().isCloseDue()) {
+            if (each.maintenance().isCloseDue()) {
                 dirty.add(each);
             }
         }
@@ -69,17 +69,20 @@ final class CleanShutdown {
     }
 
     private void closeOne(PartitionLog each) {
-        each.upkeep().close();
-        if (each.upkeep().isFuture()) {
+        each.maintenance().close();
+        if (each.maintenance().isFuture()) {
             return;
         }
         try {
-            LogSummary summary = each.upkeep().summary();
+            LogSummary summary = each.maintenance().summary();
             if (summary != null) {
                 summaries.add(summary);
             }
         } catch (IOException e) {
-            log.warn("Could not summarize {}; the next startup will load it from its files: {}", each, e.toString());
+            log.warn(
+                    "Could not summarize {}; the next startup will load it from its files: {}",
+                    each,
+                    e.toString());
         }
     }
 
@@ -94,15 +97,17 @@ final class CleanShutdown {
             if (!fileSystem.flush()) {
                 return false;
             }
-            inParallel(dirty, each -> each.upkeep().writeForClose());
+            inParallel(dirty, each -> each.maintenance().writeForClose());
             if (!new GroupFlush(disk, fileSystem, this::inParallel).flush(dirty)) {
                 return false;
             }
-            dirty.forEach(each -> each.upkeep().forcedForClose());
+            dirty.forEach(each -> each.maintenance().forcedForClose());
             return true;
         } catch (IOException e) {
             log.warn(
-                    "Failed to flush the file system of {}, closing its logs individually: {}", directory, e.toString());
+                    "Failed to flush the file system of {}, closing its logs individually: {}",
+                    directory,
+                    e.toString());
             return false;
         }
     }
@@ -110,12 +115,12 @@ final class CleanShutdown {
     private void inParallel(Collection<PartitionLog> logs, Consumer<PartitionLog> step) {
         try (WorkerPool pool = tasks.pool("log-closing", threads)) {
             for (PartitionLog each : logs) {
-                pool.execute(() -> closing(each, step));
+                pool.execute(() -> runStep(each, step));
             }
         }
     }
 
-    private void closing(PartitionLog each, Consumer<PartitionLog> step) {
+    private void runStep(PartitionLog each, Consumer<PartitionLog> step) {
         try {
             step.accept(each);
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {

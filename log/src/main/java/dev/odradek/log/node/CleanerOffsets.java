@@ -47,20 +47,25 @@ final class CleanerOffsets implements CleanerCheckpoints {
                 found.putAll(directory.read(OffsetCheckpoint.CLEANER));
             } catch (IOException e) {
                 log.warn(
-                        "Failed to read {}; the logs in this directory will be cleaned from" + " their start: {}", directory.path().resolve(OffsetCheckpoint.CLEANER.fileName()), e.toString());
+                        "Failed to read {}; the logs in this directory will be cleaned from"
+                                + " their start: {}",
+                        directory.path().resolve(OffsetCheckpoint.CLEANER.fileName()),
+                        e.toString());
             }
-            found.entrySet().removeIf(entry -> !isOf(directory, entry.getKey(), entry.getValue()));
+            found.entrySet()
+                    .removeIf(entry -> !isValidEntry(directory, entry.getKey(), entry.getValue()));
             offsets.put(directory, found);
         }
     }
 
-    private boolean isOf(LogDirectory directory, TopicPartition partition, long offset) {
-        return isOf(directory, logs.apply(partition), offset)
-                || isOf(directory, futures.apply(partition), offset);
+    private boolean isValidEntry(LogDirectory directory, TopicPartition partition, long offset) {
+        return isValidEntry(directory, logs.apply(partition), offset)
+                || isValidEntry(directory, futures.apply(partition), offset);
     }
 
-    private static boolean isOf(LogDirectory directory, @Nullable PartitionLog found, long offset) {
-        return found != null && directory.holds(found) && offset <= found.logEndOffset();
+    private static boolean isValidEntry(
+            LogDirectory directory, @Nullable PartitionLog found, long offset) {
+        return found != null && directory.contains(found) && offset <= found.logEndOffset();
     }
 
     @Override
@@ -77,12 +82,13 @@ final class CleanerOffsets implements CleanerCheckpoints {
     /// Returns the offset checkpointed in one directory, or null if it has no entry for the
     /// partition.
     synchronized @Nullable Long cleanedUpTo(LogDirectory directory, TopicPartition partition) {
-        return in(directory).get(partition);
+        return offsetsIn(directory).get(partition);
     }
 
     @Override
-    public void cleaned(CleanableLog cleaned, LogSnapshot seen, long offset) throws IOException {
-        LogDirectory directory = putIfCurrent(cleaned, seen, offset);
+    public void cleaned(CleanableLog cleaned, LogSnapshot snapshot, long offset)
+            throws IOException {
+        LogDirectory directory = putIfCurrent(cleaned, snapshot, offset);
         if (directory != null) {
             write(directory);
         }
@@ -90,12 +96,12 @@ final class CleanerOffsets implements CleanerCheckpoints {
 
     /// @return the log's directory, or null if the log has changed since the snapshot
     private synchronized @Nullable LogDirectory putIfCurrent(
-            CleanableLog cleaned, LogSnapshot seen, long offset) {
+            CleanableLog cleaned, LogSnapshot snapshot, long offset) {
         PartitionLog found = logs.apply(cleaned.topicPartition());
-        if (found != null && cleaned.isStillAs(seen)) {
+        if (found != null && cleaned.isUnchangedSince(snapshot)) {
             for (LogDirectory directory : directories) {
-                if (directory.holds(found)) {
-                    in(directory).put(cleaned.topicPartition(), offset);
+                if (directory.contains(found)) {
+                    offsetsIn(directory).put(cleaned.topicPartition(), offset);
                     return directory;
                 }
             }
@@ -108,11 +114,11 @@ final class CleanerOffsets implements CleanerCheckpoints {
     void truncated(LogDirectory directory, TopicPartition partition, long offset)
             throws IOException {
         synchronized (this) {
-            Long before = in(directory).get(partition);
+            Long before = offsetsIn(directory).get(partition);
             if (before == null || before <= offset) {
                 return;
             }
-            in(directory).put(partition, offset);
+            offsetsIn(directory).put(partition, offset);
         }
         write(directory);
     }
@@ -121,7 +127,7 @@ final class CleanerOffsets implements CleanerCheckpoints {
     /// original, so that its offset gaps are attributed to compaction.
     void copied(PartitionLog original, LogDirectory to, long offset) throws IOException {
         synchronized (this) {
-            in(to).put(original.topicPartition(), offset);
+            offsetsIn(to).put(original.topicPartition(), offset);
         }
         write(to);
     }
@@ -137,7 +143,7 @@ final class CleanerOffsets implements CleanerCheckpoints {
     /// Removes the checkpoint of a log or future log that is no longer in `directory`.
     void removed(LogDirectory directory, TopicPartition partition) {
         synchronized (this) {
-            if (in(directory).remove(partition) == null) {
+            if (offsetsIn(directory).remove(partition) == null) {
                 return;
             }
         }
@@ -147,7 +153,9 @@ final class CleanerOffsets implements CleanerCheckpoints {
             // The stale offset is harmless: it is either beyond the new log's end offset, or it
             // leaves some records uncleaned.
             log.warn(
-                    "Failed to write {}: {}", directory.path().resolve(OffsetCheckpoint.CLEANER.fileName()), e.toString());
+                    "Failed to write {}: {}",
+                    directory.path().resolve(OffsetCheckpoint.CLEANER.fileName()),
+                    e.toString());
         }
     }
 
@@ -156,10 +164,10 @@ final class CleanerOffsets implements CleanerCheckpoints {
     }
 
     private synchronized Map<TopicPartition, Long> copyOf(LogDirectory directory) {
-        return new HashMap<>(in(directory));
+        return new HashMap<>(offsetsIn(directory));
     }
 
-    private Map<TopicPartition, Long> in(LogDirectory directory) {
+    private Map<TopicPartition, Long> offsetsIn(LogDirectory directory) {
         return Objects.requireNonNull(offsets.get(directory));
     }
 }

@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: any. The sets of online and cordoned directories may change between calls.
 final class DirectoryPlacement {
-    private static final int WISHES_MAX = 10_000;
+    private static final int MAX_PREFERRED_DIRECTORIES = 10_000;
 
     private final List<LogDirectory> directories;
     private final List<Path> configured;
     private volatile Set<Path> cordoned = Set.of();
     // The preferred directories of logs that do not exist yet. Bounded, because a client can name
     // arbitrary partitions.
-    private final Map<TopicPartition, Path> wishes = new ConcurrentHashMap<>();
+    private final Map<TopicPartition, Path> preferredDirectories = new ConcurrentHashMap<>();
 
     /// @param directories the directories that could be opened
     /// @param configured all configured directories
@@ -68,9 +68,9 @@ final class DirectoryPlacement {
     }
 
     /// Returns the directory that contains the log, whether it is online or not.
-    @Nullable LogDirectory holding(PartitionLog log) {
+    @Nullable LogDirectory directoryOf(PartitionLog log) {
         for (LogDirectory directory : directories) {
-            if (directory.holds(log)) {
+            if (directory.contains(log)) {
                 return directory;
             }
         }
@@ -78,7 +78,7 @@ final class DirectoryPlacement {
     }
 
     /// Whether `id` belongs to a directory other than `directory`.
-    boolean isOfAnother(LogDirectory directory, Uuid id) {
+    boolean belongsToAnother(LogDirectory directory, Uuid id) {
         return directories.stream()
                 .anyMatch(each -> !each.equals(directory) && id.equals(each.id()));
     }
@@ -87,7 +87,7 @@ final class DirectoryPlacement {
     /// ReplicaManager.alterReplicaLogDirs, LogManager.isLogDirOnline.
     ///
     /// @return the error, or NONE if the destination is valid
-    ErrorCode refusal(String destination) {
+    ErrorCode validateDestination(String destination) {
         boolean known =
                 configured.stream()
                         .anyMatch(each -> each.toAbsolutePath().toString().equals(destination));
@@ -103,14 +103,15 @@ final class DirectoryPlacement {
 
     /// Records the preferred directory of a log, in case the log is created later.
     void prefer(TopicPartition partition, Path destination) {
-        if (wishes.size() < WISHES_MAX || wishes.containsKey(partition)) {
-            wishes.put(partition, destination);
+        if (preferredDirectories.size() < MAX_PREFERRED_DIRECTORIES
+                || preferredDirectories.containsKey(partition)) {
+            preferredDirectories.put(partition, destination);
         }
     }
 
     /// Removes the preferred directory of a log.
-    void forget(TopicPartition partition) {
-        wishes.remove(partition);
+    void removePreference(TopicPartition partition) {
+        preferredDirectories.remove(partition);
     }
 
     /// Chooses the directory for a new log, and consumes its preferred directory, if any.
@@ -119,7 +120,7 @@ final class DirectoryPlacement {
     ///   that has no directory yet
     /// @param logs the existing logs
     /// @param pending the number of logs that are still being created in a directory
-    /// @param responds whether a directory can take a new log without delay
+    /// @param isResponsive whether a directory can take a new log without delay
     /// @return the preferred directory if it is online; otherwise the assigned one; otherwise the
     ///   one with the fewest logs, preferring responsive directories
     /// @throws LogFailureException if the replica may be in an offline directory, in which case it
@@ -129,9 +130,9 @@ final class DirectoryPlacement {
             @Nullable Uuid assigned,
             Collection<PartitionLog> logs,
             ToIntFunction<LogDirectory> pending,
-            Predicate<LogDirectory> responds) {
-        Path wish = wishes.remove(partition);
-        LogDirectory preferred = wish == null ? null : online(wish);
+            Predicate<LogDirectory> isResponsive) {
+        Path preferredPath = preferredDirectories.remove(partition);
+        LogDirectory preferred = preferredPath == null ? null : online(preferredPath);
         if (preferred != null) {
             return preferred;
         }
@@ -145,22 +146,25 @@ final class DirectoryPlacement {
             if (offlineCount() > 0) {
                 throw new LogFailureException(
                         directories.getFirst().path(),
-                        "cannot create the log here, because the replica may be in another log" + " directory that is offline",
+                        "cannot create the log here, because the replica may be in another log"
+                                + " directory that is offline",
                         null);
             }
         }
         if (online.isEmpty()) {
             throw new LogFailureException(
-                    directories.getFirst().path(), "cannot create the log, because all log directories are offline", null);
+                    directories.getFirst().path(),
+                    "cannot create the log, because all log directories are offline",
+                    null);
         }
-        return fewest(online, logs, pending, responds);
+        return leastLoaded(online, logs, pending, isResponsive);
     }
 
-    private LogDirectory fewest(
+    private LogDirectory leastLoaded(
             List<LogDirectory> online,
             Collection<PartitionLog> logs,
             ToIntFunction<LogDirectory> pending,
-            Predicate<LogDirectory> responds) {
+            Predicate<LogDirectory> isResponsive) {
         List<LogDirectory> open =
                 online.stream().filter(each -> !cordoned.contains(each.path())).toList();
         // The controller places no replicas on a node whose directories are all cordoned, but its
@@ -180,7 +184,7 @@ final class DirectoryPlacement {
         var byCount = new ArrayList<>(candidates);
         byCount.sort(Comparator.comparingInt(each -> counts.getOrDefault(each.path(), 0)));
         for (LogDirectory directory : byCount) {
-            if (responds.test(directory)) {
+            if (isResponsive.test(directory)) {
                 return directory;
             }
         }

@@ -78,32 +78,32 @@ final class DirectoryWorkers implements LogScheduler, AutoCloseable {
 
     @Override
     public void run(Runnable task) {
-        timers.later(background, 0, task);
+        timers.schedule(background, 0, task);
     }
 
     @Override
-    public void later(long delayMs, Runnable task) {
-        timers.later(background, delayMs, task);
+    public void schedule(long delayMs, Runnable task) {
+        timers.schedule(background, delayMs, task);
     }
 
     @Override
     public void awaitedFlush(long delayMs, Runnable flush) {
-        timers.later(flushers, delayMs, flush);
+        timers.schedule(flushers, delayMs, flush);
     }
 
     /// Runs `task` repeatedly, with `intervalMs` between the end of one run and the start of the
     /// next.
     ///
     /// @param intervalMs `Long.MAX_VALUE` disables the task
-    void every(long initialDelayMs, long intervalMs, Runnable task) {
+    void scheduleWithFixedDelay(long initialDelayMs, long intervalMs, Runnable task) {
         if (intervalMs != Long.MAX_VALUE) {
-            later(
+            schedule(
                     Math.max(1, initialDelayMs),
                     () -> {
                         try {
                             task.run();
                         } finally {
-                            every(intervalMs, intervalMs, task);
+                            scheduleWithFixedDelay(intervalMs, intervalMs, task);
                         }
                     });
         }
@@ -115,7 +115,7 @@ final class DirectoryWorkers implements LogScheduler, AutoCloseable {
     }
 
     @Override
-    public void wrote(PartitionLog log) {
+    public void onUnflushedData(PartitionLog log) {
         synchronized (this) {
             written.add(log);
             hasWritten = true;
@@ -123,8 +123,8 @@ final class DirectoryWorkers implements LogScheduler, AutoCloseable {
         onWritten.run();
     }
 
-    /// Sets the listener that runs after each [#wrote], on the writing thread.
-    void whenWritten(Runnable listener) {
+    /// Sets the listener that runs after each [#onUnflushedData], on the writing thread.
+    void setWriteListener(Runnable listener) {
         onWritten = listener;
     }
 
@@ -134,7 +134,7 @@ final class DirectoryWorkers implements LogScheduler, AutoCloseable {
     }
 
     /// Sets the predicate that reports whether flushes lag too far behind appends.
-    void whenBehind(BooleanSupplier test) {
+    void setBacklogCheck(BooleanSupplier test) {
         behind = test;
     }
 

@@ -71,15 +71,15 @@ final class FutureLogs {
     private void pauseCleaning(TopicPartition partition, boolean paused) {
         PartitionLog current = logs.get(partition);
         if (current != null) {
-            current.upkeep().pauseCleaning(paused);
+            current.maintenance().pauseCleaning(paused);
         }
     }
 
     /// Returns the future logs in a directory.
-    List<FutureLog> in(LogDirectory directory) {
+    List<FutureLog> inDirectory(LogDirectory directory) {
         List<FutureLog> found = new ArrayList<>();
         for (PartitionLog future : futures.values()) {
-            if (directory.holds(future)) {
+            if (directory.contains(future)) {
                 PartitionLog current = logs.get(future.topicPartition());
                 long end = future.logEndOffset();
                 found.add(
@@ -99,9 +99,9 @@ final class FutureLogs {
     PartitionLog create(PartitionLog original, LogDirectory to, CleanerOffsets cleaned)
             throws IOException {
         TopicPartition partition = original.topicPartition();
-        Path path = to.path().resolve(renames.unique(partition, Purpose.FUTURE));
-        boolean made = false;
-        original.upkeep().pauseCleaning(true);
+        Path path = to.path().resolve(renames.uniqueName(partition, Purpose.FUTURE));
+        boolean created = false;
+        original.maintenance().pauseCleaning(true);
         try {
             if (original.config().compaction().enabled()
                     || cleaned.cleanedUpTo(partition) != null) {
@@ -111,11 +111,11 @@ final class FutureLogs {
                     loading.create(
                             to, path, partition, original.topicId(), config(original.config()));
             futures.put(partition, future);
-            made = true;
+            created = true;
             return future;
         } finally {
-            if (!made) {
-                original.upkeep().pauseCleaning(false);
+            if (!created) {
+                original.maintenance().pauseCleaning(false);
                 // The next startup must not mistake the partial directory for a future log.
                 renames.deleteTree(path);
             }
@@ -144,54 +144,62 @@ final class FutureLogs {
             return null;
         }
         pauseCleaning(partition, false);
-        return renames.setAside(dropped, purpose);
+        return renames.closeAndRename(dropped, purpose);
     }
 
     /// Abandons a future log and schedules deletion of its files.
-    void delete(TopicPartition partition, LogDirectory in, CleanerOffsets cleaned) {
+    void delete(TopicPartition partition, LogDirectory inDirectory, CleanerOffsets cleaned) {
         Path renamed = drop(partition, Purpose.DELETE);
         if (renamed != null) {
-            cleaned.removed(in, partition);
+            cleaned.removed(inDirectory, partition);
             renames.deleteLater(0, renamed);
         }
     }
 
     /// Promotes a future log to the current log of a partition that has none.
-    PartitionLog promote(PartitionLog future, LogDirectory in, LogConfig config)
+    PartitionLog promote(PartitionLog future, LogDirectory inDirectory, LogConfig config)
             throws IOException {
-        future.upkeep().close();
-        PartitionLog promoted = takeName(future, in, config, future.upkeep().summary());
-        promoted.upkeep().takeOver(future);
+        future.maintenance().close();
+        PartitionLog promoted =
+                renameAndReopen(future, inDirectory, config, future.maintenance().summary());
+        promoted.maintenance().copyStateFrom(future);
         promoted.highWatermark(future.highWatermark());
         logs.put(future.topicPartition(), promoted);
         // Remove the future log last: while it is registered, no empty log is created in its place.
         futures.remove(future.topicPartition(), future);
-        log.info("Promoted future log to {} in {}, completing an interrupted replica move", promoted, in.path());
+        log.info(
+                "Promoted future log to {} in {}, completing an interrupted replica move",
+                promoted,
+                inDirectory.path());
         return promoted;
     }
 
-    private PartitionLog takeName(
-            PartitionLog future, LogDirectory in, LogConfig config, @Nullable LogSummary summary)
+    private PartitionLog renameAndReopen(
+            PartitionLog future,
+            LogDirectory inDirectory,
+            LogConfig config,
+            @Nullable LogSummary summary)
             throws IOException {
-        Path name = in.path().resolve(PartitionDirectoryName.name(future.topicPartition()));
+        Path name =
+                inDirectory.path().resolve(PartitionDirectoryName.name(future.topicPartition()));
         if (environment.disk().exists(future.directory())) {
             renames.rename(future.directory(), name);
         }
         forgetHandles(name);
-        return loading.reopen(in, name, future, config, Trust.CLEAN_STOP, summary);
+        return loading.reopen(inDirectory, name, future, config, Trust.CLEAN_STOP, summary);
     }
 
     /// Drops cached file handles under this directory, which may belong to an earlier log of the
     /// same name.
     private void forgetHandles(Path directory) throws IOException {
         for (String name : environment.disk().list(directory)) {
-            environment.handles().forget(directory.resolve(name));
+            environment.handles().invalidate(directory.resolve(name));
         }
     }
 
     /// Replaces a log with its future log. Appends are blocked meanwhile.
     ///
-    /// @param rest copies the remaining records once the source log is frozen
+    /// @param copyRemainder copies the remaining records once the source log is frozen
     /// @param beforeRename writes the state that a restart during the renames needs
     /// @return the new current log: the future log, or the reopened source log if the rename failed
     /// @throws LogFailureException if the swap failed; either the source log is unchanged or its
@@ -201,30 +209,33 @@ final class FutureLogs {
             LogDirectory from,
             PartitionLog future,
             LogDirectory to,
-            Runnable rest,
+            Runnable copyRemainder,
             Runnable beforeRename) {
         LogSummary summary;
         boolean ready = false;
-        original.upkeep().freeze(true);
+        original.maintenance().freeze(true);
         try {
-            rest.run();
+            copyRemainder.run();
             if (future.logStartOffset() > original.logStartOffset()) {
                 throw new LogFailureException(
-                        future.directory(), "the future log starts after the log start offset of the source" + " log", null);
+                        future.directory(),
+                        "the future log starts after the log start offset of the source" + " log",
+                        null);
             }
             future.highWatermark(original.highWatermark());
             future.deleteRecordsBefore(original.logStartOffset());
-            future.upkeep().takeOver(original);
+            future.maintenance().copyStateFrom(original);
             beforeRename.run();
-            future.upkeep().close();
-            summary = future.upkeep().summary();
+            future.maintenance().close();
+            summary = future.maintenance().summary();
             ready = true;
         } catch (IOException e) {
-            to.met("failed to inspect " + future.directory(), e);
-            throw new LogFailureException(future.directory(), "failed to inspect the future log", e);
+            to.handleIoError("failed to inspect " + future.directory(), e);
+            throw new LogFailureException(
+                    future.directory(), "failed to inspect the future log", e);
         } finally {
             if (!ready) {
-                original.upkeep().freeze(false);
+                original.maintenance().freeze(false);
             }
         }
         return rename(original, from, future, to, summary);
@@ -238,37 +249,42 @@ final class FutureLogs {
             @Nullable LogSummary summary) {
         TopicPartition partition = original.topicPartition();
         Path old = original.directory();
-        Path aside = old.resolveSibling(renames.unique(partition, Purpose.DELETE));
-        LogDirectory struck = from;
+        Path deleteDirectory = old.resolveSibling(renames.uniqueName(partition, Purpose.DELETE));
+        LogDirectory blamedDirectory = from;
         // From here on, reads find no file and wait for the replacement log.
-        original.upkeep().abandon();
+        original.maintenance().abandon();
         try {
-            renames.rename(old, aside);
-            struck = to;
-            PartitionLog swapped = takeName(future, to, original.config(), summary);
-            put(swapped, original);
-            renames.deleteLater(original.config().retention().fileDeleteDelayMs(), aside);
+            renames.rename(old, deleteDirectory);
+            blamedDirectory = to;
+            PartitionLog swapped = renameAndReopen(future, to, original.config(), summary);
+            install(swapped, original);
+            renames.deleteLater(original.config().retention().fileDeleteDelayMs(), deleteDirectory);
             return swapped;
         } catch (IOException e) {
             log.error(
-                    "Failed to replace {} in {} with its future log in {}; rolling back the" + " move: {}", partition, from.path(), to.path(), e.toString());
-            struck.met("failed to move a replica to another log directory", e);
-            return undo(original, from, aside, future, to);
+                    "Failed to replace {} in {} with its future log in {}; rolling back the"
+                            + " move: {}",
+                    partition,
+                    from.path(),
+                    to.path(),
+                    e.toString());
+            blamedDirectory.handleIoError("failed to move a replica to another log directory", e);
+            return rollBack(original, from, deleteDirectory, future, to);
         }
     }
 
-    private void put(PartitionLog opened, PartitionLog original) {
+    private void install(PartitionLog opened, PartitionLog original) {
         TopicPartition partition = original.topicPartition();
-        opened.upkeep().takeOver(original);
+        opened.maintenance().copyStateFrom(original);
         opened.highWatermark(original.highWatermark());
         futures.remove(partition);
         logs.put(partition, opened);
     }
 
-    private PartitionLog undo(
+    private PartitionLog rollBack(
             PartitionLog original,
             LogDirectory from,
-            Path aside,
+            Path deleteDirectory,
             PartitionLog future,
             LogDirectory to) {
         TopicPartition partition = original.topicPartition();
@@ -278,21 +294,21 @@ final class FutureLogs {
                 renames.rename(name, future.directory());
             }
         } catch (IOException e) {
-            to.met("failed to roll back a replica move", e);
+            to.handleIoError("failed to roll back a replica move", e);
         }
         Path old = original.directory();
         try {
-            if (environment.disk().exists(aside)) {
-                renames.rename(aside, old);
+            if (environment.disk().exists(deleteDirectory)) {
+                renames.rename(deleteDirectory, old);
             }
             forgetHandles(old);
             PartitionLog reopened =
                     loading.reopen(from, old, original, original.config(), Trust.PAGE_CACHE, null);
             // Flush, because the reopened log does not know which of its records were waiting for a
             // flush.
-            reopened.upkeep().flush();
-            put(reopened, original);
-            giveUp(future);
+            reopened.maintenance().flush();
+            install(reopened, original);
+            discard(future);
             return reopened;
         } catch (IOException | LogFailureException e) {
             // Fail the directory for any error: the log is closed, so the directory must not be
@@ -303,12 +319,15 @@ final class FutureLogs {
     }
 
     /// Deletes the remains of a future log whose swap failed.
-    private void giveUp(PartitionLog future) {
+    private void discard(PartitionLog future) {
         try {
-            Path dropped = renames.setAside(future, Purpose.DELETE);
+            Path dropped = renames.closeAndRename(future, Purpose.DELETE);
             renames.deleteLater(0, dropped);
         } catch (LogFailureException e) {
-            log.warn("Failed to delete a future log; the next startup will find it and retry the" + " move: {}", e.toString());
+            log.warn(
+                    "Failed to delete a future log; the next startup will find it and retry the"
+                            + " move: {}",
+                    e.toString());
         }
     }
 }

@@ -32,25 +32,25 @@ final class GroupFlush {
 
     private final Disk disk;
     private final FileSystemFlush fileSystem;
-    private final Walk walk;
-    private final Map<PartitionLog, PendingFlush> begun = new ConcurrentHashMap<>();
+    private final StepRunner runner;
+    private final Map<PartitionLog, PendingFlush> pending = new ConcurrentHashMap<>();
 
     /// Applies a step to each of many logs.
     @FunctionalInterface
-    interface Walk {
+    interface StepRunner {
         /// Returns when the step has run for all logs.
         void forEach(Collection<PartitionLog> logs, Consumer<PartitionLog> step);
     }
 
     private interface Step {
-        void take(PartitionLog log) throws IOException;
+        void apply(PartitionLog log) throws IOException;
     }
 
     /// @param fileSystem the file system that holds the logs
-    GroupFlush(Disk disk, FileSystemFlush fileSystem, Walk walk) {
+    GroupFlush(Disk disk, FileSystemFlush fileSystem, StepRunner runner) {
         this.disk = disk;
         this.fileSystem = fileSystem;
-        this.walk = walk;
+        this.runner = runner;
     }
 
     /// Flushes the logs up to their current end. May be called only once.
@@ -59,36 +59,37 @@ final class GroupFlush {
     ///   individually
     /// @throws IOException if some accompanying data could not be written; to be handled like false
     boolean flush(Collection<PartitionLog> logs) throws IOException {
-        takeAll(logs, this::begin);
+        applyToAll(logs, this::begin);
         if (!fileSystem.flush()) {
             return false;
         }
         List<PartitionLog> withEpochs = logs.stream().filter(this::hasEpochs).toList();
         if (!withEpochs.isEmpty()) {
-            takeAll(withEpochs, each -> Objects.requireNonNull(begun.get(each)).commitEpochs());
+            applyToAll(
+                    withEpochs, each -> Objects.requireNonNull(pending.get(each)).commitEpochs());
             if (!fileSystem.flush()) {
                 // Only the renames have happened since the first flush, so syncing the directories
                 // is enough.
-                takeAll(withEpochs, each -> disk.syncDirectory(each.directory()));
+                applyToAll(withEpochs, each -> disk.syncDirectory(each.directory()));
             }
         }
-        begun.values().forEach(PendingFlush::complete);
+        pending.values().forEach(PendingFlush::complete);
         return true;
     }
 
     private boolean hasEpochs(PartitionLog log) {
-        PendingFlush flush = begun.get(log);
+        PendingFlush flush = pending.get(log);
         return flush != null && flush.hasEpochs();
     }
 
-    private void takeAll(Collection<PartitionLog> logs, Step step) throws IOException {
+    private void applyToAll(Collection<PartitionLog> logs, Step step) throws IOException {
         var done = new AtomicInteger();
         var failure = new AtomicReference<@Nullable IOException>();
-        walk.forEach(
+        runner.forEach(
                 logs,
                 each -> {
                     try {
-                        step.take(each);
+                        step.apply(each);
                         done.incrementAndGet();
                     } catch (IOException e) {
                         failure.compareAndSet(null, e);
@@ -104,18 +105,18 @@ final class GroupFlush {
     }
 
     private void begin(PartitionLog each) throws IOException {
-        if (each.upkeep().holdsUnflushedOfEarlier()) {
+        if (each.maintenance().hasUnflushedFromEarlierProcess()) {
             // A writeback failure from before this process started can only be detected on the
             // log's own files.
             try {
-                each.upkeep().flush();
+                each.maintenance().flush();
             } catch (LogFailureException e) {
                 throw new IOException(e.getMessage(), e);
             }
         }
-        PendingFlush flush = each.upkeep().beginFlush();
+        PendingFlush flush = each.maintenance().beginFlush();
         if (flush != null) {
-            begun.put(each, flush);
+            pending.put(each, flush);
         }
     }
 }

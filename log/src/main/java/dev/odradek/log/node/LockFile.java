@@ -18,14 +18,17 @@ public final class LockFile {
     /// @param setting the setting that names the directory, such as `log.dirs`
     /// @throws LogDirectoryException if another process holds the lock, or the file cannot be
     ///   locked
-    public static DirectoryLock take(Disk disk, Path directory, String setting) {
+    public static DirectoryLock acquire(Disk disk, Path directory, String setting) {
         DirectoryLock lock;
         try {
             lock = disk.tryLock(directory.resolve(NAME));
         } catch (IOException e) {
             throw new LogDirectoryException(
                     directory,
-                    "failed to acquire the lock (" + e + "); check the permissions and the disk, or change " + setting,
+                    "failed to acquire the lock ("
+                            + e
+                            + "); check the permissions and the disk, or change "
+                            + setting,
                     e);
         }
         if (lock == null) {

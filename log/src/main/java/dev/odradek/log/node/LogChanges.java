@@ -43,7 +43,7 @@ public final class LogChanges {
     private final Map<LogDirectory, TimedWorker> workers = new LinkedHashMap<>();
     // The worker for partitions with a replica move. Their changes touch two directories and must
     // block neither.
-    private final TimedWorker ofMoves;
+    private final TimedWorker moveWorker;
     private final Map<LogDirectory, Long> respondedMs = new LinkedHashMap<>();
     // The last unfinished change of each partition.
     private final Map<TopicPartition, Change> pending = new ConcurrentHashMap<>();
@@ -63,7 +63,7 @@ public final class LogChanges {
                     directory,
                     new TimedWorker(tasks.pool("log-change", 1), directory.health()::isStalled));
         }
-        this.ofMoves = new TimedWorker(tasks.pool("log-change", 1), () -> false);
+        this.moveWorker = new TimedWorker(tasks.pool("log-change", 1), () -> false);
     }
 
     /// Whether a change to the partition's log is unfinished.
@@ -90,7 +90,11 @@ public final class LogChanges {
         }
         LogDirectory directory =
                 placement.choose(
-                        partition, directoryId, logs.all(), this::pendingCreations, this::responds);
+                        partition,
+                        directoryId,
+                        logs.all(),
+                        this::pendingCreations,
+                        this::isResponsive);
         pendingCreations.merge(directory, 1, Integer::sum);
         var creation =
                 new Change(
@@ -114,7 +118,7 @@ public final class LogChanges {
 
     /// Probes the directory, to detect a stall that no other call has hit yet. A creation that ran
     /// into the stall could no longer be placed elsewhere.
-    private boolean responds(LogDirectory directory) {
+    private boolean isResponsive(LogDirectory directory) {
         TimedWorker worker = worker(directory);
         if (worker.isBlocked()) {
             return false;
@@ -151,9 +155,9 @@ public final class LogChanges {
         runAll(partitions, "delete", logs::delete);
     }
 
-    /// Marks logs as stray as [LogDirectories#setAside] does, and logs any failures.
-    public void setAside(Collection<TopicPartition> partitions) {
-        runAll(partitions, "rename", logs::setAside);
+    /// Marks logs as stray as [LogDirectories#markStray] does, and logs any failures.
+    public void markStray(Collection<TopicPartition> partitions) {
+        runAll(partitions, "rename", logs::markStray);
     }
 
     /// Runs the changes in one batch per directory and waits once per batch, because each change
@@ -182,7 +186,7 @@ public final class LogChanges {
                 var change = new Change(worker(partition), partition, logged);
                 batches.computeIfAbsent(change.worker, _ -> new ArrayList<>()).add(change);
             } else {
-                placement.forget(partition);
+                placement.removePreference(partition);
             }
         }
         batches.forEach((worker, batch) -> worker.run(() -> batch.forEach(Change::run)));
@@ -196,16 +200,16 @@ public final class LogChanges {
             return earlier.worker;
         }
         PartitionLog existing = logs.future(partition) == null ? logs.get(partition) : null;
-        LogDirectory directory = existing == null ? null : placement.holding(existing);
-        return directory == null ? ofMoves : worker(directory);
+        LogDirectory directory = existing == null ? null : placement.directoryOf(existing);
+        return directory == null ? moveWorker : worker(directory);
     }
 
     TimedWorker worker(LogDirectory directory) {
         return requireNonNull(workers.get(directory));
     }
 
-    TimedWorker ofMoves() {
-        return ofMoves;
+    TimedWorker moveWorker() {
+        return moveWorker;
     }
 
     /// A change, which is pending from its construction until it has run.

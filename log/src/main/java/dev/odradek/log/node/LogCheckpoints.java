@@ -34,15 +34,15 @@ final class LogCheckpoints {
     }
 
     void writeRecoveryPoints() {
-        inAll(this::writeRecoveryPoints);
+        forEachDirectory(this::writeRecoveryPoints);
     }
 
     void writeLogStarts() {
-        inAll(this::writeLogStarts);
+        forEachDirectory(this::writeLogStarts);
     }
 
     void writeHighWatermarks() {
-        inAll(this::writeHighWatermarks);
+        forEachDirectory(this::writeHighWatermarks);
     }
 
     /// Writes the recovery points. Offsets below the log start offset count as flushed, so the log
@@ -71,8 +71,8 @@ final class LogCheckpoints {
 
     /// Removes the checkpoint entries of an earlier log of the same name, before a new log is
     /// created.
-    void forgetEarlier(LogDirectory directory, TopicPartition partition) {
-        if (directory.remembers(partition)) {
+    void removeStaleEntries(LogDirectory directory, TopicPartition partition) {
+        if (directory.hasCheckpointEntry(partition)) {
             writeRecoveryPoints(directory);
             writeHighWatermarks(directory);
         }
@@ -80,7 +80,7 @@ final class LogCheckpoints {
 
     /// Applies `write` to all online directories. A failure is thrown after the other directories
     /// have been written.
-    private void inAll(Consumer<LogDirectory> write) {
+    private void forEachDirectory(Consumer<LogDirectory> write) {
         LogFailureException failed = null;
         for (LogDirectory directory : placement.online()) {
             try {
@@ -105,9 +105,9 @@ final class LogCheckpoints {
         try {
             directory.write(kind, () -> offsets(directory, offset, included));
         } catch (IOException e) {
-            String what = "failed to write " + kind.fileName();
-            directory.met(what, e);
-            throw new LogFailureException(directory.path(), what, e);
+            String message = "failed to write " + kind.fileName();
+            directory.handleIoError(message, e);
+            throw new LogFailureException(directory.path(), message, e);
         }
     }
 

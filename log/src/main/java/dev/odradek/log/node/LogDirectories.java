@@ -153,7 +153,7 @@ public final class LogDirectories {
     }
 
     /// Locks the directories and loads every log in them. Returns when all logs are ready. Nothing
-    /// is deleted before [#keepHouse].
+    /// is deleted before [#startMaintenance].
     ///
     /// @param random the source of jitter and unique names; may be used by several threads
     /// @param topicConfigs returns the config of a topic by name
@@ -184,8 +184,8 @@ public final class LogDirectories {
     /// Like [#open], but the logs are read-only until [#markInUse]. Until then the clean-shutdown
     /// markers stay in place, however the process exits.
     ///
-    /// @param known the directories already known to be unusable, with the reason; they start
-    ///   offline, like those that fail to open
+    /// @param knownUnusable the directories already known to be unusable, with the reason; they
+    ///   start offline, like those that fail to open
     /// @param locked the directories that the caller has already locked and will unlock
     /// @param flushes records flush latency
     public static LogDirectories load(
@@ -195,7 +195,7 @@ public final class LogDirectories {
             RandomGenerator random,
             LogDirectorySettings settings,
             Function<String, LogConfig> topicConfigs,
-            Map<Path, String> known,
+            Map<Path, String> knownUnusable,
             Set<Path> locked,
             Timer flushes) {
         var timers = new LogTimers(tasks);
@@ -205,7 +205,15 @@ public final class LogDirectories {
         boolean opened = false;
         try {
             Map<Path, String> unusable =
-                    take(clock, tasks, timers, handles.disk(), settings, known, locked, held);
+                    openDirectories(
+                            clock,
+                            tasks,
+                            timers,
+                            handles.disk(),
+                            settings,
+                            knownUnusable,
+                            locked,
+                            held);
             held.forEach(each -> handles.closeWith(each.path(), each.workers()::run));
             var loading = new LogLoading(environment, settings, topicConfigs);
             loading.load(tasks, held);
@@ -231,19 +239,19 @@ public final class LogDirectories {
     ///
     /// @param held receives the opened directories
     /// @return the unusable directories, with the reason
-    private static Map<Path, String> take(
+    private static Map<Path, String> openDirectories(
             Clock clock,
             Tasks tasks,
             LogTimers timers,
             Disk disk,
             LogDirectorySettings settings,
-            Map<Path, String> known,
+            Map<Path, String> knownUnusable,
             Set<Path> locked,
             List<LogDirectory> held) {
         Map<Path, String> unusable = new LinkedHashMap<>();
         LogDirectoryException last = null;
         for (Path path : settings.directories()) {
-            String reason = known.get(path);
+            String reason = knownUnusable.get(path);
             try {
                 if (reason == null) {
                     held.add(
@@ -258,7 +266,7 @@ public final class LogDirectories {
                 }
                 last = new LogDirectoryException(path, reason, null);
             } catch (LogDirectoryException e) {
-                if (!e.isOfDisk()) {
+                if (!e.isDiskFailure()) {
                     throw e;
                 }
                 last = e;
@@ -269,8 +277,11 @@ public final class LogDirectories {
             throw last;
         }
         unusable.values()
-                .forEach(
-                        reason -> log.error("Log directory is offline, continuing with the other" + " directories: {}", reason));
+                .forEach(reason ->
+                        log.error(
+                                "Log directory is offline, continuing with the other"
+                                        + " directories: {}",
+                                reason));
         return unusable;
     }
 
@@ -286,19 +297,19 @@ public final class LogDirectories {
 
     /// Sets the listener for directory failures, and notifies it immediately of the directories
     /// that are already offline.
-    public void listen(DirectoryListener told) {
+    public void setListener(DirectoryListener directoryListener) {
         List<OfflineDirectory> before;
         synchronized (this) {
-            listener = told;
+            listener = directoryListener;
             before = List.copyOf(offline);
         }
-        before.forEach(told::onOffline);
+        before.forEach(directoryListener::onOffline);
     }
 
     private void onFailure(LogDirectory directory, String reason) {
-        DirectoryListener told = listener;
-        if (told != null) {
-            told.onFailure(directory.path(), reason, placement.online().isEmpty());
+        DirectoryListener directoryListener = listener;
+        if (directoryListener != null) {
+            directoryListener.onFailure(directory.path(), reason, placement.online().isEmpty());
         }
         // Do not use a worker, because all of the directory's workers may be blocked.
         timers.queue().schedule(0, () -> goOffline(directory, reason));
@@ -308,8 +319,8 @@ public final class LogDirectories {
     private void goOffline(LogDirectory directory, String reason) {
         List<PartitionLog> lost;
         var copied = new ArrayList<TopicPartition>();
-        OfflineDirectory gone;
-        DirectoryListener told;
+        OfflineDirectory offlineDirectory;
+        DirectoryListener directoryListener;
         synchronized (this) {
             lost = new ArrayList<>(logsIn(directory));
             var partitions = new HashSet<TopicPartition>();
@@ -318,27 +329,28 @@ public final class LogDirectories {
                 logs.remove(each.topicPartition(), each);
                 moves.stop(each.topicPartition(), false);
             }
-            for (FutureLog each : futures.in(directory)) {
+            for (FutureLog each : futures.inDirectory(directory)) {
                 moves.stop(each.log().topicPartition(), false);
                 if (futures.forget(each.log())) {
                     copied.add(each.log().topicPartition());
                 }
                 lost.add(each.log());
             }
-            gone = new OfflineDirectory(directory.path(), directory.id(), reason, partitions);
-            offline.add(gone);
-            told = listener;
+            offlineDirectory =
+                    new OfflineDirectory(directory.path(), directory.id(), reason, partitions);
+            offline.add(offlineDirectory);
+            directoryListener = listener;
         }
-        if (told != null) {
-            told.onOffline(gone);
+        if (directoryListener != null) {
+            directoryListener.onOffline(offlineDirectory);
         }
         changes.worker(directory)
                 .submit(() -> {
                     directory.health().distrustPageCache();
-                    lost.forEach(each -> each.upkeep().abandon());
+                    lost.forEach(each -> each.maintenance().abandon());
                 });
         for (TopicPartition partition : copied) {
-            changes.ofMoves().submit(() -> futures.resumeCleaning(partition));
+            changes.moveWorker().submit(() -> futures.resumeCleaning(partition));
         }
     }
 
@@ -416,10 +428,10 @@ public final class LogDirectories {
     /// Starts retention, periodic flushes and checkpoints, and pending deletions. Call this once,
     /// after every log has its topic config: the broker defaults could delete records that a topic
     /// must keep.
-    public void keepHouse() {
+    public void startMaintenance() {
         for (LogDirectory directory : directories) {
             writeBack(directory.path()).start();
-            new DirectoryUpkeep(directory, all(), checkpoints).start(settings);
+            new DirectoryMaintenance(directory, all(), checkpoints).start(settings);
             for (Path path : loading.dropped(directory)) {
                 renames.deleteLater(settings.initialDelayMs(), path);
             }
@@ -429,8 +441,8 @@ public final class LogDirectories {
     private List<CleanableLog> compactedLogs() {
         var compacted = new ArrayList<CleanableLog>();
         for (PartitionLog each : logs.values()) {
-            if (each.config().compaction().enabled() && !each.upkeep().isCleaningPaused()) {
-                compacted.add(each.upkeep().cleanable());
+            if (each.config().compaction().enabled() && !each.maintenance().isCleaningPaused()) {
+                compacted.add(each.maintenance().cleanable());
             }
         }
         return compacted;
@@ -526,7 +538,7 @@ public final class LogDirectories {
             LogDirectory directory, TopicPartition partition, Uuid topicId, LogConfig config) {
         Path path = directory.path().resolve(PartitionDirectoryName.name(partition));
         try (var _ = lock(partition)) {
-            checkpoints.forgetEarlier(directory, partition);
+            checkpoints.removeStaleEntries(directory, partition);
             PartitionLog created = loading.create(directory, path, partition, topicId, config);
             synchronized (this) {
                 // Register under the monitor, so that a directory that goes offline does not miss
@@ -536,7 +548,7 @@ public final class LogDirectories {
                     return created;
                 }
             }
-            created.upkeep().abandon();
+            created.maintenance().abandon();
             if (created.logEndOffset() == 0) {
                 // The replica may now be created elsewhere, and the next startup must not find it
                 // twice.
@@ -544,7 +556,7 @@ public final class LogDirectories {
             }
             throw new LogFailureException(path, "the log directory has failed", null);
         } catch (IOException e) {
-            directory.met("failed to create " + path, e);
+            directory.handleIoError("failed to create " + path, e);
             throw new LogFailureException(path, "failed to create the log", e);
         }
     }
@@ -556,13 +568,13 @@ public final class LogDirectories {
     /// @return false if the partition has no log
     public boolean delete(TopicPartition partition) {
         try (var _ = lock(partition)) {
-            placement.forget(partition);
-            moves.giveUp(partition, true);
+            placement.removePreference(partition);
+            moves.cancel(partition, true);
             PartitionLog dropped = logs.remove(partition);
             if (dropped == null) {
                 return false;
             }
-            Path renamed = renames.setAside(dropped, Purpose.DELETE);
+            Path renamed = renames.closeAndRename(dropped, Purpose.DELETE);
             cleanerOffsets.removed(partition);
             renames.deleteLater(dropped.config().retention().fileDeleteDelayMs(), renamed);
             return true;
@@ -573,16 +585,20 @@ public final class LogDirectories {
     /// name.
     ///
     /// @return false if the partition has no log
-    public boolean setAside(TopicPartition partition) {
+    public boolean markStray(TopicPartition partition) {
         try (var _ = lock(partition)) {
             PartitionLog stray = logs.remove(partition);
             if (stray == null) {
                 return false;
             }
-            moves.giveUp(partition, true);
-            Path renamed = renames.setAside(stray, Purpose.STRAY);
+            moves.cancel(partition, true);
+            Path renamed = renames.closeAndRename(stray, Purpose.STRAY);
             cleanerOffsets.removed(partition);
-            log.warn("Found stray log {}, which belongs to no topic of this cluster; renamed it" + " to {}", partition, renamed);
+            log.warn(
+                    "Found stray log {}, which belongs to no topic of this cluster; renamed it"
+                            + " to {}",
+                    partition,
+                    renamed);
             return true;
         }
     }
@@ -612,9 +628,9 @@ public final class LogDirectories {
                             space.totalBytes(),
                             space.usableBytes(),
                             failure == null
-                                    ? shown.stream().filter(directory::holds).toList()
+                                    ? shown.stream().filter(directory::contains).toList()
                                     : List.of(),
-                            failure == null ? futures.in(directory) : List.of()));
+                            failure == null ? futures.inDirectory(directory) : List.of()));
         }
         unusable.forEach((path, reason) ->
                 views.add(
@@ -628,13 +644,13 @@ public final class LogDirectories {
     }
 
     private List<PartitionLog> logsIn(LogDirectory directory) {
-        return logs.values().stream().filter(directory::holds).toList();
+        return logs.values().stream().filter(directory::contains).toList();
     }
 
     /// Returns the logs and future logs in a directory.
     private List<PartitionLog> allIn(LogDirectory directory) {
         return Stream.concat(logs.values().stream(), futures.all().stream())
-                .filter(directory::holds)
+                .filter(directory::contains)
                 .toList();
     }
 
@@ -659,15 +675,15 @@ public final class LogDirectories {
     ///
     /// @return null if the directory has no ID
     public @Nullable Uuid directoryIdOf(PartitionLog of) {
-        LogDirectory directory = placement.holding(of);
+        LogDirectory directory = placement.directoryOf(of);
         return directory == null ? null : directory.id();
     }
 
     /// Records the broker epoch asynchronously. After a crash of only this process, the next one
     /// can then report to the controller that it has lost no data.
-    public void registered(long brokerEpoch) {
+    public void recordBrokerEpoch(long brokerEpoch) {
         for (LogDirectory directory : placement.online()) {
-            directory.workers().run(() -> directory.noteEpoch(brokerEpoch));
+            directory.workers().run(() -> directory.recordBrokerEpoch(brokerEpoch));
         }
     }
 
@@ -675,13 +691,13 @@ public final class LogDirectories {
     ///
     /// @return -1 unless all directories have the same epoch and have lost no data
     public long previousBrokerEpoch() {
-        OptionalLong first = directories.getFirst().brokerEpochAtStop();
+        OptionalLong first = directories.getFirst().brokerEpochAtShutdown();
         boolean all =
                 offlineCount() == 0
                         && directories.stream()
                                 .allMatch(d ->
                                         d.trust() != Trust.FLUSHED
-                                                && d.brokerEpochAtStop().equals(first));
+                                                && d.brokerEpochAtShutdown().equals(first));
         return all ? first.orElse(-1) : -1;
     }
 
@@ -692,7 +708,7 @@ public final class LogDirectories {
     /// @param brokerEpoch the epoch for the marker, or -1 if the broker never registered, which
     ///   keeps each directory's previous epoch
     public void close(long brokerEpoch) {
-        end(directory -> closeCleanly(directory, brokerEpoch));
+        shutDown(directory -> closeCleanly(directory, brokerEpoch));
     }
 
     private void closeCleanly(LogDirectory directory, long brokerEpoch) {
@@ -709,25 +725,29 @@ public final class LogDirectories {
                         directory.fileSystem(),
                         tasks,
                         settings.recoveryThreads());
-        boolean closedWell = stop.close(directory.path(), allIn(directory));
+        boolean closedCleanly = stop.close(directory.path(), allIn(directory));
         try {
             checkpoints.writeRecoveryPoints(directory);
             checkpoints.writeHighWatermarks(directory);
-            if (closedWell && directory.health().failure() == null) {
+            if (closedCleanly && directory.health().failure() == null) {
                 directory.markClean(brokerEpoch, stop.summaries());
             }
         } catch (IOException | LogFailureException e) {
-            log.error("Failed to shut down log directory {} cleanly; the next startup will" + " recover it: {}", directory.path(), e.toString());
+            log.error(
+                    "Failed to shut down log directory {} cleanly; the next startup will"
+                            + " recover it: {}",
+                    directory.path(),
+                    e.toString());
         }
     }
 
     /// Releases everything without writing, so that the next startup runs recovery.
     public void abandon() {
-        end(this::abandonLogs);
+        shutDown(this::abandonLogs);
     }
 
     private void abandonLogs(LogDirectory directory) {
-        allIn(directory).forEach(each -> each.upkeep().abandon());
+        allIn(directory).forEach(each -> each.maintenance().abandon());
     }
 
     /// Whether shutdown has started.
@@ -737,7 +757,7 @@ public final class LogDirectories {
 
     /// Stops the background work, then closes and unlocks each directory. A directory that stays
     /// stalled is skipped, and the next startup recovers it. Later calls do nothing.
-    private void end(Consumer<LogDirectory> closeLogs) {
+    private void shutDown(Consumer<LogDirectory> closeLogs) {
         synchronized (this) {
             if (closed) {
                 return;
@@ -749,13 +769,13 @@ public final class LogDirectories {
         try (var steps = new ShutdownSteps(tasks)) {
             steps.run("the log cleaner", all, cleaner::close);
             steps.run("the replica moves", all, moves::close);
-            steps.run("the changes to logs that are being moved", all, changes.ofMoves()::close);
+            steps.run("the changes to logs that are being moved", all, changes.moveWorker()::close);
             steps.run("the log timer", all, timers::close);
             for (LogDirectory directory : stalledLast()) {
                 steps.run(
                         "the logs in " + directory.path() + ", which the next startup will recover",
                         List.of(directory.health().activity()),
-                        () -> end(directory, closeLogs));
+                        () -> shutDown(directory, closeLogs));
             }
         }
     }
@@ -769,7 +789,7 @@ public final class LogDirectories {
         return order;
     }
 
-    private void end(LogDirectory directory, Consumer<LogDirectory> closeLogs) {
+    private void shutDown(LogDirectory directory, Consumer<LogDirectory> closeLogs) {
         try {
             changes.worker(directory).close();
             Objects.requireNonNull(spaces.get(directory)).close();

@@ -2,7 +2,7 @@ package dev.odradek.log.node;
 
 import dev.odradek.base.disk.DirectoryLock;
 import dev.odradek.base.disk.Disk;
-import dev.odradek.base.disk.DiskTrouble;
+import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.base.disk.FileSystemFlush;
 import dev.odradek.base.time.Clock;
 import dev.odradek.log.DirectoryHealth;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /// One log directory of the node, locked by this process.
 final class LogDirectory {
     private static final Logger log = LoggerFactory.getLogger(LogDirectory.class);
-    private static final List<OffsetCheckpoint> OF_THE_END =
+    private static final List<OffsetCheckpoint> TRUNCATED_CHECKPOINTS =
             List.of(
                     OffsetCheckpoint.LOG_START,
                     OffsetCheckpoint.RECOVERY_POINT,
@@ -46,12 +46,12 @@ final class LogDirectory {
     private final @Nullable DirectoryLock lock;
     private final @Nullable Uuid id;
     private final Trust trust;
-    private final boolean mayHideRefused;
-    private final OptionalLong brokerEpochAtStop;
+    private final boolean mayHideFailedWrites;
+    private final OptionalLong brokerEpochAtShutdown;
     private final DirectoryHealth health;
     private final FileSystemFlush fileSystem;
     private final DirectoryWorkers workers;
-    private volatile Truncations truncations = (_, _) -> {};
+    private volatile TruncationListener truncationListener = (_, _) -> {};
     private Map<TopicPartition, LogSummary> summaries;
     // Whether the clean-shutdown marker of the previous process is still in place.
     private volatile boolean markedClean;
@@ -65,8 +65,8 @@ final class LogDirectory {
             @Nullable DirectoryLock lock,
             @Nullable Uuid id,
             Trust trust,
-            boolean mayHideRefused,
-            OptionalLong brokerEpochAtStop,
+            boolean mayHideFailedWrites,
+            OptionalLong brokerEpochAtShutdown,
             Map<TopicPartition, LogSummary> summaries,
             DirectoryHealth health,
             FileSystemFlush fileSystem,
@@ -77,8 +77,8 @@ final class LogDirectory {
         this.id = id;
         this.trust = trust;
         this.markedClean = trust == Trust.CLEAN_STOP;
-        this.mayHideRefused = mayHideRefused;
-        this.brokerEpochAtStop = brokerEpochAtStop;
+        this.mayHideFailedWrites = mayHideFailedWrites;
+        this.brokerEpochAtShutdown = brokerEpochAtShutdown;
         this.health = health;
         this.fileSystem = fileSystem;
         this.workers = workers;
@@ -99,9 +99,9 @@ final class LogDirectory {
             boolean locked) {
         DirectoryLock lock = null;
         try {
-            make(disk, path);
+            createDurably(disk, path);
             disk.list(path);
-            lock = locked ? null : LockFile.take(disk, path, "log.dirs");
+            lock = locked ? null : LockFile.acquire(disk, path, "log.dirs");
             Uuid id = checkOwner(disk, path, settings);
             Trust trust = trust(disk, path, settings);
             OptionalLong brokerEpoch =
@@ -118,7 +118,7 @@ final class LogDirectory {
                     lock,
                     id,
                     trust,
-                    PageCacheMark.mayHideRefused(disk, path),
+                    PageCacheMark.mayHideFailedWrites(disk, path),
                     brokerEpoch,
                     summaries,
                     new DirectoryHealth(clock, disk, path),
@@ -128,7 +128,10 @@ final class LogDirectory {
             release(lock, path);
             throw new LogDirectoryException(
                     path,
-                    "is not readable and writable (" + e + "); check the permissions and the disk, or remove it from" + " log.dirs",
+                    "is not readable and writable ("
+                            + e
+                            + "); check the permissions and the disk, or remove it from"
+                            + " log.dirs",
                     e);
         } catch (LogDirectoryException e) {
             release(lock, path);
@@ -138,13 +141,13 @@ final class LogDirectory {
 
     /// Durably creates the directory and its missing parents, so that data written there later
     /// cannot be lost with a directory entry.
-    private static void make(Disk disk, Path path) throws IOException {
+    private static void createDurably(Disk disk, Path path) throws IOException {
         if (disk.isDirectory(path)) {
             return;
         }
         Path parent = path.getParent();
         if (parent != null) {
-            make(disk, parent);
+            createDurably(disk, parent);
         }
         disk.createDirectories(path);
         if (parent != null) {
@@ -157,7 +160,7 @@ final class LogDirectory {
         if (CleanShutdownMarker.exists(disk, path)) {
             return Trust.CLEAN_STOP;
         }
-        return settings.trustsPageCache() && PageCacheMark.holds(disk, path)
+        return settings.trustsPageCache() && PageCacheMark.isValid(disk, path)
                 ? Trust.PAGE_CACHE
                 : Trust.FLUSHED;
     }
@@ -183,13 +186,21 @@ final class LogDirectory {
         if (clusterId != null && !clusterId.equals(properties.clusterId())) {
             throw new LogDirectoryException(
                     file,
-                    "belongs to cluster " + properties.clusterId() + ", but this node belongs to cluster " + clusterId + "; remove the directory from log.dirs or empty it",
+                    "belongs to cluster "
+                            + properties.clusterId()
+                            + ", but this node belongs to cluster "
+                            + clusterId
+                            + "; remove the directory from log.dirs or empty it",
                     null);
         }
         if (settings.nodeId() >= 0 && properties.nodeId() != settings.nodeId()) {
             throw new LogDirectoryException(
                     file,
-                    "belongs to node " + properties.nodeId() + ", but node.id is " + settings.nodeId() + "; correct node.id or log.dirs",
+                    "belongs to node "
+                            + properties.nodeId()
+                            + ", but node.id is "
+                            + settings.nodeId()
+                            + "; correct node.id or log.dirs",
                     null);
         }
         return properties.directoryId();
@@ -213,16 +224,16 @@ final class LogDirectory {
     }
 
     /// Handles an I/O error outside any log. Fails the directory unless the error is transient.
-    void met(String what, IOException failure) {
+    void handleIoError(String message, IOException failure) {
         // A name conflict does not indicate a broken disk.
-        boolean inTheWay = failure instanceof FileAlreadyExistsException;
-        if (!inTheWay && !DiskTrouble.of(failure).passes()) {
-            health.failed(what + ": " + failure);
+        boolean nameConflict = failure instanceof FileAlreadyExistsException;
+        if (!nameConflict && !DiskFailureKind.of(failure).isTransient()) {
+            health.failed(message + ": " + failure);
         }
     }
 
     /// Whether `log` is in this directory.
-    boolean holds(PartitionLog log) {
+    boolean contains(PartitionLog log) {
         return log.isIn(health);
     }
 
@@ -237,8 +248,8 @@ final class LogDirectory {
     }
 
     /// Whether the page cache may hold data whose writeback failed.
-    boolean mayHideRefused() {
-        return mayHideRefused;
+    boolean mayHideFailedWrites() {
+        return mayHideFailedWrites;
     }
 
     /// Records that all logs are loaded. From now on, written data survives a crash of only this
@@ -280,8 +291,8 @@ final class LogDirectory {
     }
 
     /// Returns the broker epoch of the previous process, or empty if its writes may have been lost.
-    OptionalLong brokerEpochAtStop() {
-        return brokerEpochAtStop;
+    OptionalLong brokerEpochAtShutdown() {
+        return brokerEpochAtShutdown;
     }
 
     synchronized Map<TopicPartition, Long> read(OffsetCheckpoint checkpoint) throws IOException {
@@ -298,7 +309,7 @@ final class LogDirectory {
     }
 
     /// Whether any checkpoint file has an entry for the partition.
-    synchronized boolean remembers(TopicPartition partition) {
+    synchronized boolean hasCheckpointEntry(TopicPartition partition) {
         return written.values().stream().anyMatch(offsets -> offsets.containsKey(partition));
     }
 
@@ -328,24 +339,24 @@ final class LogDirectory {
     }
 
     /// Sets a listener that is also notified of truncations of the logs in this directory.
-    void onTruncation(Truncations listener) {
-        truncations = listener;
+    void onTruncation(TruncationListener listener) {
+        truncationListener = listener;
     }
 
     @FunctionalInterface
-    interface Truncations {
+    interface TruncationListener {
         void truncated(TopicPartition partition, long offset) throws IOException;
     }
 
     /// Lowers the log start offset, recovery point and high watermark checkpoints of a log that
     /// was, or is about to be, truncated to `offset`.
     void truncated(TopicPartition partition, long offset) throws IOException {
-        for (OffsetCheckpoint kind : OF_THE_END) {
+        for (OffsetCheckpoint kind : TRUNCATED_CHECKPOINTS) {
             // The next segment may start at this offset; see PartitionLog.checkpointOffset.
             boolean heldBack = kind == OffsetCheckpoint.RECOVERY_POINT && offset > 0;
             lower(kind, partition, heldBack ? offset - 1 : offset);
         }
-        truncations.truncated(partition, offset);
+        truncationListener.truncated(partition, offset);
     }
 
     private synchronized void lower(OffsetCheckpoint kind, TopicPartition partition, long offset)
@@ -359,12 +370,12 @@ final class LogDirectory {
     }
 
     /// Records the broker epoch of this process's registration.
-    void noteEpoch(long brokerEpoch) {
+    void recordBrokerEpoch(long brokerEpoch) {
         markInUse();
         try {
             RegisteredEpoch.write(disk, path, brokerEpoch);
         } catch (IOException e) {
-            met("failed to record the broker epoch", e);
+            handleIoError("failed to record the broker epoch", e);
         }
     }
 
@@ -373,8 +384,8 @@ final class LogDirectory {
     /// @param brokerEpoch -1 if the broker never registered, which keeps the previous epoch
     /// @param logs the summaries of the closed logs
     void markClean(long brokerEpoch, Collection<LogSummary> logs) throws IOException {
-        long epoch = brokerEpoch >= 0 ? brokerEpoch : brokerEpochAtStop.orElse(-1);
-        LogManifest.writeWithMark(disk, path, epoch, logs);
+        long epoch = brokerEpoch >= 0 ? brokerEpoch : brokerEpochAtShutdown.orElse(-1);
+        LogManifest.writeWithMarker(disk, path, epoch, logs);
     }
 
     /// Returns the summary of a log from the last shutdown. Available until [#markLoaded].

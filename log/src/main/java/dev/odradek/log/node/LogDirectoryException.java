@@ -1,6 +1,6 @@
 package dev.odradek.log.node;
 
-import dev.odradek.base.disk.DiskTrouble;
+import dev.odradek.base.disk.DiskFailureKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -12,16 +12,16 @@ public final class LogDirectoryException extends RuntimeException {
 
     private final transient Path path;
 
-    public LogDirectoryException(Path path, String what, @Nullable Throwable cause) {
-        super(path + ": " + what, cause);
+    public LogDirectoryException(Path path, String problem, @Nullable Throwable cause) {
+        super(path + ": " + problem, cause);
         this.path = path;
     }
 
     /// Whether the cause is a disk failure, so that the node can continue with its other
     /// directories.
-    boolean isOfDisk() {
+    boolean isDiskFailure() {
         return getCause() instanceof IOException failure
-                && DiskTrouble.of(failure) != DiskTrouble.NO_DESCRIPTORS;
+                && DiskFailureKind.of(failure) != DiskFailureKind.NO_DESCRIPTORS;
     }
 
     public Path path() {

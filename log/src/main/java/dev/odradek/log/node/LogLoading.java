@@ -50,14 +50,15 @@ final class LogLoading {
     private final Map<LogDirectory, LogEnvironment> environments = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<LogDirectoryException> failures =
             new ConcurrentLinkedQueue<>();
-    private final Map<LogDirectory, LogDirectoryException> broken = new ConcurrentHashMap<>();
+    private final Map<LogDirectory, LogDirectoryException> failedDirectories =
+            new ConcurrentHashMap<>();
     private final AtomicLong scannedBytes = new AtomicLong();
-    private final AtomicLong cutBytes = new AtomicLong();
+    private final AtomicLong truncatedBytes = new AtomicLong();
     private final Map<String, LogConfig> configs = new ConcurrentHashMap<>();
     private final AtomicInteger foundCount = new AtomicInteger();
     private final AtomicInteger loadedCount = new AtomicInteger();
     private final AtomicInteger resumedCount = new AtomicInteger();
-    private final AtomicLong saidProgressMs = new AtomicLong();
+    private final AtomicLong progressLoggedMs = new AtomicLong();
 
     LogLoading(
             LogEnvironment environment,
@@ -74,30 +75,31 @@ final class LogLoading {
     /// @throws LogDirectoryException if no directory is left, or the loaded content is inconsistent
     void load(Tasks tasks, List<LogDirectory> directories) {
         long startedMs = environment.clock().monotonicMs();
-        saidProgressMs.set(startedMs);
+        progressLoggedMs.set(startedMs);
         try (WorkerPool pool =
                 tasks.pool("log-recovery", settings.recoveryThreads() * directories.size())) {
             for (LogDirectory directory : directories) {
                 try {
                     submit(pool, directory);
                 } catch (IOException e) {
-                    unreadable(directory, directory.path(), "failed to list the directory: " + e, e);
+                    recordLoadFailure(
+                            directory, directory.path(), "failed to list the directory: " + e, e);
                 }
             }
         }
-        if (broken.size() == directories.size()) {
-            failures.addAll(broken.values());
+        if (failedDirectories.size() == directories.size()) {
+            failures.addAll(failedDirectories.values());
         }
         LogDirectoryException failure = failures.peek();
         if (failure != null) {
             throw failure;
         }
-        broken.forEach(
+        failedDirectories.forEach(
                 (directory, each) -> directory.health().failed(String.valueOf(each.getMessage())));
         logs.values().removeIf(this::isLost);
         futures.values().removeIf(this::isLost);
         directories.stream()
-                .filter(directory -> !broken.containsKey(directory))
+                .filter(directory -> !failedDirectories.containsKey(directory))
                 .forEach(LogDirectory::markLoaded);
         if (logs.isEmpty()) {
             return;
@@ -106,29 +108,37 @@ final class LogLoading {
         for (LogDirectory directory : directories) {
             least = directory.trust().compareTo(least) > 0 ? directory.trust() : least;
         }
-        String stop =
+        String shutdown =
                 switch (least) {
                     case CLEAN_STOP -> "a clean shutdown";
                     case PAGE_CACHE -> "an unclean shutdown with the page cache intact";
                     case FLUSHED -> "an unclean shutdown";
                 };
         log.info(
-                "Loaded {} logs in {} ms after {}; scanned {} bytes, truncated {} bytes," + " restored {} logs from the manifest", logs.size(), environment.clock().monotonicMs() - startedMs, stop, scannedBytes, cutBytes, resumedCount);
+                "Loaded {} logs in {} ms after {}; scanned {} bytes, truncated {} bytes,"
+                        + " restored {} logs from the manifest",
+                logs.size(),
+                environment.clock().monotonicMs() - startedMs,
+                shutdown,
+                scannedBytes,
+                truncatedBytes,
+                resumedCount);
     }
 
-    private void unreadable(LogDirectory directory, Path path, String what, IOException e) {
-        var failure = new LogDirectoryException(path, what, e);
-        if (failure.isOfDisk()) {
-            broken.putIfAbsent(directory, failure);
+    private void recordLoadFailure(
+            LogDirectory directory, Path path, String problem, IOException e) {
+        var failure = new LogDirectoryException(path, problem, e);
+        if (failure.isDiskFailure()) {
+            failedDirectories.putIfAbsent(directory, failure);
         } else {
             failures.add(failure);
         }
     }
 
     private boolean isLost(PartitionLog loaded) {
-        for (LogDirectory directory : broken.keySet()) {
-            if (directory.holds(loaded)) {
-                loaded.upkeep().abandon();
+        for (LogDirectory directory : failedDirectories.keySet()) {
+            if (directory.contains(loaded)) {
+                loaded.maintenance().abandon();
                 return true;
             }
         }
@@ -161,7 +171,7 @@ final class LogLoading {
             disk.syncDirectory(directory.path());
         }
         List<String> names = disk.list(directory.path());
-        if (names.contains(RenameByCopy.NOTE)) {
+        if (names.contains(RenameByCopy.INTENT_FILE)) {
             new RenameByCopy(disk).finish(directory.path());
             names = disk.list(directory.path());
         }
@@ -185,10 +195,13 @@ final class LogLoading {
             }
             switch (parsed.purpose()) {
                 case DELETE -> dropped.computeIfAbsent(directory, _ -> new ArrayList<>()).add(path);
-                case STRAY -> log.warn("Ignoring stray log {}, which belongs to no topic of this cluster", path);
+                case STRAY ->
+                        log.warn(
+                                "Ignoring stray log {}, which belongs to no topic of this cluster",
+                                path);
                 case CURRENT, FUTURE -> {
                     var found =
-                            new Found(
+                            new LogToLoad(
                                     directory,
                                     path,
                                     partition,
@@ -197,10 +210,10 @@ final class LogLoading {
                                     recoveryPoints.getOrDefault(partition, 0L),
                                     known ? summary : null);
                     long highWatermark = highWatermarks.getOrDefault(partition, 0L);
-                    Map<TopicPartition, PartitionLog> among =
+                    Map<TopicPartition, PartitionLog> target =
                             parsed.purpose() == Purpose.FUTURE ? futures : logs;
                     foundCount.incrementAndGet();
-                    pool.execute(() -> loadOne(found, highWatermark, among));
+                    pool.execute(() -> loadOne(found, highWatermark, target));
                 }
             }
         }
@@ -211,7 +224,7 @@ final class LogLoading {
     /// @param startOffset the checkpointed log start offset, or 0
     /// @param recoveryPoint the checkpointed recovery point, or 0
     /// @param summary the log's summary from the last shutdown, or null
-    private record Found(
+    private record LogToLoad(
             LogDirectory directory,
             Path path,
             TopicPartition partition,
@@ -220,39 +233,46 @@ final class LogLoading {
             long recoveryPoint,
             @Nullable LogSummary summary) {}
 
-    /// @param among receives the loaded log
-    private void loadOne(Found found, long highWatermark, Map<TopicPartition, PartitionLog> among) {
+    /// @param target receives the loaded log
+    private void loadOne(
+            LogToLoad found, long highWatermark, Map<TopicPartition, PartitionLog> target) {
         Path path = found.path();
         TopicPartition partition = found.partition();
         try {
             LogConfig config = configs.computeIfAbsent(partition.topic(), topicConfigs);
             PartitionLog loaded = open(found, null, config);
             loaded.highWatermark(highWatermark);
-            loaded.upkeep().ofEarlierProcess();
-            loaded.upkeep().announceUnflushed();
-            PartitionLog other = among.putIfAbsent(partition, loaded);
+            loaded.maintenance().markFromEarlierProcess();
+            loaded.maintenance().scheduleBackgroundFlush();
+            PartitionLog other = target.putIfAbsent(partition, loaded);
             if (other != null) {
                 failures.add(
                         new LogDirectoryException(
                                 path,
-                                "duplicate log directory: the partition also exists in " + other.directory() + "; delete the outdated one",
+                                "duplicate log directory: the partition also exists in "
+                                        + other.directory()
+                                        + "; delete the outdated one",
                                 null));
             }
         } catch (IOException e) {
-            unreadable(found.directory(), path, "failed to load the log: " + e, e);
+            recordLoadFailure(found.directory(), path, "failed to load the log: " + e, e);
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
             log.error("Failed to load log {}", path, e);
             failures.add(new LogDirectoryException(path, "failed to load the log: " + e, e));
         } finally {
-            sayProgress(loadedCount.incrementAndGet());
+            logProgress(loadedCount.incrementAndGet());
         }
     }
 
-    private void sayProgress(int done) {
+    private void logProgress(int done) {
         long nowMs = environment.clock().monotonicMs();
-        long saidMs = saidProgressMs.get();
-        if (nowMs - saidMs >= PROGRESS_MS && saidProgressMs.compareAndSet(saidMs, nowMs)) {
-            log.info("Loading logs: {} of {} loaded, {} bytes scanned", done, foundCount, scannedBytes);
+        long loggedMs = progressLoggedMs.get();
+        if (nowMs - loggedMs >= PROGRESS_MS && progressLoggedMs.compareAndSet(loggedMs, nowMs)) {
+            log.info(
+                    "Loading logs: {} of {} loaded, {} bytes scanned",
+                    done,
+                    foundCount,
+                    scannedBytes);
         }
     }
 
@@ -268,7 +288,7 @@ final class LogLoading {
         Disk disk = environment.disk();
         boolean isNew = !disk.exists(path);
         disk.createDirectories(path);
-        var at = new Found(directory, path, partition, Trust.CLEAN_STOP, 0, 0, null);
+        var at = new LogToLoad(directory, path, partition, Trust.CLEAN_STOP, 0, 0, null);
         PartitionLog created;
         if (isNew) {
             PartitionMetadata.writeUnforced(disk, path, topicId);
@@ -276,37 +296,37 @@ final class LogLoading {
         } else {
             created = open(at, topicId, config);
         }
-        created.upkeep().announceUnflushed();
+        created.maintenance().scheduleBackgroundFlush();
         return created;
     }
 
     /// Reopens a log, in a new or its previous directory. State that is not in its files is lost.
     ///
-    /// @param like the closed log
+    /// @param previous the closed log
     /// @param trust how much of the files can be trusted without validation
     /// @param summary the log's summary after a clean close, or null
     PartitionLog reopen(
             LogDirectory directory,
             Path path,
-            PartitionLog like,
+            PartitionLog previous,
             LogConfig config,
             Trust trust,
             @Nullable LogSummary summary)
             throws IOException {
         return open(
-                new Found(
+                new LogToLoad(
                         directory,
                         path,
-                        like.topicPartition(),
+                        previous.topicPartition(),
                         trust,
-                        like.logStartOffset(),
-                        like.checkpointOffset(),
+                        previous.logStartOffset(),
+                        previous.checkpointOffset(),
                         summary),
                 null,
                 config);
     }
 
-    private static void setSpaceAside(RecoveredLog log, LogConfig config) throws IOException {
+    private static void preallocate(RecoveredLog log, LogConfig config) throws IOException {
         Segment active = log.segments().getLast();
         if (config.segments().preallocate() && active.sizeBytes() == 0) {
             active.file().ensureCreated();
@@ -314,7 +334,7 @@ final class LogLoading {
         }
     }
 
-    private RecoveryRequest request(Found at, LogConfig config) {
+    private RecoveryRequest request(LogToLoad at, LogConfig config) {
         return new RecoveryRequest(
                 environment.handles(),
                 at.path(),
@@ -323,7 +343,7 @@ final class LogLoading {
                 at.startOffset(),
                 at.recoveryPoint(),
                 at.trust(),
-                at.directory().mayHideRefused(),
+                at.directory().mayHideFailedWrites(),
                 // The topic's own config overrides are not known yet.
                 config.compaction().enabled() || at.directory().wasCleaned(at.partition()),
                 environment.clock().wallMs(),
@@ -332,7 +352,7 @@ final class LogLoading {
     }
 
     /// @param topicId the ID to assign if the log has none, or null to assign none
-    private PartitionLog open(Found at, @Nullable Uuid topicId, LogConfig config)
+    private PartitionLog open(LogToLoad at, @Nullable Uuid topicId, LogConfig config)
             throws IOException {
         RecoveryRequest request = request(at, config);
         LogSummary summary = at.summary();
@@ -342,11 +362,13 @@ final class LogLoading {
                 resumedCount.incrementAndGet();
                 return log(at, summary.topicId(), config, resumed);
             }
-            log.info("Log {} has changed since the last shutdown; loading it from its files", at.path());
+            log.info(
+                    "Log {} has changed since the last shutdown; loading it from its files",
+                    at.path());
         }
         RecoveredLog recovered = LogRecovery.open(request);
         scannedBytes.addAndGet(recovered.scannedBytes());
-        cutBytes.addAndGet(recovered.cutBytes());
+        truncatedBytes.addAndGet(recovered.truncatedBytes());
         Uuid found = topicId(at, topicId != null);
         if (found == null && topicId != null) {
             PartitionMetadata.write(environment.disk(), at.path(), topicId);
@@ -356,7 +378,7 @@ final class LogLoading {
                 at,
                 found == null ? Uuid.ZERO : found,
                 config,
-                topicId == null ? recovered : recovered.rooted(false));
+                topicId == null ? recovered : recovered.directoryDurable(false));
     }
 
     /// Reads the topic ID from `partition.metadata`. The first flush makes that file durable before
@@ -365,23 +387,26 @@ final class LogLoading {
     /// @param isNew whether the log is being created
     /// @return null if the log has no topic ID, its creation was interrupted, or the power failed
     ///   before its first flush
-    private @Nullable Uuid topicId(Found at, boolean isNew) throws IOException {
+    private @Nullable Uuid topicId(LogToLoad at, boolean isNew) throws IOException {
         try {
             return PartitionMetadata.read(environment.disk(), at.path());
         } catch (CorruptCheckpointException e) {
             if (at.recoveryPoint() > 0 && !isNew) {
                 throw e;
             }
-            log.warn("Deleting the corrupt partition.metadata of {}, which was never flushed: {}", at.path(), e.getMessage());
+            log.warn(
+                    "Deleting the corrupt partition.metadata of {}, which was never flushed: {}",
+                    at.path(),
+                    e.getMessage());
             // Delete the file before any existing records count as flushed.
             PartitionMetadata.delete(environment.disk(), at.path());
             return null;
         }
     }
 
-    private PartitionLog log(Found at, Uuid topicId, LogConfig config, RecoveredLog recovered)
+    private PartitionLog log(LogToLoad at, Uuid topicId, LogConfig config, RecoveredLog recovered)
             throws IOException {
-        setSpaceAside(recovered, config);
+        preallocate(recovered, config);
         // The log must not retain `at`, which references the summary of every segment.
         LogDirectory directory = at.directory();
         TopicPartition partition = at.partition();

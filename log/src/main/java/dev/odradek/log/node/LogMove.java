@@ -115,7 +115,7 @@ final class LogMove {
                 return moves.pauseMs(copied.bytes());
             }
             // Flush now, so that little remains to be flushed during the swap.
-            future.upkeep().flush();
+            future.maintenance().flush();
             return switch (stage) {
                 case COPYING -> {
                     stage = Stage.ANNOUNCED;
@@ -143,20 +143,22 @@ final class LogMove {
 
     private void logFailure(LogFailureException e) {
         failures.error(() ->
-                "Failed to move %s to %s, retrying: %s".formatted(original.topicPartition(), future.directory().getParent(), e));
+                "Failed to move %s to %s, retrying: %s"
+                        .formatted(original.topicPartition(), future.directory().getParent(), e));
     }
 
     /// Copies the remaining records while the source log is frozen.
-    void copyRest() {
+    void copyRemainder() {
         while (!copy().caughtUp()) {
             if (stopped) {
-                throw new LogFailureException(future.directory(), "the replica move was canceled", null);
+                throw new LogFailureException(
+                        future.directory(), "the replica move was canceled", null);
             }
         }
     }
 
     private Copied copy() {
-        int seen = original.upkeep().truncations();
+        int seen = original.maintenance().truncations();
         long end = original.logEndOffset();
         if (!aligned || seen != truncations || future.logEndOffset() > end) {
             align();
@@ -168,7 +170,8 @@ final class LogMove {
         future.highWatermark(original.highWatermark());
         future.deleteRecordsBefore(Math.min(original.logStartOffset(), future.highWatermark()));
         return new Copied(
-                bytes, future.logEndOffset() >= end && seen == original.upkeep().truncations());
+                bytes,
+                future.logEndOffset() >= end && seen == original.maintenance().truncations());
     }
 
     private void followConfig() {
@@ -194,7 +197,7 @@ final class LogMove {
             case LogSlice slice -> {
                 if (slice.isEmpty()) {
                     slice.release();
-                    future.upkeep().skipTo(end);
+                    future.maintenance().skipTo(end);
                     yield 0;
                 }
                 ByteBuf chunk =
@@ -273,23 +276,23 @@ final class LogMove {
         long end = future.logEndOffset();
         int epoch = future.epochs().truncateFromEnd(end).latestEpoch();
         while (true) {
-            EpochEndOffset there = original.endOffsetForEpoch(epoch);
-            if (there == null) {
+            EpochEndOffset sourceEnd = original.endOffsetForEpoch(epoch);
+            if (sourceEnd == null) {
                 return -1;
             }
-            end = Math.min(end, there.endOffset());
-            if (there.epoch() == epoch) {
+            end = Math.min(end, sourceEnd.endOffset());
+            if (sourceEnd.epoch() == epoch) {
                 return end;
             }
-            EpochEndOffset here = future.endOffsetForEpoch(there.epoch());
-            if (here == null) {
+            EpochEndOffset futureEnd = future.endOffsetForEpoch(sourceEnd.epoch());
+            if (futureEnd == null) {
                 return -1;
             }
-            end = Math.min(end, here.endOffset());
-            if (here.epoch() == there.epoch()) {
+            end = Math.min(end, futureEnd.endOffset());
+            if (futureEnd.epoch() == sourceEnd.epoch()) {
                 return end;
             }
-            epoch = here.epoch();
+            epoch = futureEnd.epoch();
         }
     }
 }

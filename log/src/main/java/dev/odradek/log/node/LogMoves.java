@@ -44,7 +44,7 @@ public final class LogMoves {
     private final MoveQueue queue;
     private final Throttle throttle = new Throttle(Double.MAX_VALUE);
     private final Map<TopicPartition, LogMove> moves = new ConcurrentHashMap<>();
-    private volatile @Nullable ReplicaMoveHandler host;
+    private volatile @Nullable ReplicaMoveHandler handler;
 
     LogMoves(
             LogDirectories directories,
@@ -69,8 +69,8 @@ public final class LogMoves {
 
     /// Sets the handler that coordinates moves with the broker. Must be called before the first
     /// move.
-    public void host(ReplicaMoveHandler user) {
-        host = user;
+    public void handler(ReplicaMoveHandler moveHandler) {
+        handler = moveHandler;
     }
 
     /// Sets the number of logs copied concurrently and their combined rate in bytes per second.
@@ -84,13 +84,13 @@ public final class LogMoves {
     /// @param destination the absolute path, as given by the client
     /// @return NONE, LOG_DIR_NOT_FOUND, KAFKA_STORAGE_ERROR, or INVALID_REPLICA_ASSIGNMENT for a
     ///   cordoned directory
-    public ErrorCode refusal(String destination) {
-        return placement.refusal(destination);
+    public ErrorCode validateDestination(String destination) {
+        return placement.validateDestination(destination);
     }
 
     /// Records the preferred directory of a log, in case the log is created later.
     ///
-    /// @param destination a directory accepted by [#refusal]
+    /// @param destination a directory accepted by [#validateDestination]
     public void prefer(TopicPartition partition, String destination) {
         placement.prefer(partition, Path.of(destination));
     }
@@ -99,7 +99,7 @@ public final class LogMoves {
     /// the log is already in, or moving to, the destination. Source: Kafka 4.3.1
     /// ReplicaManager.alterReplicaLogDirs.
     ///
-    /// @param destination a directory accepted by [#refusal]
+    /// @param destination a directory accepted by [#validateDestination]
     /// @return NONE, or KAFKA_STORAGE_ERROR if the move cannot start, for example while any
     ///   directory is offline
     public ErrorCode move(TopicPartition partition, String destination) {
@@ -120,14 +120,15 @@ public final class LogMoves {
         if ((to != null && to.health().isStalled())
                 || Stream.of(directories.get(partition), futures.get(partition))
                         .anyMatch(each -> each != null && each.isStalled())) {
-            throw new LogFailureException(destination, "the source or destination directory is stalled", null);
+            throw new LogFailureException(
+                    destination, "the source or destination directory is stalled", null);
         }
     }
 
     /// Resumes a move that an earlier process started, if any. Called when the log is in use again.
     public void resume(TopicPartition partition) {
         try (var _ = directories.lock(partition)) {
-            goOn(partition);
+            resumeLocked(partition);
         } catch (LogFailureException e) {
             log.error("Failed to resume the replica move of {}: {}", partition, e.toString());
         }
@@ -140,12 +141,12 @@ public final class LogMoves {
 
     /// Returns the largest offset lag of any future log, or 0 if no move is in progress.
     public long lagMax() {
-        long most = 0;
+        long max = 0;
         for (LogMove move : moves.values()) {
             long lag = move.original().logEndOffset() - move.future().logEndOffset();
-            most = Math.max(most, lag);
+            max = Math.max(max, lag);
         }
-        return most;
+        return max;
     }
 
     // --- Called under the partition's lock -------------------------------------------------------
@@ -154,16 +155,20 @@ public final class LogMoves {
     private void begin(TopicPartition partition, Path destination) {
         PartitionLog future = futures.get(partition);
         if (future != null && !destination.equals(future.directory().getParent())) {
-            log.info("Canceling the replica move of {} to {}", partition, future.directory().getParent());
-            giveUp(partition, false);
+            log.info(
+                    "Canceling the replica move of {} to {}",
+                    partition,
+                    future.directory().getParent());
+            cancel(partition, false);
             future = null;
         }
         PartitionLog original = directories.get(partition);
         LogDirectory to = placement.online(destination);
         if (original == null || to == null || directories.isClosed()) {
-            throw new LogFailureException(destination, "the log or the destination directory is offline", null);
+            throw new LogFailureException(
+                    destination, "the log or the destination directory is offline", null);
         }
-        if (future != null || to.holds(original)) {
+        if (future != null || to.contains(original)) {
             return;
         }
         if (placement.offlineCount() > 0) {
@@ -174,24 +179,24 @@ public final class LogMoves {
         if (failure != null) {
             throw new LogFailureException(original.directory(), failure, null);
         }
-        checkpoints.forgetEarlier(to, partition);
+        checkpoints.removeStaleEntries(to, partition);
         try {
             start(original, futures.create(original, to, cleanerOffsets));
         } catch (IOException e) {
-            to.met("failed to create a future log for " + original, e);
+            to.handleIoError("failed to create a future log for " + original, e);
             throw new LogFailureException(destination, "failed to create the future log", e);
         }
     }
 
-    private void goOn(TopicPartition partition) {
+    private void resumeLocked(TopicPartition partition) {
         PartitionLog future = futures.get(partition);
         PartitionLog original = directories.get(partition);
         if (future == null || original == null || moves.containsKey(partition)) {
             return;
         }
-        LogDirectory from = placement.holding(original);
-        if (from == null || from.holds(future) || !original.topicId().equals(future.topicId())) {
-            giveUp(partition, true);
+        LogDirectory from = placement.directoryOf(original);
+        if (from == null || from.contains(future) || !original.topicId().equals(future.topicId())) {
+            cancel(partition, true);
             return;
         }
         if (from.wasCleaned(partition)) {
@@ -218,26 +223,26 @@ public final class LogMoves {
 
     /// Cancels the move of a log, if any, and deletes its future log.
     ///
-    /// @param gone whether the source log is being removed too
-    void giveUp(TopicPartition partition, boolean gone) {
+    /// @param logRemoved whether the source log is being removed too
+    void cancel(TopicPartition partition, boolean logRemoved) {
         PartitionLog future = futures.get(partition);
-        stop(partition, gone);
-        LogDirectory in = future == null ? null : placement.holding(future);
-        if (in != null) {
-            futures.delete(partition, in, cleanerOffsets);
+        stop(partition, logRemoved);
+        LogDirectory directory = future == null ? null : placement.directoryOf(future);
+        if (directory != null) {
+            futures.delete(partition, directory, cleanerOffsets);
         }
     }
 
     /// Stops a move without a swap. If the move was already announced, the controller is notified
     /// that the replica stays in its directory.
-    void stop(TopicPartition partition, boolean gone) {
+    void stop(TopicPartition partition, boolean logRemoved) {
         LogMove stopped = moves.remove(partition);
         if (stopped == null) {
             return;
         }
-        boolean told = stopped.stop();
+        boolean notified = stopped.stop();
         queue.remove(stopped);
-        if (told && !gone) {
+        if (notified && !logRemoved) {
             timers.run(() -> announce(stopped.original(), stopped.original(), () -> {}));
         }
     }
@@ -253,27 +258,32 @@ public final class LogMoves {
         if (future == null) {
             return null;
         }
-        LogDirectory directory = placement.holding(future);
+        LogDirectory directory = placement.directoryOf(future);
         boolean known = directory != null && topicId.equals(future.topicId());
         if (known && placement.offlineCount() > 0) {
             throw new LogFailureException(
                     future.directory(),
-                    "the future log may be incomplete, because its source log may be in an" + " offline log directory",
+                    "the future log may be incomplete, because its source log may be in an"
+                            + " offline log directory",
                     null);
         }
         if (directory == null
                 || !known
-                || (directoryId != null && placement.isOfAnother(directory, directoryId))) {
+                || (directoryId != null && placement.belongsToAnother(directory, directoryId))) {
             // The source log should exist, so this future log is stray.
-            Path aside = futures.drop(partition, Purpose.STRAY);
-            log.warn("Found future log {} without a source log; renamed it to {}", future, aside);
+            Path strayDirectory = futures.drop(partition, Purpose.STRAY);
+            log.warn(
+                    "Found future log {} without a source log; renamed it to {}",
+                    future,
+                    strayDirectory);
             return null;
         }
         try {
             return futures.promote(future, directory, config);
         } catch (IOException e) {
-            directory.met("failed to promote the future log " + future.directory(), e);
-            throw new LogFailureException(future.directory(), "failed to promote the future log", e);
+            directory.handleIoError("failed to promote the future log " + future.directory(), e);
+            throw new LogFailureException(
+                    future.directory(), "failed to promote the future log", e);
         }
     }
 
@@ -286,13 +296,13 @@ public final class LogMoves {
     /// Returns how long a move must pause after copying `bytes`. The pause is capped because the
     /// rate may change; the move asks again afterwards.
     long pauseMs(int bytes) {
-        return Math.min(PAUSE_MS_MAX, throttle.moved(bytes, clock.nanoTime()));
+        return Math.min(PAUSE_MS_MAX, throttle.transferred(bytes, clock.nanoTime()));
     }
 
     /// Lowers the checkpointed recovery point after a future log was truncated, because the offsets
     /// written again are not durable.
     void truncated(PartitionLog future) {
-        LogDirectory directory = placement.holding(future);
+        LogDirectory directory = placement.directoryOf(future);
         if (directory != null) {
             checkpoints.writeRecoveryPoints(directory);
         }
@@ -305,12 +315,12 @@ public final class LogMoves {
     }
 
     private void announce(PartitionLog original, PartitionLog where, Runnable done) {
-        ReplicaMoveHandler told = host;
+        ReplicaMoveHandler notified = handler;
         Uuid id = directories.directoryIdOf(where);
-        if (told == null || id == null) {
+        if (notified == null || id == null) {
             done.run();
         } else {
-            told.assign(original, id, done);
+            notified.assign(original, id, done);
         }
     }
 
@@ -318,12 +328,12 @@ public final class LogMoves {
     boolean swap(LogMove move) {
         PartitionLog original = move.original();
         TopicPartition partition = original.topicPartition();
-        ReplicaMoveHandler user = host;
+        ReplicaMoveHandler moveHandler = handler;
         long startedMs = clock.monotonicMs();
         boolean swapped =
-                user == null
+                moveHandler == null
                         ? exchange(move) != null
-                        : user.exchange(partition, () -> exchange(move));
+                        : moveHandler.exchange(partition, () -> exchange(move));
         if (!swapped) {
             return false;
         }
@@ -331,9 +341,13 @@ public final class LogMoves {
         checkpointAfterMove(move.future());
         checkpointAfterMove(original);
         PartitionLog now = directories.get(partition);
-        if (now != null && !Objects.equals(placement.holding(now), placement.holding(original))) {
+        if (now != null
+                && !Objects.equals(placement.directoryOf(now), placement.directoryOf(original))) {
             log.info(
-                    "Moved {} to {}; appends were blocked for {} ms", now, now.directory().getParent(), clock.monotonicMs() - startedMs);
+                    "Moved {} to {}; appends were blocked for {} ms",
+                    now,
+                    now.directory().getParent(),
+                    clock.monotonicMs() - startedMs);
             // The replica's old directory may have been reported to the controller in the meantime.
             announce(original, now, () -> {});
         } else {
@@ -343,13 +357,16 @@ public final class LogMoves {
     }
 
     private void checkpointAfterMove(PartitionLog moved) {
-        LogDirectory directory = Objects.requireNonNull(placement.holding(moved));
+        LogDirectory directory = Objects.requireNonNull(placement.directoryOf(moved));
         try {
             checkpoints.writeRecoveryPoints(directory);
             checkpoints.writeHighWatermarks(directory);
         } catch (LogFailureException e) {
             // Stale entries in the directory that the log has left are never read.
-            log.warn("Failed to write checkpoints after the replica move of {}: {}", moved.topicPartition(), e.toString());
+            log.warn(
+                    "Failed to write checkpoints after the replica move of {}: {}",
+                    moved.topicPartition(),
+                    e.toString());
         }
     }
 
@@ -363,15 +380,15 @@ public final class LogMoves {
             PartitionLog original = move.original();
             PartitionLog future = move.future();
             TopicPartition partition = original.topicPartition();
-            LogDirectory from = placement.holding(original);
-            LogDirectory to = placement.holding(future);
-            boolean stands =
+            LogDirectory from = placement.directoryOf(original);
+            LogDirectory to = placement.directoryOf(future);
+            boolean stillValid =
                     !directories.isClosed()
                             && original.equals(directories.get(partition))
                             && future.equals(futures.get(partition))
                             && original.failure() == null
                             && future.failure() == null;
-            if (!stands || from == null || to == null) {
+            if (!stillValid || from == null || to == null) {
                 return null;
             }
             Long cleaned = cleanerOffsets.cleanedUpTo(from, partition);
@@ -381,17 +398,17 @@ public final class LogMoves {
                             from,
                             future,
                             to,
-                            move::copyRest,
+                            move::copyRemainder,
                             () -> {
                                 checkpoints.writeLogStarts(to);
-                                noteCleaned(original, to, cleaned);
+                                copyCleanerOffset(original, to, cleaned);
                             });
-            cleanerOffsets.removed(to.holds(now) ? from : to, partition);
+            cleanerOffsets.removed(to.contains(now) ? from : to, partition);
             return now;
         }
     }
 
-    private void noteCleaned(PartitionLog original, LogDirectory to, @Nullable Long offset) {
+    private void copyCleanerOffset(PartitionLog original, LogDirectory to, @Nullable Long offset) {
         try {
             if (offset != null) {
                 cleanerOffsets.copied(original, to, offset);
@@ -404,7 +421,7 @@ public final class LogMoves {
 
     /// Stops all moves. Unfinished moves resume after the next startup.
     void close() {
-        queue.refuse();
+        queue.stopDispatching();
         moves.values().forEach(LogMove::stop);
         queue.close();
     }

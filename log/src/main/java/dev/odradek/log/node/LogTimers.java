@@ -31,18 +31,18 @@ final class LogTimers implements LogScheduler, AutoCloseable {
 
     @Override
     public void run(Runnable task) {
-        later(workers, 0, task);
+        schedule(workers, 0, task);
     }
 
     @Override
-    public void later(long delayMs, Runnable task) {
-        later(workers, delayMs, task);
+    public void schedule(long delayMs, Runnable task) {
+        schedule(workers, delayMs, task);
     }
 
     /// Runs `task` on `pool` after `delayMs` and logs its failure. Does nothing once closed.
-    void later(WorkerPool pool, long delayMs, Runnable task) {
+    void schedule(WorkerPool pool, long delayMs, Runnable task) {
         if (delayMs > 0) {
-            queue.schedule(delayMs, () -> later(pool, 0, task));
+            queue.schedule(delayMs, () -> schedule(pool, 0, task));
             return;
         }
         if (!pool.tryExecute(() -> runLogged(task))) {

@@ -118,11 +118,11 @@ final class MoveQueue {
     }
 
     /// Stops starting new steps. The moves resume after the next startup.
-    synchronized void refuse() {
+    synchronized void stopDispatching() {
         closed = true;
     }
 
-    /// Waits for the running steps. Call [#refuse] first.
+    /// Waits for the running steps. Call [#stopDispatching] first.
     void close() {
         pool.close();
     }

@@ -33,7 +33,7 @@ final class PartitionRenames {
     }
 
     /// Returns a unique directory name.
-    String unique(TopicPartition partition, Purpose purpose) {
+    String uniqueName(TopicPartition partition, Purpose purpose) {
         return PartitionDirectoryName.name(
                 partition, purpose, random.nextLong(), random.nextLong());
     }
@@ -41,10 +41,10 @@ final class PartitionRenames {
     /// Closes a log without flushing and renames its directory to a unique name for `purpose`.
     ///
     /// @return the new path, which may not exist if the purpose is deletion
-    Path setAside(PartitionLog renamed, Purpose purpose) {
-        renamed.upkeep().abandon();
+    Path closeAndRename(PartitionLog renamed, Purpose purpose) {
+        renamed.maintenance().abandon();
         Path from = renamed.directory();
-        Path to = from.resolveSibling(unique(renamed.topicPartition(), purpose));
+        Path to = from.resolveSibling(uniqueName(renamed.topicPartition(), purpose));
         try {
             rename(from, to, purpose != Purpose.DELETE);
             return to;
@@ -58,11 +58,11 @@ final class PartitionRenames {
         rename(from, to, true);
     }
 
-    private void rename(Path from, Path to, boolean isWanted) throws IOException {
+    private void rename(Path from, Path to, boolean keepContent) throws IOException {
         try {
             disk.rename(from, to);
         } catch (AtomicMoveNotSupportedException _) {
-            renameByCopy(from, to, isWanted);
+            renameByCopy(from, to, keepContent);
             return;
         }
         Path parent = from.getParent();
@@ -71,14 +71,17 @@ final class PartitionRenames {
         }
     }
 
-    private void renameByCopy(Path from, Path to, boolean isWanted) throws IOException {
+    private void renameByCopy(Path from, Path to, boolean keepContent) throws IOException {
         log.info(
-                "Cannot rename {}, as happens on overlayfs for directories from a container" + " image; it is {} instead", from, isWanted ? "copied" : "deleted immediately");
+                "Cannot rename {}, as happens on overlayfs for directories from a container"
+                        + " image; it is {} instead",
+                from,
+                keepContent ? "copied" : "deleted immediately");
         try {
-            if (isWanted) {
+            if (keepContent) {
                 var named = PartitionDirectoryName.parse(String.valueOf(from.getFileName()));
                 TopicPartition partition = Objects.requireNonNull(named).partition();
-                byCopy.rename(from, from.resolveSibling(unique(partition, Purpose.DELETE)), to);
+                byCopy.rename(from, from.resolveSibling(uniqueName(partition, Purpose.DELETE)), to);
             } else {
                 byCopy.remove(from);
             }
@@ -96,7 +99,7 @@ final class PartitionRenames {
     void deleteLater(long delayMs, Path path) {
         for (LogDirectory each : directories) {
             if (each.path().equals(path.getParent())) {
-                each.workers().later(delayMs, () -> deleteTree(path));
+                each.workers().schedule(delayMs, () -> deleteTree(path));
             }
         }
     }

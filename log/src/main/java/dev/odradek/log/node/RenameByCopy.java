@@ -25,7 +25,7 @@ import java.util.Objects;
 final class RenameByCopy {
     /// The intent file, which exists in the log directory while an original is being deleted. It
     /// has one name per line: the original and, if there is a copy, the copy and its new name.
-    static final String NOTE = ".odradek-rename";
+    static final String INTENT_FILE = ".odradek-rename";
 
     private static final int COPY_BYTES = 1 << 20;
 
@@ -57,33 +57,38 @@ final class RenameByCopy {
 
     /// Completes the operation recorded in the intent file, for example after a crash.
     ///
-    /// @param logDirectory a directory that contains a [#NOTE]
+    /// @param logDirectory a directory that contains a [#INTENT_FILE]
     synchronized void finish(Path logDirectory) throws IOException {
-        Path note = logDirectory.resolve(NOTE);
-        List<String> names = new String(disk.read(note), StandardCharsets.UTF_8).lines().toList();
+        Path intentFile = logDirectory.resolve(INTENT_FILE);
+        List<String> names =
+                new String(disk.read(intentFile), StandardCharsets.UTF_8).lines().toList();
         for (String name : names) {
             // Only partition directories may be deleted, even if the intent file is corrupt.
             if (PartitionDirectoryName.parse(name) == null || name.contains("/")) {
-                throw damaged(note, name);
+                throw corrupt(intentFile, name);
             }
         }
         if (names.isEmpty()) {
-            throw damaged(note, "");
+            throw corrupt(intentFile, "");
         }
         if (names.size() == 3 && disk.exists(logDirectory.resolve(names.get(1)))) {
             disk.rename(logDirectory.resolve(names.get(1)), logDirectory.resolve(names.get(2)));
         }
         disk.deleteTree(logDirectory.resolve(names.getFirst()));
         disk.syncDirectory(logDirectory);
-        disk.delete(note);
+        disk.delete(intentFile);
         // A new log may be created under the same name, and a restored intent file must not delete
         // it.
         disk.syncDirectory(logDirectory);
     }
 
-    private static IOException damaged(Path note, String found) {
+    private static IOException corrupt(Path intentFile, String found) {
         return new IOException(
-                note + " is corrupt (\"" + found + "\" is not a partition directory); delete the file and, if a" + " partition has two directories, the one with fewer files");
+                intentFile
+                        + " is corrupt (\""
+                        + found
+                        + "\" is not a partition directory); delete the file and, if a"
+                        + " partition has two directories, the one with fewer files");
     }
 
     /// Thrown when the original may be partly deleted. The next startup deletes the rest.
@@ -91,18 +96,24 @@ final class RenameByCopy {
         private static final long serialVersionUID = 1;
 
         UnfinishedException(Path from, IOException cause) {
-            super("The rename of " + from + " is incomplete; the next startup will finish it: " + cause, cause);
+            super(
+                    "The rename of "
+                            + from
+                            + " is incomplete; the next startup will finish it: "
+                            + cause,
+                    cause);
         }
     }
 
     private void replace(Path from, List<String> names) throws IOException {
         Path logDirectory = Objects.requireNonNull(from.getParent());
-        Path note = logDirectory.resolve(NOTE);
+        Path intentFile = logDirectory.resolve(INTENT_FILE);
         try {
-            disk.writeAtomically(note, String.join("\n", names).getBytes(StandardCharsets.UTF_8));
+            disk.writeAtomically(
+                    intentFile, String.join("\n", names).getBytes(StandardCharsets.UTF_8));
             finish(logDirectory);
         } catch (IOException e) {
-            throw disk.exists(note) ? new UnfinishedException(from, e) : e;
+            throw disk.exists(intentFile) ? new UnfinishedException(from, e) : e;
         }
     }
 

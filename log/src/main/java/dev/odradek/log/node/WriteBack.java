@@ -79,15 +79,15 @@ final class WriteBack {
         this.checkpoint = checkpoint;
         this.nextCheckpointMs = clock.monotonicMs() + CHECKPOINT_MS_MIN;
         this.flushedBeforeMs = clock.monotonicMs();
-        workers.whenWritten(this::arm);
-        workers.whenBehind(this::isBehind);
+        workers.setWriteListener(this::arm);
+        workers.setBacklogCheck(this::isBehind);
     }
 
     /// Starts the rounds: two per window while there are writes.
     synchronized void start() {
         started = window.lengthMs() > 0;
         if (armed) {
-            next();
+            scheduleRound();
         }
     }
 
@@ -100,25 +100,25 @@ final class WriteBack {
             if (!armed) {
                 flushedBeforeMs = clock.monotonicMs();
                 armed = true;
-                next();
+                scheduleRound();
             }
         }
     }
 
-    private void next() {
+    private void scheduleRound() {
         if (started) {
-            workers.later(Math.max(1, window.lengthMs() / 2), this::roundAndNext);
+            workers.schedule(Math.max(1, window.lengthMs() / 2), this::runRoundAndReschedule);
         }
     }
 
-    private void roundAndNext() {
+    private void runRoundAndReschedule() {
         try {
             round();
         } finally {
             synchronized (this) {
                 armed = workers.hasWritten() || window.isGrown();
                 if (armed) {
-                    next();
+                    scheduleRound();
                 }
             }
             // A concurrent writer may have seen the old value of `armed`.
@@ -153,10 +153,10 @@ final class WriteBack {
         flushing = workers.hasWritten();
         Set<PartitionLog> written = workers.takeWritten();
         List<PartitionLog> due =
-                written.stream().filter(each -> each.upkeep().needsBackgroundFlush()).toList();
+                written.stream().filter(each -> each.maintenance().needsBackgroundFlush()).toList();
         LongSummaryStatistics sizes =
                 due.stream()
-                        .mapToLong(each -> each.upkeep().unflushedBytes())
+                        .mapToLong(each -> each.maintenance().unflushedBytes())
                         .filter(bytes -> bytes > 0)
                         .summaryStatistics();
         flush(due);
@@ -209,13 +209,15 @@ final class WriteBack {
             // A writeback failure from before this process started can only be detected on the
             // log's own files.
             inParallel(
-                    logs.stream().filter(each -> each.upkeep().holdsUnflushedOfEarlier()).toList());
+                    logs.stream()
+                            .filter(each -> each.maintenance().hasUnflushedFromEarlierProcess())
+                            .toList());
             if (!flushTogether(logs)) {
                 inParallel(logs);
             }
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             bugs.report("flushing the logs in " + directory.path(), bug);
-            logs.forEach(workers::wrote);
+            logs.forEach(workers::onUnflushedData);
         }
     }
 
@@ -231,13 +233,13 @@ final class WriteBack {
 
     private void flush(PartitionLog each) {
         try {
-            each.upkeep().flush();
+            each.maintenance().flush();
         } catch (LogFailureException e) {
             log.error("{}", e.toString());
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             bugs.report("flushing " + each, bug);
             // Retry the log in the next round.
-            workers.wrote(each);
+            workers.onUnflushedData(each);
         }
     }
 
@@ -253,7 +255,9 @@ final class WriteBack {
         } catch (IOException e) {
             // Flushing each file separately shows which one has failed.
             log.warn(
-                    "Failed to flush the file system of {}, flushing its files individually: {}", directory.path(), e.toString());
+                    "Failed to flush the file system of {}, flushing its files individually: {}",
+                    directory.path(),
+                    e.toString());
             return false;
         }
     }

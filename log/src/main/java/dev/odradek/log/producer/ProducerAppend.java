@@ -34,21 +34,25 @@ final class ProducerAppend {
     /// Validates and applies a data batch.
     ///
     /// @return the error, or null if the batch is valid
-    @Nullable ProducerRefusal data(RecordBatchView batch) {
+    @Nullable ProducerStateError data(RecordBatchView batch) {
         short epoch = batch.producerEpoch();
         long firstOffset = batch.baseOffset();
-        ProducerRefusal refusal = checkEpoch(epoch, firstOffset, 0);
-        if (refusal == null && origin == AppendOrigin.CLIENT) {
-            refusal = checkSequence(epoch, batch.baseSequence(), firstOffset);
+        ProducerStateError rejection = checkEpoch(epoch, firstOffset, 0);
+        if (rejection == null && origin == AppendOrigin.CLIENT) {
+            rejection = checkSequence(epoch, batch.baseSequence(), firstOffset);
         }
-        if (refusal == null && after.transactionFirstOffset() >= 0 && !batch.isTransactional()) {
-            refusal =
-                    new ProducerRefusal(
+        if (rejection == null && after.transactionFirstOffset() >= 0 && !batch.isTransactional()) {
+            rejection =
+                    new ProducerStateError(
                             ErrorCode.INVALID_TXN_STATE,
-                            "producer " + after.producerId() + " has an open transaction, but the batch at offset " + firstOffset + " is not transactional");
+                            "producer "
+                                    + after.producerId()
+                                    + " has an open transaction, but the batch at offset "
+                                    + firstOffset
+                                    + " is not transactional");
         }
-        if (refusal != null) {
-            return refusal;
+        if (rejection != null) {
+            return rejection;
         }
         after.addBatch(
                 epoch,
@@ -69,22 +73,29 @@ final class ProducerAppend {
     /// @param transactionVersion the coordinator's transaction version, or 0 if unknown
     /// @param completed receives the transaction, if one was open
     /// @return the error, or null if the marker is valid
-    @Nullable ProducerRefusal marker(
+    @Nullable ProducerStateError marker(
             RecordBatchView batch,
             EndMarker marker,
             int transactionVersion,
             List<CompletedTransaction> completed) {
         short epoch = batch.producerEpoch();
         long offset = batch.baseOffset();
-        ProducerRefusal refusal = checkEpoch(epoch, offset, transactionVersion);
-        if (refusal == null && after.coordinatorEpoch() > marker.coordinatorEpoch()) {
-            refusal =
-                    refuse(
+        ProducerStateError rejection = checkEpoch(epoch, offset, transactionVersion);
+        if (rejection == null && after.coordinatorEpoch() > marker.coordinatorEpoch()) {
+            rejection =
+                    reject(
                             ErrorCode.TRANSACTION_COORDINATOR_FENCED,
-                            "coordinator epoch " + marker.coordinatorEpoch() + " of the marker for producer " + after.producerId() + " at offset " + offset + " is older than the current coordinator epoch " + after.coordinatorEpoch());
+                            "coordinator epoch "
+                                    + marker.coordinatorEpoch()
+                                    + " of the marker for producer "
+                                    + after.producerId()
+                                    + " at offset "
+                                    + offset
+                                    + " is older than the current coordinator epoch "
+                                    + after.coordinatorEpoch());
         }
-        if (refusal != null) {
-            return refusal;
+        if (rejection != null) {
+            return rejection;
         }
         if (after.transactionFirstOffset() >= 0) {
             completed.add(
@@ -98,7 +109,8 @@ final class ProducerAppend {
         return null;
     }
 
-    private @Nullable ProducerRefusal checkEpoch(short epoch, long offset, int transactionVersion) {
+    private @Nullable ProducerStateError checkEpoch(
+            short epoch, long offset, int transactionVersion) {
         short current = after.epoch();
         boolean stale = transactionVersion >= 2 ? epoch <= current : epoch < current;
         if (!stale) {
@@ -112,15 +124,22 @@ final class ProducerAppend {
         if (repeatedMarker) {
             return null;
         }
-        return refuse(
+        return reject(
                 ErrorCode.INVALID_PRODUCER_EPOCH,
-                "epoch " + epoch + " of producer " + after.producerId() + " at offset " + offset + " is stale; the last seen epoch is " + current);
+                "epoch "
+                        + epoch
+                        + " of producer "
+                        + after.producerId()
+                        + " at offset "
+                        + offset
+                        + " is stale; the last seen epoch is "
+                        + current);
     }
 
-    private @Nullable ProducerRefusal checkSequence(short epoch, int sequence, long offset) {
+    private @Nullable ProducerStateError checkSequence(short epoch, int sequence, long offset) {
         if (verification != null) {
-            boolean nothingKnown = verification.epochBumps && !before.hasBatches();
-            if ((nothingKnown && sequence != 0) || sequence > verification.lowestSequence) {
+            boolean noState = verification.epochBumps && !before.hasBatches();
+            if ((noState && sequence != 0) || sequence > verification.lowestSequence) {
                 return outOfOrder(sequence, offset, verification.lowestSequence);
             }
         }
@@ -136,18 +155,27 @@ final class ProducerAppend {
         return unknown || follows ? null : outOfOrder(sequence, offset, last + 1);
     }
 
-    private ProducerRefusal outOfOrder(int sequence, long offset, int expected) {
-        return new ProducerRefusal(
+    private ProducerStateError outOfOrder(int sequence, long offset, int expected) {
+        return new ProducerStateError(
                 ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-                "out of order sequence number " + sequence + " for producer " + after.producerId() + " at offset " + offset + ", expected " + expected);
+                "out of order sequence number "
+                        + sequence
+                        + " for producer "
+                        + after.producerId()
+                        + " at offset "
+                        + offset
+                        + ", expected "
+                        + expected);
     }
 
     /// Returns the error, or null on a follower, which accepts everything that the leader accepted.
-    private @Nullable ProducerRefusal refuse(ErrorCode error, String detail) {
+    private @Nullable ProducerStateError reject(ErrorCode error, String detail) {
         if (origin == AppendOrigin.REPLICATION) {
-            log.warn("Accepting a replicated batch that failed producer state validation: {}", detail);
+            log.warn(
+                    "Accepting a replicated batch that failed producer state validation: {}",
+                    detail);
             return null;
         }
-        return new ProducerRefusal(error, detail);
+        return new ProducerStateError(error, detail);
     }
 }

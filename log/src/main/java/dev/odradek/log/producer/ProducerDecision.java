@@ -9,5 +9,5 @@ public sealed interface ProducerDecision {
     record Duplicate(SequenceRange original) implements ProducerDecision {}
 
     /// The batches must not be appended.
-    record Refused(ProducerRefusal refusal) implements ProducerDecision {}
+    record Rejected(ProducerStateError rejection) implements ProducerDecision {}
 }

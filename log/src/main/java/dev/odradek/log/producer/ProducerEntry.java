@@ -137,7 +137,7 @@ public final class ProducerEntry {
     }
 
     /// Prepends the batches of an earlier entry to this new entry, if both have the same epoch.
-    void takeEarlier(ProducerEntry earlier) {
+    void prependBatches(ProducerEntry earlier) {
         if (earlier.epoch != epoch) {
             return;
         }

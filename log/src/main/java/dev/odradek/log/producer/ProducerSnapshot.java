@@ -84,7 +84,7 @@ final class ProducerSnapshot {
                 boolean again =
                         !entries.isEmpty() && entries.getLast().producerId() == entry.producerId();
                 if (again) {
-                    entry.takeEarlier(entries.removeLast());
+                    entry.prependBatches(entries.removeLast());
                 }
                 entries.add(entry);
             }

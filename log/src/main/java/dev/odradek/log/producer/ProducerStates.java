@@ -103,12 +103,12 @@ public final class ProducerStates {
                     return new ProducerDecision.Duplicate(original);
                 }
             }
-            ProducerRefusal refusal = refusalOfVerification(batch, origin, guard);
-            if (refusal == null) {
-                refusal = follow(batch, origin, transactionVersion, update);
+            ProducerStateError rejection = checkVerification(batch, origin, guard);
+            if (rejection == null) {
+                rejection = applyToUpdate(batch, origin, transactionVersion, update);
             }
-            if (refusal != null) {
-                return new ProducerDecision.Refused(refusal);
+            if (rejection != null) {
+                return new ProducerDecision.Rejected(rejection);
             }
         }
         return new ProducerDecision.Accepted(update);
@@ -141,9 +141,13 @@ public final class ProducerStates {
         CompletedTransaction completed = null;
         if (batch.hasProducerId()) {
             var update = new ProducerUpdate();
-            ProducerRefusal refusal = follow(batch, AppendOrigin.REPLICATION, 0, update);
-            if (refusal != null) {
-                log.warn("Producer state validation failed for a batch replayed from {}: {}", directory, refusal.detail());
+            ProducerStateError rejection =
+                    applyToUpdate(batch, AppendOrigin.REPLICATION, 0, update);
+            if (rejection != null) {
+                log.warn(
+                        "Producer state validation failed for a batch replayed from {}: {}",
+                        directory,
+                        rejection.detail());
             }
             apply(update);
             completed = update.completed.isEmpty() ? null : update.completed.getFirst();
@@ -152,7 +156,7 @@ public final class ProducerStates {
         return completed;
     }
 
-    private @Nullable ProducerRefusal follow(
+    private @Nullable ProducerStateError applyToUpdate(
             RecordBatchView batch,
             AppendOrigin origin,
             int transactionVersion,
@@ -168,7 +172,7 @@ public final class ProducerStates {
                             verifications.get(producerId));
             update.appends.put(producerId, append);
         }
-        ProducerRefusal refusal;
+        ProducerStateError rejection;
         if (batch.isControl()) {
             EndMarker marker = EndMarker.of(batch);
             if (marker == null) {
@@ -177,15 +181,15 @@ public final class ProducerStates {
                 }
                 return null;
             }
-            refusal = append.marker(batch, marker, transactionVersion, update.completed);
+            rejection = append.marker(batch, marker, transactionVersion, update.completed);
         } else {
-            refusal = append.data(batch);
+            rejection = append.data(batch);
         }
-        if (refusal == null && batch.isTransactional()) {
+        if (rejection == null && batch.isTransactional()) {
             update.transactional.add(
                     new TransactionalBatch(producerId, batch.producerEpoch(), batch.isControl()));
         }
-        return refusal;
+        return rejection;
     }
 
     /// Clears the producer's verification state, unless it belongs to the next transaction: with
@@ -193,17 +197,17 @@ public final class ProducerStates {
     /// arrives. This is decided after the write, because a verification can start during it.
     private void endVerification(TransactionalBatch batch) {
         Verification verification = verifications.get(batch.producerId());
-        boolean isOfNextTransaction =
+        boolean isForNextTransaction =
                 verification != null
                         && verification.epochBumps
                         && batch.isMarker()
                         && batch.epoch() == verification.epoch;
-        if (!isOfNextTransaction) {
+        if (!isForNextTransaction) {
             verifications.remove(batch.producerId());
         }
     }
 
-    private @Nullable ProducerRefusal refusalOfVerification(
+    private @Nullable ProducerStateError checkVerification(
             RecordBatchView batch, AppendOrigin origin, VerificationGuard guard) {
         boolean checked = origin == AppendOrigin.CLIENT || origin == AppendOrigin.COORDINATOR;
         if (!checked
@@ -211,16 +215,16 @@ public final class ProducerStates {
                 || hasOpenTransaction(batch.producerId(), batch.producerEpoch())) {
             return null;
         }
-        ProducerRefusal replaced = refusalOfReplaced(batch.producerId(), batch.producerEpoch());
-        if (replaced != null) {
-            return replaced;
+        ProducerStateError fenced = checkFenced(batch.producerId(), batch.producerEpoch());
+        if (fenced != null) {
+            return fenced;
         }
         if (settings.verifiesTransactions() && !batch.isControl()) {
             Verification verification = verifications.get(batch.producerId());
             @SuppressWarnings("ReferenceEquality") // Guards are compared by identity.
             boolean verified = verification != null && verification.guard == guard;
             if (!verified) {
-                return new ProducerRefusal(
+                return new ProducerStateError(
                         ErrorCode.INVALID_TXN_STATE,
                         "the record was not part of an ongoing transaction");
             }
@@ -228,13 +232,18 @@ public final class ProducerStates {
         return null;
     }
 
-    private @Nullable ProducerRefusal refusalOfReplaced(long producerId, short epoch) {
+    private @Nullable ProducerStateError checkFenced(long producerId, short epoch) {
         ProducerEntry known = producers.get(producerId);
         return known == null || epoch >= known.epoch()
                 ? null
-                : new ProducerRefusal(
+                : new ProducerStateError(
                         ErrorCode.INVALID_PRODUCER_EPOCH,
-                        "epoch " + epoch + " of producer " + producerId + " is stale; the last seen epoch is " + known.epoch());
+                        "epoch "
+                                + epoch
+                                + " of producer "
+                                + producerId
+                                + " is stale; the last seen epoch is "
+                                + known.epoch());
     }
 
     public synchronized boolean hasOpenTransaction(long producerId, short epoch) {
@@ -249,9 +258,9 @@ public final class ProducerStates {
     /// @param nowMs wall-clock time
     public synchronized VerificationStart startVerification(
             long producerId, short epoch, int sequence, boolean epochBumps, long nowMs) {
-        ProducerRefusal replaced = refusalOfReplaced(producerId, epoch);
-        if (replaced != null) {
-            return new VerificationStart.Refused(replaced);
+        ProducerStateError fenced = checkFenced(producerId, epoch);
+        if (fenced != null) {
+            return new VerificationStart.Rejected(fenced);
         }
         if (hasOpenTransaction(producerId, epoch)) {
             return new VerificationStart.NotNeeded();
@@ -263,7 +272,7 @@ public final class ProducerStates {
                 verifications.computeIfAbsent(
                         producerId, _ -> new Verification(nowMs, sequence, epoch, epochBumps));
         verification.seen(sequence, epoch);
-        return new VerificationStart.Asked(verification.guard);
+        return new VerificationStart.Required(verification.guard);
     }
 
     /// Returns the last stable offset that results from completing `completed`.
@@ -336,7 +345,7 @@ public final class ProducerStates {
     // --- Snapshots -------------------------------------------------------------------------------
 
     /// Sets the offsets of the snapshot files on disk.
-    public void foundSnapshots(Collection<Long> offsets) {
+    public void setSnapshots(Collection<Long> offsets) {
         snapshots.clear();
         snapshots.addAll(offsets);
     }
@@ -395,11 +404,11 @@ public final class ProducerStates {
 
     /// Copies the state of a log with the same records in another directory. The next snapshot
     /// persists it.
-    public void takeOver(ProducerStates known) {
+    public void copyFrom(ProducerStates known) {
         synchronized (known) {
             synchronized (this) {
                 producers = known.producers.isEmpty() ? Map.of() : new HashMap<>(known.producers);
-                takeOverVerifications(known);
+                copyVerificationsFrom(known);
                 openTransactions = new TreeMap<>(known.openTransactions);
                 unreplicatedEnds = new TreeMap<>(known.unreplicatedEnds);
                 snapshotOffset = Math.min(snapshotOffset, endOffset - 1);
@@ -407,8 +416,8 @@ public final class ProducerStates {
         }
     }
 
-    /// Copies only the verifications, which can still start after [#takeOver].
-    public void takeOverVerifications(ProducerStates known) {
+    /// Copies only the verifications, which can still start after [#copyFrom].
+    public void copyVerificationsFrom(ProducerStates known) {
         synchronized (known) {
             synchronized (this) {
                 verifications =

@@ -12,8 +12,8 @@ public sealed interface VerificationStart {
     record NotNeeded() implements VerificationStart {}
 
     /// The caller must verify with the coordinator and pass the guard to the append.
-    record Asked(VerificationGuard guard) implements VerificationStart {}
+    record Required(VerificationGuard guard) implements VerificationStart {}
 
     /// The producer has been fenced by a later epoch.
-    record Refused(ProducerRefusal refusal) implements VerificationStart {}
+    record Rejected(ProducerStateError rejection) implements VerificationStart {}
 }

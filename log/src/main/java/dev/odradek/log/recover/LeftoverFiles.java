@@ -45,9 +45,9 @@ final class LeftoverFiles {
     ///
     /// @param segments the base offsets of the segments
     /// @param snapshots the offsets of the producer state snapshots
-    record Ordered(TreeSet<Long> segments, TreeSet<Long> snapshots) {}
+    record RemainingFiles(TreeSet<Long> segments, TreeSet<Long> snapshots) {}
 
-    Ordered putInOrder() throws IOException {
+    RemainingFiles cleanUp() throws IOException {
         long firstCleaned = Long.MAX_VALUE;
         List<Name> cleaned = new ArrayList<>();
         List<Name> swaps = new ArrayList<>();
@@ -91,10 +91,10 @@ final class LeftoverFiles {
         if (!swaps.isEmpty()) {
             disk.syncDirectory(directory);
         }
-        return ordered(tidy ? found : names());
+        return collectRemaining(tidy ? found : names());
     }
 
-    private Ordered ordered(List<Name> names) throws IOException {
+    private RemainingFiles collectRemaining(List<Name> names) throws IOException {
         var segments = new TreeSet<Long>();
         var snapshots = new TreeSet<Long>();
         for (Name name : names) {
@@ -116,7 +116,7 @@ final class LeftoverFiles {
                 delete(name);
             }
         }
-        return new Ordered(segments, snapshots);
+        return new RemainingFiles(segments, snapshots);
     }
 
     /// Deletes the segments that the swap file replaces.

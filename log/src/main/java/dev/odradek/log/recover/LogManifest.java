@@ -54,27 +54,30 @@ public final class LogManifest {
     /// if the manifest cannot be written.
     ///
     /// @param brokerEpoch -1 if the broker never registered
-    public static void writeWithMark(
+    public static void writeWithMarker(
             Disk disk, Path logDirectory, long brokerEpoch, Collection<LogSummary> logs)
             throws IOException {
         byte[] content = CleanShutdownMarker.stage(disk, logDirectory, brokerEpoch);
         try {
-            FileStamp mark = CleanShutdownMarker.staged(disk, logDirectory);
-            disk.writeAtomically(logDirectory.resolve(FILE_NAME), encode(mark, content, logs));
+            FileStamp marker = CleanShutdownMarker.staged(disk, logDirectory);
+            disk.writeAtomically(logDirectory.resolve(FILE_NAME), encode(marker, content, logs));
         } catch (IOException e) {
             log.warn(
-                    "Failed to write the manifest of {}; the next startup will load every log" + " from its files: {}", logDirectory, e.toString());
+                    "Failed to write the manifest of {}; the next startup will load every log"
+                            + " from its files: {}",
+                    logDirectory,
+                    e.toString());
             delete(disk, logDirectory);
         }
         CleanShutdownMarker.commit(disk, logDirectory);
     }
 
-    private static byte[] encode(FileStamp mark, byte[] content, Collection<LogSummary> logs)
+    private static byte[] encode(FileStamp marker, byte[] content, Collection<LogSummary> logs)
             throws IOException {
         var bytes = new ByteArrayOutputStream(256 + 192 * logs.size());
         var out = new DataOutputStream(bytes);
         out.writeLong(MAGIC);
-        writeStamp(out, mark);
+        writeStamp(out, marker);
         writeBytes(out, content);
         var topics = new LinkedHashMap<String, Integer>();
         for (LogSummary each : logs) {
@@ -150,29 +153,32 @@ public final class LogManifest {
     public static Map<TopicPartition, LogSummary> read(Disk disk, Path logDirectory)
             throws IOException {
         Path file = logDirectory.resolve(FILE_NAME);
-        FileStamp mark = CleanShutdownMarker.stamp(disk, logDirectory);
-        if (mark == null || !disk.exists(file)) {
+        FileStamp marker = CleanShutdownMarker.stamp(disk, logDirectory);
+        if (marker == null || !disk.exists(file)) {
             return Map.of();
         }
         byte[] bytes = disk.read(file);
-        if (!isWhole(bytes)) {
+        if (!isIntact(bytes)) {
             log.warn("Ignoring corrupt manifest {}; loading every log from its files", file);
             return Map.of();
         }
         var in = new DataInputStream(new ByteArrayInputStream(bytes));
         in.readLong();
-        boolean isOfThisStop =
-                readStamp(in).equals(mark)
+        boolean matchesMarker =
+                readStamp(in).equals(marker)
                         && java.util.Arrays.equals(
                                 readBytes(in), CleanShutdownMarker.content(disk, logDirectory));
-        if (!isOfThisStop) {
-            log.info("Ignoring manifest {}, which belongs to a different shutdown; loading every" + " log from its files", file);
+        if (!matchesMarker) {
+            log.info(
+                    "Ignoring manifest {}, which belongs to a different shutdown; loading every"
+                            + " log from its files",
+                    file);
             return Map.of();
         }
         return readLogs(in);
     }
 
-    private static boolean isWhole(byte[] bytes) {
+    private static boolean isIntact(byte[] bytes) {
         int crcAt = bytes.length - Integer.BYTES;
         if (crcAt < Long.BYTES || ByteBuffer.wrap(bytes).getLong() != MAGIC) {
             return false;

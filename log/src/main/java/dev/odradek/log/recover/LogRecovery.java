@@ -1,7 +1,7 @@
 package dev.odradek.log.recover;
 
 import dev.odradek.base.disk.Disk;
-import dev.odradek.base.disk.DiskTrouble;
+import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.base.disk.FileLease;
 import dev.odradek.log.checkpoint.CorruptCheckpointException;
 import dev.odradek.log.checkpoint.EpochCheckpoint;
@@ -59,12 +59,12 @@ public final class LogRecovery {
     private @Nullable Segment lastScanned;
     // The end offset of the last segment if that segment was trusted, otherwise -1.
     private long trustedEndOffset = -1;
-    private boolean foundHoles;
+    private boolean foundOffsetGaps;
     private boolean isDiskFull;
     // Whether every batch from the current one to the end of the log is scanned.
     private boolean readsToTheEnd;
     private long scannedBytes;
-    private long cutBytes;
+    private long truncatedBytes;
 
     private LogRecovery(RecoveryRequest request) {
         this.request = request;
@@ -92,8 +92,8 @@ public final class LogRecovery {
         if (truncating && trust == Trust.PAGE_CACHE) {
             trust = Trust.FLUSHED;
         }
-        LeftoverFiles.Ordered files = new LeftoverFiles(disk, directory).putInOrder();
-        producers.foundSnapshots(files.snapshots());
+        LeftoverFiles.RemainingFiles files = new LeftoverFiles(disk, directory).cleanUp();
+        producers.setSnapshots(files.snapshots());
         readEpochs();
         List<Segment> found = new ArrayList<>();
         for (long baseOffset : files.segments()) {
@@ -109,9 +109,9 @@ public final class LogRecovery {
             boolean last = i == found.size() - 1;
             if (i >= firstUntrusted) {
                 readsToTheEnd = true;
-                long cut = scan(segment, true, last);
+                long invalidTailBytes = scan(segment, true, last);
                 segments.add(segment);
-                if (cut > 0 || (!last && lacksItsEnd(segment, found.get(i + 1)))) {
+                if (invalidTailBytes > 0 || (!last && hasGapBefore(segment, found.get(i + 1)))) {
                     dropSegments(found.subList(i + 1, found.size()));
                     break;
                 }
@@ -130,7 +130,11 @@ public final class LogRecovery {
         } else if (endOffset < request.logStartOffset()) {
             request.beforeRepair().onRepair();
             log.warn(
-                    "Deleting all segments of {} because its log end offset {} is below its log" + " start offset {}", directory, endOffset, request.logStartOffset());
+                    "Deleting all segments of {} because its log end offset {} is below its log"
+                            + " start offset {}",
+                    directory,
+                    endOffset,
+                    request.logStartOffset());
             endOffset = startOver(request.logStartOffset());
         }
         long startOffset = Math.max(request.logStartOffset(), segments.getFirst().baseOffset());
@@ -144,13 +148,13 @@ public final class LogRecovery {
                 trust == Trust.CLEAN_STOP
                         ? endOffset
                         : Math.min(request.recoveryPoint(), endOffset);
-        boolean rooted = trust == Trust.CLEAN_STOP;
+        boolean directoryDurable = trust == Trust.CLEAN_STOP;
         if (trust == Trust.FLUSHED && scanned && recoveryPoint < endOffset) {
             // Records that are served from now on must survive the next crash.
-            PartitionMetadata.force(disk, directory, request.mayHideRefused());
+            PartitionMetadata.force(disk, directory, request.mayHideFailedWrites());
             forceFrom(recoveryPoint);
             recoveryPoint = endOffset;
-            rooted = true;
+            directoryDurable = true;
         } else if (scanned && recoveryPoint >= endOffset) {
             // An interrupted truncation must be durable too, so that neither the removed records
             // nor their snapshot can reappear.
@@ -168,8 +172,8 @@ public final class LogRecovery {
                 endOffset,
                 recoveryPoint,
                 scannedBytes,
-                cutBytes,
-                rooted);
+                truncatedBytes,
+                directoryDurable);
     }
 
     private Segment newSegment(long baseOffset) {
@@ -219,15 +223,19 @@ public final class LogRecovery {
     /// batches at the end of one file yet keep a later file, whose records then do not continue the
     /// log. Compaction also leaves gaps, so a gap is ignored if there is any sign of compaction or
     /// it is wider than a segment can be.
-    private boolean lacksItsEnd(Segment segment, Segment next) {
+    private boolean hasGapBefore(Segment segment, Segment next) {
         if (request.compacted()
-                || foundHoles
+                || foundOffsetGaps
                 || producers.endOffset() >= next.baseOffset()
                 || next.baseOffset() - segment.baseOffset() > Integer.MAX_VALUE) {
             return false;
         }
         log.error(
-                "Segment {} ends at offset {}, but the next segment starts at {}; truncating" + " the log at the gap", segment.logFile(), producers.endOffset(), next.baseOffset());
+                "Segment {} ends at offset {}, but the next segment starts at {}; truncating"
+                        + " the log at the gap",
+                segment.logFile(),
+                producers.endOffset(),
+                next.baseOffset());
         return true;
     }
 
@@ -239,7 +247,11 @@ public final class LogRecovery {
                 trustedEndOffset = segment.readNextOffset();
             }
         } catch (CorruptIndexException | NoSuchFileException e) {
-            log.warn("Found a missing or corrupt index for segment {}, rebuilding index files:" + " {}", segment.logFile(), e.getMessage());
+            log.warn(
+                    "Found a missing or corrupt index for segment {}, rebuilding index files:"
+                            + " {}",
+                    segment.logFile(),
+                    e.getMessage());
             // New batches are appended to the last segment, so no invalid bytes may remain at its
             // end.
             scan(segment, last, last);
@@ -250,71 +262,89 @@ public final class LogRecovery {
     /// Scans a segment from its first byte, and rebuilds its indexes, the producer state and the
     /// leader epochs from the valid batches.
     ///
-    /// @param cuts whether to truncate the file after the last valid batch
+    /// @param truncates whether to truncate the file after the last valid batch
     /// @param last whether this is the last segment, which is never trusted after a crash
     /// @return the number of bytes after the last valid batch
-    private long scan(Segment segment, boolean cuts, boolean last) throws IOException {
+    private long scan(Segment segment, boolean truncates, boolean last) throws IOException {
         request.beforeRepair().onRepair();
-        followTo(segment.baseOffset());
+        rebuildProducersTo(segment.baseOffset());
         producers.endOffset(segment.baseOffset());
-        if (cuts) {
+        if (truncates) {
             producers.snapshot(trust == Trust.FLUSHED);
         }
         SegmentRecovery.startRebuild(segment, !last);
         FileLease lease = request.handles().leaseExisting(segment.logFile());
         long fileBytes;
-        String verdict;
+        String stopReason;
         try {
             fileBytes = lease.file().sizeBytes();
             int until = (int) Math.min(Integer.MAX_VALUE, fileBytes);
             boolean trusted = trust == Trust.PAGE_CACHE;
-            int soundUntil = trusted ? until - TAIL_BYTES : 0;
+            int trustedUntil = trusted ? until - TAIL_BYTES : 0;
             int chunkBytes =
                     trusted ? BatchFileScan.LOOKUP_CHUNK_BYTES : BatchFileScan.SCAN_CHUNK_BYTES;
             try (var scan = segment.scan(lease, 0, until, chunkBytes)) {
-                verdict = index(segment, scan, soundUntil);
+                stopReason = index(segment, scan, trustedUntil);
             }
         } finally {
             lease.release();
         }
         lastScanned = segment;
         scannedBytes += segment.sizeBytes();
-        long unsound = fileBytes - segment.sizeBytes();
-        if (unsound > 0) {
-            cutBytes += unsound;
-            if (cuts) {
+        long invalidBytes = fileBytes - segment.sizeBytes();
+        if (invalidBytes > 0) {
+            truncatedBytes += invalidBytes;
+            if (truncates) {
                 long position = segment.sizeBytes();
                 if (producers.endOffset() < request.recoveryPoint()) {
                     log.error(
-                            "Segment {} is corrupt at byte {} ({}), offset {}, below the" + " recovery point {}; truncating the log there, which" + " loses flushed records", segment.logFile(), position, verdict, producers.endOffset(), request.recoveryPoint());
+                            "Segment {} is corrupt at byte {} ({}), offset {}, below the"
+                                    + " recovery point {}; truncating the log there, which"
+                                    + " loses flushed records",
+                            segment.logFile(),
+                            position,
+                            stopReason,
+                            producers.endOffset(),
+                            request.recoveryPoint());
                 } else {
                     log.info(
-                            "Truncating {} invalid bytes from segment {} at byte {} ({})," + " offset {}", unsound, segment.logFile(), position, verdict, producers.endOffset());
+                            "Truncating {} invalid bytes from segment {} at byte {} ({}),"
+                                    + " offset {}",
+                            invalidBytes,
+                            segment.logFile(),
+                            position,
+                            stopReason,
+                            producers.endOffset());
                 }
-                SegmentRecovery.cutUnindexed(segment);
+                SegmentRecovery.truncateUnindexed(segment);
             } else {
                 log.error(
-                        "Segment {} is corrupt at byte {} ({}); its last {} bytes cannot be" + " served", segment.logFile(), segment.sizeBytes(), verdict, unsound);
+                        "Segment {} is corrupt at byte {} ({}); its last {} bytes cannot be"
+                                + " served",
+                        segment.logFile(),
+                        segment.sizeBytes(),
+                        stopReason,
+                        invalidBytes);
             }
         }
         if (!last) {
             SegmentRecovery.commitRebuild(segment);
         }
-        return unsound;
+        return invalidBytes;
     }
 
     /// Indexes the valid batches, and returns the reason why the scan stopped.
     ///
-    /// @param soundUntil the position before which batches are trusted without a CRC check
-    private String index(Segment segment, BatchFileScan scan, int soundUntil) throws IOException {
+    /// @param trustedUntil the position before which batches are trusted without a CRC check
+    private String index(Segment segment, BatchFileScan scan, int trustedUntil) throws IOException {
         long previousOffset = segment.baseOffset() - 1;
-        while (scan.nextPosition() < soundUntil ? nextSound(scan) : scan.nextWhole()) {
+        while (scan.nextPosition() < trustedUntil ? nextTrusted(scan) : scan.nextWhole()) {
             RecordBatchView batch = scan.batch();
             if (batch.lastOffset() <= previousOffset
                     || !segment.offsetIndex().canAppend(batch.lastOffset())) {
                 return "offset " + batch.lastOffset() + " after " + previousOffset;
             }
-            foundHoles |=
+            foundOffsetGaps |=
                     batch.magic() != BatchLayout.MAGIC
                             || batch.baseOffset() != previousOffset + 1
                             || batch.recordCount() != batch.lastOffsetDelta() + 1;
@@ -322,9 +352,9 @@ public final class LogRecovery {
             segment.indexed(batch, request.segments().indexIntervalBytes());
             writeIndexBlocks(segment);
             if (batch.magic() == BatchLayout.MAGIC) {
-                noteEpoch(batch);
+                recordEpoch(batch);
                 if (scan.isWhole()) {
-                    follow(batch, segment);
+                    replayBatch(batch, segment);
                 }
             }
             producers.endOffset(batch.nextOffset());
@@ -341,11 +371,15 @@ public final class LogRecovery {
         try {
             segment.indexes().writeBlocks();
         } catch (IOException e) {
-            if (DiskTrouble.of(e) != DiskTrouble.FULL) {
+            if (DiskFailureKind.of(e) != DiskFailureKind.FULL) {
                 throw e;
             }
             isDiskFull = true;
-            log.warn("Failed to write the indexes of {} because the disk is full, keeping them" + " in memory: {}", segment.logFile(), e.toString());
+            log.warn(
+                    "Failed to write the indexes of {} because the disk is full, keeping them"
+                            + " in memory: {}",
+                    segment.logFile(),
+                    e.toString());
         }
     }
 
@@ -358,7 +392,7 @@ public final class LogRecovery {
                 segment.scan(lease, from, segment.sizeBytes(), BatchFileScan.LOOKUP_CHUNK_BYTES)) {
             while (scan.next()) {
                 if (scan.batch().magic() == BatchLayout.MAGIC) {
-                    noteEpoch(scan.batch());
+                    recordEpoch(scan.batch());
                 }
             }
         } finally {
@@ -366,7 +400,7 @@ public final class LogRecovery {
         }
     }
 
-    private void noteEpoch(RecordBatchView batch) {
+    private void recordEpoch(RecordBatchView batch) {
         int epoch = batch.partitionLeaderEpoch();
         if (readsToTheEnd && epoch >= 0) {
             epochs = epochs.confirm(epoch, batch.baseOffset());
@@ -375,17 +409,17 @@ public final class LogRecovery {
         }
     }
 
-    private static boolean nextSound(BatchFileScan scan) throws IOException {
+    private static boolean nextTrusted(BatchFileScan scan) throws IOException {
         if (!scan.next()) {
             return false;
         }
         if (scan.batch().magic() != BatchLayout.MAGIC || scan.batch().isControl()) {
-            scan.bringWhole();
+            scan.loadWhole();
         }
         return true;
     }
 
-    private void follow(RecordBatchView batch, Segment segment) throws IOException {
+    private void replayBatch(RecordBatchView batch, Segment segment) throws IOException {
         CompletedTransaction completed = producers.replay(batch);
         if (completed != null) {
             if (completed.aborted()) {
@@ -402,17 +436,17 @@ public final class LogRecovery {
     }
 
     /// Rebuilds the producer state as of `offset`.
-    private void followTo(long offset) throws IOException {
-        boolean nothing = offset == 0 && !producers.hasSnapshots();
-        boolean there = !segments.isEmpty() && segments.getLast().equals(lastScanned);
-        if (nothing || there) {
+    private void rebuildProducersTo(long offset) throws IOException {
+        boolean nothingToReplay = offset == 0 && !producers.hasSnapshots();
+        boolean upToDate = !segments.isEmpty() && segments.getLast().equals(lastScanned);
+        if (nothingToReplay || upToDate) {
             return;
         }
         // A snapshot from before the first segment does not cover the records in between.
         long first = segments.isEmpty() ? offset : segments.getFirst().baseOffset();
         producers.reload(Math.max(request.logStartOffset(), first - 1), offset, request.nowMs());
         var replay = new ProducerReplay(request.handles(), producers);
-        replay.followTo(segments, offset);
+        replay.replayTo(segments, offset);
         scannedBytes += replay.readBytes();
     }
 
@@ -441,7 +475,9 @@ public final class LogRecovery {
 
     private void dropSegments(List<Segment> dropped) throws IOException {
         for (Segment segment : dropped) {
-            log.info("Deleting segment {}, which is beyond the end of the recovered log", segment.logFile());
+            log.info(
+                    "Deleting segment {}, which is beyond the end of the recovered log",
+                    segment.logFile());
             segment.retire();
             segment.file().forgetHandles();
             for (Kind kind : Kind.values()) {
@@ -459,7 +495,10 @@ public final class LogRecovery {
         try {
             epochsOnDisk = LeaderEpochs.of(EpochCheckpoint.read(disk, directory));
         } catch (CorruptCheckpointException e) {
-            log.warn("Rebuilding the leader epochs from the log because their checkpoint is" + " corrupt: {}", e.getMessage());
+            log.warn(
+                    "Rebuilding the leader epochs from the log because their checkpoint is"
+                            + " corrupt: {}",
+                    e.getMessage());
         }
         epochs = epochsOnDisk;
     }
@@ -478,7 +517,7 @@ public final class LogRecovery {
             // A clean shutdown leaves a snapshot unless there was no producer state.
             producers.endOffset(endOffset);
         } else {
-            followTo(endOffset);
+            rebuildProducersTo(endOffset);
         }
         if (scanned) {
             producers.deleteSnapshotsAfter(endOffset);
@@ -495,13 +534,15 @@ public final class LogRecovery {
 
     /// @param offset the first offset that may not be durable
     private void force(Segment segment, long offset, Force force) throws IOException {
-        if (!request.mayHideRefused()) {
+        if (!request.mayHideFailedWrites()) {
             try {
                 force.on(segment);
                 return;
             } catch (SyncFailedException e) {
                 log.warn(
-                        "Writeback of {} failed, rewriting its unflushed data: {}", segment.logFile(), e.getMessage());
+                        "Writeback of {} failed, rewriting its unflushed data: {}",
+                        segment.logFile(),
+                        e.getMessage());
             }
         }
         SegmentRecovery.forceAgain(segment, offset);

@@ -28,12 +28,12 @@ public final class ProducerReplay {
     ///
     /// @param segments the log's segments, in ascending offset order
     /// @param untilOffset batches that start at or after this offset are skipped
-    public void followTo(List<Segment> segments, long untilOffset) throws IOException {
+    public void replayTo(List<Segment> segments, long untilOffset) throws IOException {
         for (Segment segment : segments) {
             if (producers.endOffset() >= untilOffset) {
                 break;
             }
-            follow(segment, untilOffset);
+            replay(segment, untilOffset);
         }
         producers.endOffset(untilOffset);
     }
@@ -42,7 +42,7 @@ public final class ProducerReplay {
         return readBytes;
     }
 
-    private void follow(Segment segment, long untilOffset) throws IOException {
+    private void replay(Segment segment, long untilOffset) throws IOException {
         FileLease lease = handles.leaseExisting(segment.logFile());
         try {
             BatchPosition first = segment.find(lease, producers.endOffset(), segment.sizeBytes());
@@ -57,7 +57,7 @@ public final class ProducerReplay {
                     RecordBatchView batch = scan.batch();
                     if (batch.magic() == BatchLayout.MAGIC && batch.hasProducerId()) {
                         if (batch.isControl()) {
-                            scan.bringWhole();
+                            scan.loadWhole();
                         }
                         CompletedTransaction completed = producers.replay(batch);
                         if (completed != null) {

@@ -10,9 +10,9 @@ import java.util.List;
 /// @param segments at least one; the indexes of the last segment are in memory
 /// @param producers the producer state as of `logEndOffset`
 /// @param scannedBytes the bytes that were scanned because they could not be trusted
-/// @param cutBytes the bytes that were truncated or remain unreadable
-/// @param rooted whether the partition directory, its `partition.metadata` and their directory
-///   entries are durable
+/// @param truncatedBytes the bytes that were truncated or remain unreadable
+/// @param directoryDurable whether the partition directory, its `partition.metadata` and their
+///   directory entries are durable
 public record RecoveredLog(
         List<Segment> segments,
         ProducerStates producers,
@@ -21,10 +21,10 @@ public record RecoveredLog(
         long logEndOffset,
         long recoveryPoint,
         long scannedBytes,
-        long cutBytes,
-        boolean rooted) {
+        long truncatedBytes,
+        boolean directoryDurable) {
     /// Returns a copy with the given durability of the partition directory.
-    public RecoveredLog rooted(boolean durable) {
+    public RecoveredLog directoryDurable(boolean durable) {
         return new RecoveredLog(
                 segments,
                 producers,
@@ -33,7 +33,7 @@ public record RecoveredLog(
                 logEndOffset,
                 recoveryPoint,
                 scannedBytes,
-                cutBytes,
+                truncatedBytes,
                 durable);
     }
 }

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 /// @param logStartOffset the checkpointed log start offset, or 0
 /// @param recoveryPoint the checkpointed offset below which everything was flushed, or 0
 /// @param trust how much of the files can be trusted without validation
-/// @param mayHideRefused whether the page cache may hold data after the recovery point whose
+/// @param mayHideFailedWrites whether the page cache may hold data after the recovery point whose
 ///   writeback failed
 /// @param compacted whether the log may have offset gaps
 /// @param nowMs wall-clock time
@@ -26,7 +26,7 @@ public record RecoveryRequest(
         long logStartOffset,
         long recoveryPoint,
         Trust trust,
-        boolean mayHideRefused,
+        boolean mayHideFailedWrites,
         boolean compacted,
         long nowMs,
         LongSupplier rollJitterMs,

@@ -48,7 +48,7 @@ public final class SummarizedLog {
             return null;
         }
         var producers = new ProducerStates(disk, request.directory(), request.producers());
-        producers.foundSnapshots(summary.snapshots());
+        producers.setSnapshots(summary.snapshots());
         if (!producers.resume(summary.producers(), summary.logEndOffset(), request.nowMs())) {
             return null;
         }

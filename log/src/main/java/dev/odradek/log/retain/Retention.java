@@ -32,8 +32,8 @@ public final class Retention {
             long nextBaseOffset, long sizeBytes, long largestTimestampMs, boolean last) {}
 
     /// @param count the number of oldest segments to delete
-    public record Verdict(int count, Reason reason) {
-        public static final Verdict NOTHING = new Verdict(0, Reason.NONE);
+    public record Selection(int count, Reason reason) {
+        public static final Selection NOTHING = new Selection(0, Reason.NONE);
     }
 
     private final long logStartOffset;
@@ -45,7 +45,7 @@ public final class Retention {
     }
 
     /// Selects the segments entirely below the log start offset, excluding the active segment.
-    public Verdict beforeStart(Iterable<Candidate> oldestFirst) {
+    public Selection beforeStart(Iterable<Candidate> oldestFirst) {
         int count = 0;
         for (Candidate segment : oldestFirst) {
             if (segment.last()
@@ -55,15 +55,15 @@ public final class Retention {
             }
             count++;
         }
-        return new Verdict(count, Reason.LOG_START_OFFSET);
+        return new Selection(count, Reason.LOG_START_OFFSET);
     }
 
     /// Selects the segments whose deletion leaves the log at least `retentionBytes` large.
     ///
     /// @param retentionBytes negative for no limit
-    public Verdict bySize(Iterable<Candidate> oldestFirst, long retentionBytes, long logBytes) {
+    public Selection bySize(Iterable<Candidate> oldestFirst, long retentionBytes, long logBytes) {
         if (retentionBytes < 0 || logBytes < retentionBytes) {
-            return Verdict.NOTHING;
+            return Selection.NOTHING;
         }
         long excess = logBytes - retentionBytes;
         int count = 0;
@@ -74,15 +74,15 @@ public final class Retention {
             }
             count++;
         }
-        return new Verdict(count, Reason.SIZE);
+        return new Selection(count, Reason.SIZE);
     }
 
     /// Selects the segments whose newest record is older than `retentionMs`.
     ///
     /// @param retentionMs negative for no limit
-    public Verdict byTime(Iterable<Candidate> oldestFirst, long retentionMs, long nowMs) {
+    public Selection byTime(Iterable<Candidate> oldestFirst, long retentionMs, long nowMs) {
         if (retentionMs < 0) {
-            return Verdict.NOTHING;
+            return Selection.NOTHING;
         }
         int count = 0;
         for (Candidate segment : oldestFirst) {
@@ -91,7 +91,7 @@ public final class Retention {
             }
             count++;
         }
-        return new Verdict(count, Reason.TIME);
+        return new Selection(count, Reason.TIME);
     }
 
     private boolean isKept(Candidate segment) {

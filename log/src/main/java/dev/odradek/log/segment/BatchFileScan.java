@@ -77,7 +77,7 @@ public final class BatchFileScan implements AutoCloseable {
         if (left < ANY_MAGIC_BYTES) {
             return end(left == 0 ? End.COMPLETE : End.CUT_OFF);
         }
-        bring(next, Math.min(left, HEADER_BYTES), Math.min(left, window.capacity()));
+        load(next, Math.min(left, HEADER_BYTES), Math.min(left, window.capacity()));
         int at = next - windowAt;
         int sizeBytesMin = BatchLayout.sizeBytesMin(window.getByte(at + MAGIC_AT));
         int length = window.getInt(at + LENGTH_AT);
@@ -101,14 +101,14 @@ public final class BatchFileScan implements AutoCloseable {
             return false;
         }
         int sizeBytes = next - position;
-        boolean sound;
+        boolean valid;
         if (sizeBytes <= WHOLE_BYTES_MAX) {
-            bringWhole();
-            sound = view.isCrcValid();
+            loadWhole();
+            valid = view.isCrcValid();
         } else {
-            sound = view.magic() == MAGIC && longCrc() == view.crc();
+            valid = view.magic() == MAGIC && longCrc() == view.crc();
         }
-        if (!sound) {
+        if (!valid) {
             next = position;
             return end(End.CRC_MISMATCH);
         }
@@ -116,9 +116,9 @@ public final class BatchFileScan implements AutoCloseable {
     }
 
     /// Loads the whole current batch after [#next].
-    public void bringWhole() throws IOException {
+    public void loadWhole() throws IOException {
         int sizeBytes = next - position;
-        bring(
+        load(
                 position,
                 sizeBytes,
                 Math.min(until - position, Math.max(sizeBytes, window.capacity())));
@@ -160,7 +160,7 @@ public final class BatchFileScan implements AutoCloseable {
     }
 
     /// Ensures that `[at, at + bytes)` is in the window, by reading `readBytes` if necessary.
-    private void bring(int at, int bytes, int readBytes) throws IOException {
+    private void load(int at, int bytes, int readBytes) throws IOException {
         if (at >= windowAt && at + bytes <= windowAt + windowBytes) {
             return;
         }
@@ -175,7 +175,12 @@ public final class BatchFileScan implements AutoCloseable {
         if (count < readBytes) {
             windowBytes = count;
             throw new java.io.EOFException(
-                    file.path() + " ends at byte " + (at + count) + ", expected at least " + until + " bytes");
+                    file.path()
+                            + " ends at byte "
+                            + (at + count)
+                            + ", expected at least "
+                            + until
+                            + " bytes");
         }
     }
 

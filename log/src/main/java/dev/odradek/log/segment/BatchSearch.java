@@ -32,7 +32,11 @@ final class BatchSearch {
                 }
             }
             log.warn(
-                    "Offset index {} points to the wrong position {} for offset {}; scanning" + " the segment from its start", segment.offsetIndex().file(), entry.position(), entry.offset());
+                    "Offset index {} points to the wrong position {} for offset {}; scanning"
+                            + " the segment from its start",
+                    segment.offsetIndex().file(),
+                    entry.position(),
+                    entry.offset());
         }
         try (var scan = scan(lease, 0, until)) {
             return scan.next() ? find(scan, offset) : null;
@@ -57,18 +61,22 @@ final class BatchSearch {
         OffsetIndex.Entry entry = segment.offsetIndex().floor(Long.MAX_VALUE);
         FileLease lease = segment.file().lease();
         try (var scan = scan(lease, entry.position(), segment.sizeBytes())) {
-            boolean isTrue = true;
+            boolean entryMatches = true;
             while (scan.next()) {
                 next = scan.batch().nextOffset();
-                isTrue &=
+                entryMatches &=
                         scan.position() != entry.position()
                                 || entry.position() == 0
                                 || scan.batch().lastOffset() <= entry.offset();
             }
-            if (!isTrue || scan.end() != BatchFileScan.End.COMPLETE) {
+            if (!entryMatches || scan.end() != BatchFileScan.End.COMPLETE) {
                 throw new CorruptIndexException(
                         segment.offsetIndex().file(),
-                        "does not match its segment: the scan from its last entry ended at byte " + scan.nextPosition() + " (" + scan.end() + ")");
+                        "does not match its segment: the scan from its last entry ended at byte "
+                                + scan.nextPosition()
+                                + " ("
+                                + scan.end()
+                                + ")");
             }
         } finally {
             lease.release();

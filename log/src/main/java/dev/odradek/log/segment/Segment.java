@@ -175,8 +175,8 @@ public final class Segment {
     /// Truncates any bytes that a failed [#write] has left after the last batch, without syncing.
     ///
     /// @return the number of bytes removed
-    public long cutTornTail() throws IOException {
-        indexes.transactions.cutReserved();
+    public long truncateTornTail() throws IOException {
+        indexes.transactions.releaseReserved();
         return file.isCreated() ? file.truncate(sizeBytes) : 0;
     }
 

@@ -89,8 +89,8 @@ final class SegmentPaths {
             disk.rename(from, to);
         }
         // Drop the handles only after the rename, because a reader could reopen the file before it.
-        handles.forget(from);
-        handles.forget(to);
+        handles.invalidate(from);
+        handles.invalidate(to);
         return exists;
     }
 
@@ -113,14 +113,14 @@ final class SegmentPaths {
     void delete(Suffix with) throws IOException {
         for (Kind kind : ALL) {
             Path file = path(kind, with);
-            handles.forget(file);
+            handles.invalidate(file);
             handles.disk().delete(file);
         }
     }
 
     void forgetHandles() {
         for (Kind kind : ALL) {
-            handles.forget(path(kind, suffix));
+            handles.invalidate(path(kind, suffix));
         }
     }
 }

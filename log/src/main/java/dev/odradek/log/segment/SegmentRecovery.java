@@ -17,7 +17,9 @@ public final class SegmentRecovery {
         TimeIndex.Entry lastTime = segment.timeIndex().last();
         return new SegmentSummary(
                 segment.baseOffset(),
-                file.isCreated() ? file.disk().stamp(segment.logFile()) : SegmentSummary.UNMADE,
+                file.isCreated()
+                        ? file.disk().stamp(segment.logFile())
+                        : SegmentSummary.NOT_CREATED,
                 segment.offsetIndex().count(),
                 segment.offsetIndex().lastOffset(),
                 segment.timeIndex().count(),
@@ -34,7 +36,7 @@ public final class SegmentRecovery {
     public static boolean resume(Segment segment, SegmentSummary summary, boolean active)
             throws IOException {
         BatchFile file = segment.file();
-        if (summary.log().equals(SegmentSummary.UNMADE)) {
+        if (summary.log().equals(SegmentSummary.NOT_CREATED)) {
             file.createLater();
             return active;
         }
@@ -80,7 +82,7 @@ public final class SegmentRecovery {
     }
 
     /// Truncates the file after the last indexed batch.
-    public static void cutUnindexed(Segment segment) throws IOException {
+    public static void truncateUnindexed(Segment segment) throws IOException {
         segment.file().truncate(segment.sizeBytes());
     }
 
@@ -93,9 +95,9 @@ public final class SegmentRecovery {
         }
         long position = segment.positionOf(offset);
         file.forgetHandles();
-        file.disk().forceAgain(segment.logFile(), position);
+        file.disk().rewriteAndForce(segment.logFile(), position);
         for (Path index : segment.indexes().files()) {
-            file.disk().forceAgain(index, 0);
+            file.disk().rewriteAndForce(index, 0);
         }
         segment.indexes().forced();
     }
@@ -103,7 +105,10 @@ public final class SegmentRecovery {
     private static int checkedSize(Segment segment, long size) throws IOException {
         if (size > Integer.MAX_VALUE) {
             throw new IOException(
-                    segment.logFile() + " has " + size + " bytes, which exceeds the maximum of 2147483647");
+                    segment.logFile()
+                            + " has "
+                            + size
+                            + " bytes, which exceeds the maximum of 2147483647");
         }
         return (int) size;
     }

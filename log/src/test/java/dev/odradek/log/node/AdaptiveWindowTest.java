@@ -53,7 +53,7 @@ final class AdaptiveWindowTest {
             var partition = new TopicPartition("orders", i);
             logs.add(node.directories.create(partition, new Uuid(1, 2), CONFIG));
         }
-        node.directories.keepHouse();
+        node.directories.startMaintenance();
         node.tasks.runForMs(2_000);
         node.disk.onCall((call, path) -> {
             if (call == DiskCall.SYNC_FILE_SYSTEM) {

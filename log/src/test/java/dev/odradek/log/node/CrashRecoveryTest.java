@@ -381,7 +381,7 @@ final class CrashRecoveryTest {
         var node = node();
         node.trustsPageCache = true;
         fill(node.start(), 3);
-        node.directories.registered(12);
+        node.directories.recordBrokerEpoch(12);
         node.kill();
 
         node.start();

@@ -80,7 +80,7 @@ final class DirectoryFailureTest {
                         new SplittableRandom(3),
                         LogDirectorySettings.defaults(List.of(A, B), "cluster", 1),
                         _ -> CONFIG);
-        opened.listen(listener);
+        opened.setListener(listener);
         tasks.runDue();
         return opened;
     }
@@ -151,7 +151,7 @@ final class DirectoryFailureTest {
                 1,
                 DiskError.NO_SPACE);
 
-        assertThatThrownBy(hurt.upkeep()::flush).isInstanceOf(LogFailureException.class);
+        assertThatThrownBy(hurt.maintenance()::flush).isInstanceOf(LogFailureException.class);
 
         tasks.runDue();
         assertThat(gone).extracting(OfflineDirectory::path).containsExactly(A);

@@ -150,9 +150,11 @@ final class DirectoryIsolationTest {
         logs.forEach(DirectoryIsolationTest::append);
 
         gate.awaitBlocked(logs.size());
-        assertThat(logs).extracting(PartitionLog::settledOffset).containsOnly(0L);
+        assertThat(logs).extracting(PartitionLog::committableOffset).containsOnly(0L);
         gate.release();
-        await("acknowledgements", () -> logs.stream().allMatch(log -> log.settledOffset() == 1));
+        await(
+                "acknowledgements",
+                () -> logs.stream().allMatch(log -> log.committableOffset() == 1));
     }
 
     @Test
@@ -165,7 +167,7 @@ final class DirectoryIsolationTest {
 
         append(flushed);
 
-        await("the acknowledgement", () -> flushed.settledOffset() == 1);
+        await("the acknowledgement", () -> flushed.committableOffset() == 1);
     }
 
     @Test
@@ -185,11 +187,11 @@ final class DirectoryIsolationTest {
         PartitionLog plain = logIn(HEALTHY, PLAIN);
         gate.block((call, file) -> file.startsWith(STALLED) && isFlush(call));
         stalled.forEach(DirectoryIsolationTest::append);
-        directories.keepHouse();
+        directories.startMaintenance();
         gate.awaitBlocked(8 * IO_THREADS + 1);
 
         append(flushed);
-        await("the acknowledgement", () -> flushed.settledOffset() == 1);
+        await("the acknowledgement", () -> flushed.committableOffset() == 1);
 
         append(plain);
         await("the background flush", () -> plain.recoveryPoint() == 1);
@@ -202,7 +204,7 @@ final class DirectoryIsolationTest {
         plain.deleteRecordsBefore(1);
         await("retention", () -> !files.exists(firstSegment));
         await("deletion", () -> !files.exists(Path.of(firstSegment + ".deleted")));
-        assertThat(stalled).extracting(PartitionLog::settledOffset).containsOnly(0L);
+        assertThat(stalled).extracting(PartitionLog::committableOffset).containsOnly(0L);
     }
 
     @Test
@@ -225,13 +227,13 @@ final class DirectoryIsolationTest {
         append(log);
         log.roll();
         append(log);
-        log.upkeep().flush();
+        log.maintenance().flush();
         log.highWatermark(2);
         log.deleteRecordsBefore(1);
         gate.block((call, file) -> call.equals("syncDirectory") && file.equals(log.directory()));
         var retention =
                 CompletableFuture.supplyAsync(
-                        log.upkeep()::applyRetention, Thread.ofPlatform()::start);
+                        log.maintenance()::applyRetention, Thread.ofPlatform()::start);
         gate.awaitBlocked(1);
 
         log.reconfigure(FLUSHED);
@@ -239,10 +241,10 @@ final class DirectoryIsolationTest {
 
         gate.awaitBlocked(1);
         assertThat(log.logEndOffset()).isEqualTo(3);
-        assertThat(log.settledOffset()).isEqualTo(2);
+        assertThat(log.committableOffset()).isEqualTo(2);
         gate.release();
         assertThat(retention.get(30, TimeUnit.SECONDS)).isEqualTo(1);
-        await("the acknowledgement", () -> log.settledOffset() == 3);
+        await("the acknowledgement", () -> log.committableOffset() == 3);
     }
 
     @Test
@@ -330,7 +332,7 @@ final class DirectoryIsolationTest {
     private PartitionLog logIn(Path directory, LogConfig config) {
         var partition = new TopicPartition("orders", partitions++);
         PartitionLog log = directories.create(partition, TOPIC, config, idOf(directory));
-        log.upkeep().flush();
+        log.maintenance().flush();
         return log;
     }
 

@@ -98,7 +98,7 @@ final class LargeIndexTest {
         List<DiskCall> calls =
                 indexCalls(() -> {
                     append(600);
-                    log.upkeep().flush();
+                    log.maintenance().flush();
                 });
 
         assertThat(calls).doesNotContain(DiskCall.FORCE, DiskCall.READ);
@@ -132,7 +132,7 @@ final class LargeIndexTest {
         }
         log.highWatermark(300);
         log.deleteRecordsBefore(100);
-        assertThat(log.upkeep().applyRetention()).isEqualTo(1);
+        assertThat(log.maintenance().applyRetention()).isEqualTo(1);
         node.tasks.runForMs(CONFIG.retention().fileDeleteDelayMs() + 1);
         node.directories.close(1);
         node.disk.kill();
@@ -183,14 +183,14 @@ final class LargeIndexTest {
         for (long seed = 1; seed <= 10; seed++) {
             var random = new SplittableRandom(seed);
             start(seed, order, 1);
-            log.upkeep().flush();
+            log.maintenance().flush();
             for (int step = 0; step < 10; step++) {
                 append(random.nextInt(200));
                 switch (random.nextInt(5)) {
                     case 0 -> log.truncateTo(1 + random.nextLong(log.logEndOffset()));
                     case 1 -> log.roll();
                     case 2 -> {
-                        log.upkeep().flush();
+                        log.maintenance().flush();
                         node.directories.checkpoints().writeRecoveryPoints();
                     }
                     case 3 -> {

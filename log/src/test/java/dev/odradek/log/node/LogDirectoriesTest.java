@@ -250,7 +250,7 @@ final class LogDirectoriesTest {
         LogDirectories directories = open(List.of(directory));
         var partition = new TopicPartition("t", 0);
         directories.create(partition, TestNode.ORDERS_ID, LogConfig.defaults());
-        assertThat(directories.setAside(partition)).isTrue();
+        assertThat(directories.markStray(partition)).isTrue();
         directories.close(1);
 
         directories = open(List.of(directory));
@@ -321,7 +321,7 @@ final class LogDirectoriesTest {
         assertThat(log.logStartOffset()).isZero();
 
         log.reconfigure(kept);
-        directories.keepHouse();
+        directories.startMaintenance();
         tasks.runForMs(60_000);
         assertThat(log.logStartOffset()).isZero();
 

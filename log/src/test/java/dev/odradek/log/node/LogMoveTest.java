@@ -240,7 +240,7 @@ final class LogMoveTest {
         assertThat(node.place()).isEqualTo(B);
         node.append(1);
         node.log().deleteRecordsBefore(1);
-        node.log().upkeep().applyRetention();
+        node.log().maintenance().applyRetention();
         node.move(C);
         finish();
         assertThat(node.log().logStartOffset()).isEqualTo(1);
@@ -328,10 +328,10 @@ final class LogMoveTest {
         startWith(1);
         var moves = node.directories.moves();
         node.directories.cordon(List.of(C));
-        assertThat(moves.refusal("/nowhere")).isEqualTo(ErrorCode.LOG_DIR_NOT_FOUND);
-        assertThat(moves.refusal("a")).isEqualTo(ErrorCode.LOG_DIR_NOT_FOUND);
-        assertThat(moves.refusal("/c")).isEqualTo(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
-        assertThat(moves.refusal("/b")).isEqualTo(ErrorCode.NONE);
+        assertThat(moves.validateDestination("/nowhere")).isEqualTo(ErrorCode.LOG_DIR_NOT_FOUND);
+        assertThat(moves.validateDestination("a")).isEqualTo(ErrorCode.LOG_DIR_NOT_FOUND);
+        assertThat(moves.validateDestination("/c")).isEqualTo(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
+        assertThat(moves.validateDestination("/b")).isEqualTo(ErrorCode.NONE);
         var hurt =
                 node.directories.create(
                         new dev.odradek.wire.TopicPartition("orders", 1),
@@ -342,7 +342,7 @@ final class LogMoveTest {
         assertThatThrownBy(() -> MovingNode.append(hurt, 1, 0))
                 .isInstanceOf(LogFailureException.class);
         node.tasks.runForMs(100);
-        assertThat(moves.refusal("/c")).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+        assertThat(moves.validateDestination("/c")).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
         // While one is offline no copy is made: it may be there already.
         assertThat(node.move(B)).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
         assertThat(node.move(A)).isEqualTo(ErrorCode.NONE);
@@ -467,13 +467,13 @@ final class LogMoveTest {
     @Test
     void aCopyThatKnowsMoreThanTheLogIsCut() throws IOException {
         startWith(10);
-        node.log().upkeep().flush();
+        node.log().maintenance().flush();
         node.answers = false;
         node.move(B);
         node.tasks.runForMs(100);
         node.append(5);
         node.tasks.runForMs(100);
-        Objects.requireNonNull(node.future(B)).log().upkeep().flush();
+        Objects.requireNonNull(node.future(B)).log().maintenance().flush();
         node.directories.abandon();
         node.disk.cutPower();
         node.open();
@@ -545,7 +545,7 @@ final class LogMoveTest {
             var each = new MovingNode(100 + nth);
             each.start();
             each.append(12);
-            each.log().upkeep().flush();
+            each.log().maintenance().flush();
             each.directories.checkpoints().writeRecoveryPoints();
             List<String> expected = TestNode.values(each.log());
             boolean done = false;
@@ -572,7 +572,7 @@ final class LogMoveTest {
             assertThat(each.log().activeProducers()).as("crash %d", nth).hasSize(1);
             each.append(1);
             each.move(B);
-            each.directories.keepHouse();
+            each.directories.startMaintenance();
             assertThat(each.tasks.runUntil(() -> each.directories.moves().count() == 0, 60_000))
                     .as("crash %d", nth)
                     .isTrue();
@@ -614,7 +614,7 @@ final class LogMoveTest {
         var each = new MovingNode(100 + nth);
         each.start();
         each.append(12);
-        each.log().upkeep().flush();
+        each.log().maintenance().flush();
         List<String> expected = TestNode.values(each.log());
         var calls = new AtomicInteger();
         each.disk.onCall((made, path) -> {

@@ -241,8 +241,8 @@ final class LogSchedule {
                         });
         model.done();
         if (config.flush().messages() == 1) {
-            model.promised(log.settledOffset());
-            rooted |= log.settledOffset() > 0;
+            model.promised(log.committableOffset());
+            rooted |= log.committableOffset() > 0;
         }
     }
 
@@ -350,7 +350,7 @@ final class LogSchedule {
     }
 
     private void flush() {
-        log.upkeep().flush();
+        log.maintenance().flush();
         model.promised(model.end());
         rooted = true;
     }
@@ -372,7 +372,7 @@ final class LogSchedule {
 
     private void applyRetention() {
         model.deletesBefore(model.highWatermark());
-        log.upkeep().applyRetention();
+        log.maintenance().applyRetention();
         assertThat(log.logStartOffset())
                 .as("start after retention")
                 .isBetween(model.start(), model.highWatermark());
@@ -603,7 +603,7 @@ final class LogSchedule {
                 if (found == null || !isOfThisTopic(found)) {
                     FLUSHED_LOG_KEPT.check(maybeGone || (powerCut && !rooted), "the log is lost");
                     if (found != null) {
-                        node.directories.setAside(SimulatedNode.ORDERS);
+                        node.directories.markStray(SimulatedNode.ORDERS);
                     }
                     model.dropped();
                     create();

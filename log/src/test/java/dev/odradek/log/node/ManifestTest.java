@@ -250,7 +250,7 @@ final class ManifestTest {
         assertThat(facts(log)).isEqualTo(before);
         assertThat(names()).containsExactly("partition.metadata");
         assertThat(log.offsetForTimestamp(0)).isNull();
-        assertThat(log.upkeep().applyRetention()).isZero();
+        assertThat(log.maintenance().applyRetention()).isZero();
         node.stop();
         Files.delete(path.resolve(MANIFEST));
         log = node.start();
@@ -275,7 +275,7 @@ final class ManifestTest {
     void whatWaitsForItsDeletionIsDeletedByTheNextStart() throws IOException {
         fill();
         log.deleteRecordsBefore(log.logEndOffset() - 1);
-        assertThat(log.upkeep().applyRetention()).isPositive();
+        assertThat(log.maintenance().applyRetention()).isPositive();
         assertThat(segments(".log.deleted")).isNotEmpty();
 
         log = node.restart();
@@ -313,7 +313,7 @@ final class ManifestTest {
 
     /// What can be seen of a log, and of its segments.
     static String facts(PartitionLog log) throws IOException {
-        LogSummary summary = log.upkeep().summarize();
+        LogSummary summary = log.maintenance().summarize();
         var segments = new ArrayList<String>();
         for (var each : summary.segments()) {
             segments.add(
@@ -355,7 +355,7 @@ final class ManifestTest {
                 batch().producer(8, 0, -1).marker(false, 2), 1, AppendOrigin.COORDINATOR);
         append(batch().producer(9, 0, 0).transactional().of("open"));
         log.highWatermark(log.logEndOffset());
-        log.upkeep().flush();
+        log.maintenance().flush();
         assertThat(log.segmentCount()).isGreaterThan(2);
     }
 

@@ -90,7 +90,7 @@ final class MovingNode {
                         _ -> config);
         directories
                 .moves()
-                .host(
+                .handler(
                         new ReplicaMoveHandler() {
                             @Override
                             public void assign(PartitionLog moved, Uuid to, Runnable done) {

@@ -96,7 +96,7 @@ final class PageCacheTrustTest {
                 1,
                 DiskError.INPUT_OUTPUT);
         try {
-            log.upkeep().flush();
+            log.maintenance().flush();
         } catch (LogFailureException e) {
             assertThat(log.failure()).contains("flush failed");
         }
@@ -115,10 +115,10 @@ final class PageCacheTrustTest {
             written.write(ByteBuffer.wrap(mark.getBytes(StandardCharsets.UTF_8)), 0);
         }
 
-        assertThat(PageCacheMark.mayHideRefused(node.disk.mount(), SimulatedNode.DIRECTORY))
+        assertThat(PageCacheMark.mayHideFailedWrites(node.disk.mount(), SimulatedNode.DIRECTORY))
                 .isTrue();
         assertThat(killAndBoot().logEndOffset()).isEqualTo(BATCHES);
-        assertThat(PageCacheMark.holds(node.disk.mount(), SimulatedNode.DIRECTORY)).isTrue();
+        assertThat(PageCacheMark.isValid(node.disk.mount(), SimulatedNode.DIRECTORY)).isTrue();
     }
 
     /// It could die between two writes of it.

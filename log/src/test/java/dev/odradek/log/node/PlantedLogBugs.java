@@ -34,7 +34,8 @@ final class PlantedLogBugs {
                     bug(17, "PARTITION_NAME_NOT_SYNCED")
                             .describedAs(
                                     "KAFKA-3968: a flush does not sync the name of a new log's directory")
-                            .plantedBy(dropCall("log.LogFlush", "forceFiles", "forceRoot"))
+                            .plantedBy(
+                                    dropCall("log.LogFlush", "forceFiles", "syncParentDirectory"))
                             .foundBy(FLUSHED_LOG_KEPT.name(), 91, LONG)
                             .missedByUnitTests(),
                     bug(17, "TOPIC_ID_NOT_FLUSHED")
@@ -121,7 +122,7 @@ final class PlantedLogBugs {
                             .describedAs(
                                     "Redpanda #9711: recovery skips a segment that was truncated and rewritten")
                             .plantedBy(
-                                    dropCall("log.LogTrimmer", "truncateTo", "atMost"),
+                                    dropCall("log.LogTrimmer", "truncateTo", "truncateTo"),
                                     dropCall("log.node.LogDirectory", "truncated", "lower"))
                             .foundBy(FLUSHED_RECORDS_KEPT.name(), 4, BUILD)
                             .missedByUnitTests(),
@@ -139,7 +140,7 @@ final class PlantedLogBugs {
                             .plantedBy(
                                     replaceCall(
                                             "log.recover.LogRecovery",
-                                            "noteEpoch",
+                                            "recordEpoch",
                                             "confirm",
                                             "log.node.PlantedCode#onlyLaterEpochs"))
                             .foundBy(RECOVERY_REPEATABLE.name(), 333, LONG)
@@ -173,7 +174,7 @@ final class PlantedLogBugs {
                     bug(17, "SNAPSHOT_NOT_FLUSHED")
                             .describedAs(
                                     "KAFKA-9892: a power cut loses the producer snapshot of a clean shutdown")
-                            .plantedBy(dropCall("log.LogUpkeep", "close", "syncDirectory"))
+                            .plantedBy(dropCall("log.LogMaintenance", "close", "syncDirectory"))
                             .foundBy(PRODUCERS_MATCH.name(), 62, LONG)
                             .missedByUnitTests(),
                     bug(16, "CHECKPOINTS_OF_A_DROPPED_LOG")
@@ -182,11 +183,11 @@ final class PlantedLogBugs {
                             .plantedBy(
                                     dropCall(
                                             "log.node.LogCheckpoints",
-                                            "forgetEarlier",
+                                            "removeStaleEntries",
                                             "writeRecoveryPoints"),
                                     dropCall(
                                             "log.node.LogCheckpoints",
-                                            "forgetEarlier",
+                                            "removeStaleEntries",
                                             "writeHighWatermarks"))
                             .foundBy(HIGH_WATERMARK_KEPT.name(), 27, BUILD)
                             .missedByUnitTests(),
@@ -228,16 +229,19 @@ final class PlantedLogBugs {
                                     "PostgreSQL's fsync of 2018: an error from before the start is missed")
                             .plantedBy(
                                     dropCall(
-                                            "log.LogUpkeep",
-                                            "holdsUnflushedOfEarlier",
-                                            "holdsUnflushedOfEarlier"))
+                                            "log.LogMaintenance",
+                                            "hasUnflushedFromEarlierProcess",
+                                            "hasUnflushedFromEarlierProcess"))
                             .foundBy(FLUSHED_RECORDS_KEPT.name(), 45, BUILD)
                             .missedByUnitTests(),
                     bug(19, "REFUSED_WRITES_NOT_REPEATED")
                             .describedAs(
                                     "PostgreSQL's fsync of 2018: a restart trusts a second flush of failed writes")
                             .plantedBy(
-                                    dropCall("log.recover.LogRecovery", "force", "mayHideRefused"),
+                                    dropCall(
+                                            "log.recover.LogRecovery",
+                                            "force",
+                                            "mayHideFailedWrites"),
                                     dropCall("log.recover.LogRecovery", "force", "forceAgain"))
                             .foundBy(FLUSHED_RECORDS_KEPT.name(), 1, BUILD)
                             .missedByUnitTests(),

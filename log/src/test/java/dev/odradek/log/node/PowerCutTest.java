@@ -76,9 +76,9 @@ final class PowerCutTest {
         SimulatedNode node = node(seed);
         PartitionLog log = create(node);
         append(log, 0, 5);
-        log.upkeep().flush();
+        log.maintenance().flush();
         append(log, 0, 3);
-        log.upkeep().flush();
+        log.maintenance().flush();
         // What is flushed already is not flushed again by the stop: its indexes and snapshot are.
         node.directories.close(3);
 
@@ -105,7 +105,7 @@ final class PowerCutTest {
             SimulatedNode node = node(seed, order, CONFIG);
             PartitionLog log = create(node);
             append(log, 0, 3);
-            log.upkeep().flush();
+            log.maintenance().flush();
 
             log = afterPowerCut(node);
 
@@ -124,7 +124,7 @@ final class PowerCutTest {
             append(log, 0, 1);
             assertThat(log.awaitsFlush(1)).isTrue();
             node.tasks.runDue();
-            assertThat(log.settledOffset()).isEqualTo(1);
+            assertThat(log.committableOffset()).isEqualTo(1);
 
             log = afterPowerCut(node);
 
@@ -145,11 +145,11 @@ final class PowerCutTest {
 
             if (found != null && !found.topicId().equals(ID)) {
                 assertThat(found.topicId()).as("seed %d", seed).isEqualTo(Uuid.ZERO);
-                assertThat(node.directories.setAside(SimulatedNode.ORDERS)).isTrue();
+                assertThat(node.directories.markStray(SimulatedNode.ORDERS)).isTrue();
             }
             PartitionLog log = create(node);
             append(log, 1, 2);
-            log.upkeep().flush();
+            log.maintenance().flush();
             long end = log.logEndOffset();
             log = afterPowerCut(node);
             assertThat(log.topicId()).as("seed %d", seed).isEqualTo(ID);
@@ -198,7 +198,7 @@ final class PowerCutTest {
         SimulatedNode node = node(seed);
         PartitionLog log = create(node);
         append(log, 0, 12);
-        log.upkeep().flush();
+        log.maintenance().flush();
         log.truncateTo(5);
         append(log, 1, 1);
 
@@ -246,7 +246,7 @@ final class PowerCutTest {
         cleaner.start(new CleanerLimits(true, 0, 1 << 20, 0.9, 1 << 16, Double.MAX_VALUE, 15_000));
         assertThat(cleaner.cleanOne()).isTrue();
         assertThat(CleanedLog.pairs(log)).hasSize(2);
-        log.upkeep().flush();
+        log.maintenance().flush();
 
         log = afterPowerCut(node);
 
@@ -276,9 +276,9 @@ final class PowerCutTest {
                 path -> path.toString().endsWith(".log"),
                 1,
                 DiskError.INPUT_OUTPUT);
-        assertThatThrownBy(log.upkeep()::flush).isInstanceOf(LogFailureException.class);
+        assertThatThrownBy(log.maintenance()::flush).isInstanceOf(LogFailureException.class);
         // The disk would say that all is well now, and would not speak the truth.
-        assertThatThrownBy(log.upkeep()::flush).isInstanceOf(LogFailureException.class);
+        assertThatThrownBy(log.maintenance()::flush).isInstanceOf(LogFailureException.class);
         assertThat(log.recoveryPoint()).isZero();
     }
 
@@ -287,7 +287,7 @@ final class PowerCutTest {
         PartitionLog log = create(node);
         append(log, 0, 12);
         log.highWatermark(12);
-        log.upkeep().flush();
+        log.maintenance().flush();
         node.directories.checkpoints().writeRecoveryPoints();
         node.directories.checkpoints().writeHighWatermarks();
         return log;
@@ -318,7 +318,7 @@ final class PowerCutTest {
         node.directories.checkpoints().writeLogStarts();
         log.truncateFullyAndStartAt(4);
         append(log, 1, 3);
-        log.upkeep().flush();
+        log.maintenance().flush();
 
         log = afterPowerCut(node);
 
@@ -334,7 +334,7 @@ final class PowerCutTest {
         append(log, 0, 12);
         log.highWatermark(12);
         log.deleteRecordsBefore(10);
-        log.upkeep().flush();
+        log.maintenance().flush();
         node.directories.checkpoints().writeRecoveryPoints();
 
         log = afterPowerCut(node);
@@ -347,7 +347,7 @@ final class PowerCutTest {
         SimulatedNode node = node(1);
         PartitionLog log = create(node);
         append(log, 0, 12);
-        log.upkeep().flush();
+        log.maintenance().flush();
         node.directories.checkpoints().writeRecoveryPoints();
         log.truncateTo(2);
 

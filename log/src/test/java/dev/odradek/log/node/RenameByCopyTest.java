@@ -70,7 +70,7 @@ class RenameByCopyTest {
                 deaths++;
             }
             // As the next start does.
-            if (Files.exists(directory.resolve(RenameByCopy.NOTE))) {
+            if (Files.exists(directory.resolve(RenameByCopy.INTENT_FILE))) {
                 new RenameByCopy(disk).finish(directory);
             }
             disk.deleteTree(directory.resolve(COPY));
@@ -91,7 +91,7 @@ class RenameByCopyTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "\n", ".\n", "..\n", "../orders-0\n", "\0\0\0", "meta.properties"})
     void aDamagedNoteTakesNothingAway(String note) throws IOException {
-        Files.writeString(directory.resolve(RenameByCopy.NOTE), note);
+        Files.writeString(directory.resolve(RenameByCopy.INTENT_FILE), note);
 
         assertThatThrownBy(() -> new RenameByCopy(disk).finish(directory))
                 .hasMessageContaining("is damaged")
@@ -138,7 +138,7 @@ class RenameByCopyTest {
             disk.unmovable = node.partitionPath();
             Map<String, Long> whole = content(node.partitionPath());
 
-            assertThat(node.directories.setAside(TestNode.ORDERS)).isTrue();
+            assertThat(node.directories.markStray(TestNode.ORDERS)).isTrue();
 
             assertThat(disk.exists(node.partitionPath())).isFalse();
             String stray =

@@ -80,7 +80,7 @@ final class UnforcedAppendTest {
         start(1, MetadataOrder.JOURNALLED);
         append(0, 0);
         append(0, 1);
-        log.upkeep().flush();
+        log.maintenance().flush();
         assertThat(log.recoveryPoint()).isEqualTo(2);
         assertThat(checkpoint()).isEqualTo(1);
 
@@ -111,7 +111,7 @@ final class UnforcedAppendTest {
             for (int i = 0; i < 6; i++) {
                 append(0, i);
             }
-            log.upkeep().flush();
+            log.maintenance().flush();
             checkpoint();
             append(0, 2 * SEGMENT_MS);
 
@@ -133,7 +133,7 @@ final class UnforcedAppendTest {
             start(seed, MetadataOrder.ANY);
             append(0, 0);
             log.highWatermark(1);
-            log.upkeep().flush();
+            log.maintenance().flush();
             log.roll();
             log.deleteRecordsBefore(1);
             node.disk.onCall((call, _) -> {
@@ -141,7 +141,7 @@ final class UnforcedAppendTest {
                     throw new IllegalStateException("power cut");
                 }
             });
-            assertThatThrownBy(log.upkeep()::applyRetention).hasMessage("power cut");
+            assertThatThrownBy(log.maintenance()::applyRetention).hasMessage("power cut");
             node.disk.onCall((_, _) -> {});
 
             node.disk.cutPower();

@@ -97,7 +97,7 @@ final class WriteBackTest {
         node.writeBack().round();
         node.tasks.runDue();
 
-        assertThat(logs).extracting(PartitionLog::settledOffset).containsOnly(2L);
+        assertThat(logs).extracting(PartitionLog::committableOffset).containsOnly(2L);
         assertThat(forcedSegments()).isEqualTo(20);
         assertThat(calls("FORCE") + calls("SYNC_DIRECTORY") + calls("SYNC_FILE_SYSTEM"))
                 .as("one flush for each acknowledgement")
@@ -224,7 +224,7 @@ final class WriteBackTest {
         assertThat(node.writeBack().unflushedMs()).isEqualTo(2_001);
 
         node.tasks.runDue();
-        assertThat(log.settledOffset()).isEqualTo(3);
+        assertThat(log.committableOffset()).isEqualTo(3);
 
         node.writeBack().round();
         append(log);
@@ -235,7 +235,7 @@ final class WriteBackTest {
     void roundsComeAfterAWriteHoweverLongNothingWasWritten() {
         bootWith(FlushWindow.ofMs(1_000));
         PartitionLog log = logs(1).getFirst();
-        node.directories.keepHouse();
+        node.directories.startMaintenance();
         node.tasks.runForMs(1_000);
         for (int end = 1; end <= 3; end++) {
             append(log);

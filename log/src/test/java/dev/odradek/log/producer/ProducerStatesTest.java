@@ -43,8 +43,8 @@ final class ProducerStatesTest {
     private static void assertRefused(ProducerDecision decision, ErrorCode error) {
         assertThat(decision)
                 .isInstanceOfSatisfying(
-                        ProducerDecision.Refused.class,
-                        refused -> assertThat(refused.refusal().error()).isEqualTo(error));
+                        ProducerDecision.Rejected.class,
+                        refused -> assertThat(refused.rejection().error()).isEqualTo(error));
     }
 
     @Test
@@ -128,9 +128,9 @@ final class ProducerStatesTest {
 
         assertThat(states.startVerification(1, (short) 2, 0, true, 0))
                 .isInstanceOfSatisfying(
-                        VerificationStart.Refused.class,
+                        VerificationStart.Rejected.class,
                         refused ->
-                                assertThat(refused.refusal().error())
+                                assertThat(refused.rejection().error())
                                         .isEqualTo(ErrorCode.INVALID_PRODUCER_EPOCH));
     }
 
@@ -150,7 +150,7 @@ final class ProducerStatesTest {
     }
 
     private static VerificationGuard asked(VerificationStart start) {
-        return ((VerificationStart.Asked) start).guard();
+        return ((VerificationStart.Required) start).guard();
     }
 
     private static ProducerUpdate accepted(ProducerDecision decision) {
@@ -181,7 +181,7 @@ final class ProducerStatesTest {
                 .containsExactlyInAnyOrder("1 3 1 500 -1", "2 0 2 600 2");
 
         ProducerStates again = states(false);
-        again.foundSnapshots(List.of(3L));
+        again.setSnapshots(List.of(3L));
         again.reload(0, 3, 1_000);
         assertThat(again.endOffset()).isEqualTo(3);
         assertThat(again.firstUnstableOffset()).isEqualTo(2);
@@ -211,7 +211,7 @@ final class ProducerStatesTest {
         assertThat(file).isNotNull();
 
         ProducerStates again = states(false);
-        again.foundSnapshots(List.of(11L));
+        again.setSnapshots(List.of(11L));
         again.reload(0, 11, 1_000);
         for (int sequence = 1; sequence < 11; sequence++) {
             assertThat(take(again, batch().at(900).producer(1, 3, sequence).of("a")))
@@ -220,7 +220,7 @@ final class ProducerStatesTest {
                                     new SequenceRange(sequence, sequence, 0, 500 + sequence)));
         }
         assertThat(take(again, batch().at(900).producer(1, 3, 0).of("a")))
-                .isInstanceOf(ProducerDecision.Refused.class);
+                .isInstanceOf(ProducerDecision.Rejected.class);
 
         ProducerStateManager kafka = kafka();
         kafka.truncateAndReload(0, 11, 1_000);
@@ -251,7 +251,7 @@ final class ProducerStatesTest {
         take(states, batch().at(500).offset(2).producer(2, 0, 0).transactional().of("c"));
         states.snapshot(true);
         ProducerStates again = states(false);
-        again.foundSnapshots(List.of(3L));
+        again.setSnapshots(List.of(3L));
         again.reload(0, 3, 1_500);
         assertThat(again.entry(1)).isNull();
         assertThat(again.entry(2)).isNotNull();
@@ -271,7 +271,7 @@ final class ProducerStatesTest {
             damaged[at] ^= 0x10;
             Files.write(newest, damaged);
             ProducerStates again = states(false);
-            again.foundSnapshots(List.of(1L, 2L));
+            again.setSnapshots(List.of(1L, 2L));
             again.reload(0, 2, 600);
             assertThat(again.endOffset()).as("byte %d", at).isEqualTo(1);
             assertThat(newest).doesNotExist();

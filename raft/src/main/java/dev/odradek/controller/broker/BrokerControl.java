@@ -52,34 +52,35 @@ public final class BrokerControl {
         ApiError stale = view.checkBrokerEpoch(id, epoch);
         BrokerRegistration broker = view.image().broker(id);
         if (stale.isFailure() || broker == null) {
-            return Decision.answer(response.errorCode(stale.code().code()));
+            return Decision.responseOnly(response.errorCode(stale.code().code()));
         }
         boolean isCaughtUp = request.currentMetadataOffset() >= sessions.registrationOffset(broker);
         var lost = lostDirectories(view, broker, request);
-        var was = standing(broker);
-        var standing = next(view, broker, request, isCaughtUp && lost.isEmpty());
+        var previous = state(broker);
+        var state = nextState(view, broker, request, isCaughtUp && lost.isEmpty());
         var records = new ArrayList<VersionedRecord>();
         // A controller that failed in the meantime may have moved only some of the broker's
         // leaderships.
         boolean stillLeads =
-                standing == Standing.LEAVING && view.index().hasLeaderships(broker.id());
-        if (standing != was || stillLeads) {
+                state == BrokerControlState.CONTROLLED_SHUTDOWN
+                        && view.index().hasLeaderships(broker.id());
+        if (state != previous || stillLeads) {
             records.addAll(
-                    switch (standing) {
-                        case FENCED, GONE -> fence(view, broker);
+                    switch (state) {
+                        case FENCED, SHUTDOWN_NOW -> fence(view, broker);
                         case ACTIVE -> unfence(view, broker);
-                        case LEAVING -> shutDown(view, broker);
+                        case CONTROLLED_SHUTDOWN -> shutDown(view, broker);
                     });
         } else if (!lost.isEmpty()) {
             records.addAll(
-                    view.move(
-                            ClusterView.Movement.removal(id),
-                            view.index().with(id),
+                    view.applyTransition(
+                            ClusterView.BrokerTransition.removal(id),
+                            view.index().topicsOf(id),
                             p -> p.replicas().contains(id) && lost.contains(p.directory(id))));
         }
         sessions.touch(id, epoch, request.currentMetadataOffset(), !context.isLocal(), nowMs);
-        if (standing == Standing.GONE) {
-            sessions.end(id);
+        if (state == BrokerControlState.SHUTDOWN_NOW) {
+            sessions.expire(id);
         }
         if (!lost.isEmpty()) {
             var online = new ArrayList<>(broker.directories());
@@ -98,8 +99,10 @@ public final class BrokerControl {
         return Decision.of(
                 records,
                 response.isCaughtUp(isCaughtUp)
-                        .isFenced(standing == Standing.FENCED || standing == Standing.GONE)
-                        .shouldShutDown(standing == Standing.GONE));
+                        .isFenced(
+                                state == BrokerControlState.FENCED
+                                        || state == BrokerControlState.SHUTDOWN_NOW)
+                        .shouldShutDown(state == BrokerControlState.SHUTDOWN_NOW));
     }
 
     /// Returns the log directories that went offline since the broker's previous heartbeat.
@@ -111,57 +114,65 @@ public final class BrokerControl {
     }
 
     /// The lifecycle state of a broker, as the controller sees it.
-    private enum Standing {
+    private enum BrokerControlState {
         FENCED,
         ACTIVE,
-        LEAVING,
-        GONE
+        CONTROLLED_SHUTDOWN,
+        SHUTDOWN_NOW
     }
 
-    private static Standing standing(BrokerRegistration broker) {
+    private static BrokerControlState state(BrokerRegistration broker) {
         if (broker.fenced()) {
-            return Standing.FENCED;
+            return BrokerControlState.FENCED;
         }
-        return broker.inControlledShutdown() ? Standing.LEAVING : Standing.ACTIVE;
+        return broker.inControlledShutdown()
+                ? BrokerControlState.CONTROLLED_SHUTDOWN
+                : BrokerControlState.ACTIVE;
     }
 
-    /// @param mayEnter whether the broker may be unfenced: it has read its registration, and the
+    /// @param mayUnfence whether the broker may be unfenced: it has read its registration, and the
     ///   image reflects its failed directories
-    private Standing next(
+    private BrokerControlState nextState(
             ClusterView view,
             BrokerRegistration broker,
             BrokerHeartbeatRequest request,
-            boolean mayEnter) {
-        return switch (standing(broker)) {
+            boolean mayUnfence) {
+        return switch (state(broker)) {
             case FENCED -> {
                 if (request.wantShutDown()) {
-                    yield Standing.GONE;
+                    yield BrokerControlState.SHUTDOWN_NOW;
                 }
-                yield !request.wantFence() && mayEnter ? Standing.ACTIVE : Standing.FENCED;
+                yield !request.wantFence() && mayUnfence
+                        ? BrokerControlState.ACTIVE
+                        : BrokerControlState.FENCED;
             }
             case ACTIVE -> {
                 if (request.wantFence()) {
-                    yield request.wantShutDown() ? Standing.GONE : Standing.FENCED;
+                    yield request.wantShutDown()
+                            ? BrokerControlState.SHUTDOWN_NOW
+                            : BrokerControlState.FENCED;
                 }
                 if (!request.wantShutDown()) {
-                    yield Standing.ACTIVE;
+                    yield BrokerControlState.ACTIVE;
                 }
-                yield isMissed(view, broker.id()) ? Standing.LEAVING : Standing.GONE;
+                yield needsControlledShutdown(view, broker.id())
+                        ? BrokerControlState.CONTROLLED_SHUTDOWN
+                        : BrokerControlState.SHUTDOWN_NOW;
             }
-            case LEAVING ->
+            case CONTROLLED_SHUTDOWN ->
                     !view.index().hasLeaderships(broker.id())
                                     && sessions.mayShutDown(view.image(), broker.id())
-                            ? Standing.GONE
-                            : Standing.LEAVING;
-            case GONE -> Standing.GONE;
+                            ? BrokerControlState.SHUTDOWN_NOW
+                            : BrokerControlState.CONTROLLED_SHUTDOWN;
+            case SHUTDOWN_NOW -> BrokerControlState.SHUTDOWN_NOW;
         };
     }
 
     /// Whether an immediate shutdown would make others wait: clients for a new leader, or a leader
     /// for a follower that is still in the ISR.
-    private static boolean isMissed(ClusterView view, int id) {
+    private static boolean needsControlledShutdown(ClusterView view, int id) {
         return view.index().hasLeaderships(id)
-                || (!view.index().with(id).isEmpty()
+                || (!view.index().topicsOf(id).isEmpty()
                         && view.image().brokers().values().stream()
                                 .anyMatch(other -> other.id() != id && other.isActive()));
     }
@@ -173,14 +184,16 @@ public final class BrokerControl {
     }
 
     /// Removes the broker from all ISRs, which also moves its leaderships.
-    static List<VersionedRecord> leaveIsrs(ClusterView view, int id) {
-        return view.move(
-                ClusterView.Movement.removal(id), view.index().with(id), p -> p.isr().contains(id));
+    static List<VersionedRecord> removeFromIsrs(ClusterView view, int id) {
+        return view.applyTransition(
+                ClusterView.BrokerTransition.removal(id),
+                view.index().topicsOf(id),
+                p -> p.isr().contains(id));
     }
 
     /// Removes the broker from all ISRs, then fences it.
     private static List<VersionedRecord> fence(ClusterView view, BrokerRegistration broker) {
-        var records = leaveIsrs(view, broker.id());
+        var records = removeFromIsrs(view, broker.id());
         if (!broker.fenced()) {
             records.add(VersionedRecord.of(change(broker).fenced(FENCE), 0));
         }
@@ -192,8 +205,8 @@ public final class BrokerControl {
         var records = new ArrayList<VersionedRecord>();
         records.add(VersionedRecord.of(change(broker).fenced(UNFENCE), 0));
         records.addAll(
-                view.move(
-                        ClusterView.Movement.arrival(broker.id()),
+                view.applyTransition(
+                        ClusterView.BrokerTransition.arrival(broker.id()),
                         view.index().leaderless(),
                         p -> p.leader() == NO_LEADER));
         return records;
@@ -202,7 +215,7 @@ public final class BrokerControl {
     /// Starts a controlled shutdown by moving the broker's leaderships and removing it from all
     /// ISRs. The state change is the last record, because other brokers must read up to its offset.
     private static List<VersionedRecord> shutDown(ClusterView view, BrokerRegistration broker) {
-        var records = leaveIsrs(view, broker.id());
+        var records = removeFromIsrs(view, broker.id());
         if (!broker.inControlledShutdown()) {
             records.add(VersionedRecord.of(change(broker).inControlledShutdown(SHUT_DOWN), 1));
         }
@@ -214,17 +227,19 @@ public final class BrokerControl {
     public Decision<Boolean> fenceStale(ClusterView view, long nowMs) {
         sessions.beforeCheck(nowMs);
         var stale = sessions.stale(view.image(), nowMs);
-        return stale.map(b -> Decision.of(fence(view, b), true)).orElse(Decision.answer(false));
+        return stale.map(b -> Decision.of(fence(view, b), true))
+                .orElse(Decision.responseOnly(false));
     }
 
     /// Fences a broker whose address refuses connections, and lets its next incarnation register.
     ///
     /// @param sinceMs when the probe started; a later heartbeat invalidates its result
-    public Decision<Boolean> fenceGone(
+    public Decision<Boolean> fenceUnreachable(
             ClusterView view, int brokerId, long brokerEpoch, long sinceMs) {
         BrokerRegistration broker = view.image().broker(brokerId);
-        if (broker == null || !sessions.endUnlessHeard(brokerId, brokerEpoch, sinceMs)) {
-            return Decision.answer(false);
+        if (broker == null
+                || !sessions.expireUnlessHeartbeatSince(brokerId, brokerEpoch, sinceMs)) {
+            return Decision.responseOnly(false);
         }
         return Decision.of(broker.fenced() ? List.of() : fence(view, broker), true);
     }

@@ -21,8 +21,8 @@ public final class BrokerSessions {
         // The start of the session timeout: the last heartbeat, or the activation of this
         // controller.
         long contactMs;
-        long heardMs = LONG_AGO;
-        boolean heardFromElsewhere;
+        long lastHeartbeatMs = LONG_AGO;
+        boolean hasRemoteHeartbeat;
         long metadataOffset = -1;
         long registrationOffset;
         long shutdownOffset = -1;
@@ -35,21 +35,21 @@ public final class BrokerSessions {
     }
 
     /// A report that a broker's address refuses connections.
-    private record Absence(long epoch, long sinceMs) {}
+    private record UnreachableReport(long epoch, long sinceMs) {}
 
     /// A time before any valid session, even after pauses of the process are added to it.
     private static final long LONG_AGO = Long.MIN_VALUE / 2;
 
     private final long timeoutMs;
     private final Map<Integer, Session> sessions = new HashMap<>();
-    private final Map<Integer, Absence> absences = new HashMap<>();
+    private final Map<Integer, UnreachableReport> unreachable = new HashMap<>();
 
     /// The last heartbeat time of each broker, for readers on other threads.
-    private volatile PSortedMap<Integer, Long> heard = TreePMap.empty();
+    private volatile PSortedMap<Integer, Long> heartbeatTimes = TreePMap.empty();
 
     private long lastCheckMs;
     private int formerLeader = -1;
-    private long formerLeaderHeardMs;
+    private long formerLeaderContactMs;
 
     public BrokerSessions(long timeoutMs) {
         this.timeoutMs = timeoutMs;
@@ -62,14 +62,14 @@ public final class BrokerSessions {
     /// rather than a session timeout plus an election.
     public void reset(ClusterImage image, long nowMs) {
         sessions.clear();
-        heard = TreePMap.empty();
+        heartbeatTimes = TreePMap.empty();
         lastCheckMs = nowMs;
         for (var broker : image.brokers().values()) {
             long contactMs = nowMs;
-            if (broker.fenced() || isAbsent(broker, nowMs)) {
+            if (broker.fenced() || isUnreachable(broker, nowMs)) {
                 contactMs = LONG_AGO;
             } else if (broker.id() == formerLeader) {
-                contactMs = Math.max(formerLeaderHeardMs, nowMs - timeoutMs / 2);
+                contactMs = Math.max(formerLeaderContactMs, nowMs - timeoutMs / 2);
             }
             var session = new Session(broker.epoch(), contactMs, broker.epoch());
             if (broker.inControlledShutdown()) {
@@ -77,43 +77,43 @@ public final class BrokerSessions {
             }
             sessions.put(broker.id(), session);
         }
-        absences.clear();
+        unreachable.clear();
         formerLeader = -1;
     }
 
     /// Returns the last heartbeat time of each broker, in milliseconds. May be called from any
     /// thread.
-    public Map<Integer, Long> heard() {
-        return heard;
+    public Map<Integer, Long> heartbeatTimes() {
+        return heartbeatTimes;
     }
 
     /// Records contact with another node that leads the quorum.
-    public void leaderHeard(int nodeId, long nowMs) {
+    public void onLeaderContact(int nodeId, long nowMs) {
         formerLeader = nodeId;
-        formerLeaderHeardMs = nowMs;
+        formerLeaderContactMs = nowMs;
     }
 
-    private boolean isAbsent(BrokerRegistration broker, long nowMs) {
-        Absence absence = absences.get(broker.id());
-        return absence != null
-                && absence.epoch() == broker.epoch()
-                && nowMs - absence.sinceMs() <= timeoutMs;
+    private boolean isUnreachable(BrokerRegistration broker, long nowMs) {
+        UnreachableReport report = unreachable.get(broker.id());
+        return report != null
+                && report.epoch() == broker.epoch()
+                && nowMs - report.sinceMs() <= timeoutMs;
     }
 
     /// Remembers that a broker was unreachable, in case this controller becomes active.
-    public void absent(int brokerId, long epoch, long sinceMs) {
-        absences.put(brokerId, new Absence(epoch, sinceMs));
+    public void markUnreachable(int brokerId, long epoch, long sinceMs) {
+        unreachable.put(brokerId, new UnreachableReport(epoch, sinceMs));
     }
 
     /// Expires the session of an unreachable broker, so that its next incarnation need not wait.
     ///
     /// @return false if the broker is unknown at that epoch, or sent a heartbeat after `sinceMs`
-    boolean endUnlessHeard(int brokerId, long epoch, long sinceMs) {
+    boolean expireUnlessHeartbeatSince(int brokerId, long epoch, long sinceMs) {
         Session session = session(brokerId, epoch);
-        if (session == null || session.heardMs > sinceMs) {
+        if (session == null || session.lastHeartbeatMs > sinceMs) {
             return false;
         }
-        end(brokerId);
+        expire(brokerId);
         return true;
     }
 
@@ -133,19 +133,19 @@ public final class BrokerSessions {
 
     public void unregistered(int brokerId) {
         sessions.remove(brokerId);
-        heard = heard.minus(brokerId);
+        heartbeatTimes = heartbeatTimes.minus(brokerId);
     }
 
     /// Records a heartbeat. Does nothing if the broker is unknown at that epoch.
     ///
-    /// @param isFromElsewhere whether the heartbeat came from another process
-    void touch(int brokerId, long epoch, long metadataOffset, boolean isFromElsewhere, long nowMs) {
+    /// @param isRemote whether the heartbeat came from another process
+    void touch(int brokerId, long epoch, long metadataOffset, boolean isRemote, long nowMs) {
         Session session = session(brokerId, epoch);
         if (session != null) {
             session.contactMs = nowMs;
-            session.heardMs = nowMs;
-            heard = heard.plus(brokerId, nowMs);
-            session.heardFromElsewhere |= isFromElsewhere;
+            session.lastHeartbeatMs = nowMs;
+            heartbeatTimes = heartbeatTimes.plus(brokerId, nowMs);
+            session.hasRemoteHeartbeat |= isRemote;
             session.metadataOffset = metadataOffset;
         }
     }
@@ -157,7 +157,7 @@ public final class BrokerSessions {
 
     /// Expires the session of a broker that is shutting down, so that its next incarnation need not
     /// wait.
-    void end(int brokerId) {
+    void expire(int brokerId) {
         Session session = sessions.get(brokerId);
         if (session != null) {
             session.contactMs = LONG_AGO;
@@ -171,9 +171,9 @@ public final class BrokerSessions {
     }
 
     /// Whether another process has sent heartbeats for the broker.
-    boolean wasHeardFromElsewhere(int brokerId, long epoch) {
+    boolean hasRemoteHeartbeats(int brokerId, long epoch) {
         Session session = session(brokerId, epoch);
-        return session != null && session.heardFromElsewhere;
+        return session != null && session.hasRemoteHeartbeat;
     }
 
     /// Returns the offset of the broker's registration record if it is known, otherwise the broker
@@ -204,7 +204,7 @@ public final class BrokerSessions {
 
     /// Returns the milliseconds, at least 1, until the first session of an unfenced broker expires
     /// without further heartbeats.
-    public long untilNextEndMs(ClusterImage image, long nowMs) {
+    public long untilNextExpiryMs(ClusterImage image, long nowMs) {
         return image.brokers().values().stream()
                 .filter(broker -> !broker.fenced())
                 .map(broker -> session(broker.id(), broker.epoch()))

@@ -20,11 +20,11 @@ public final class ProducerIdControl {
         var response = new AllocateProducerIdsResponse();
         ApiError stale = view.checkBrokerEpoch(request.brokerId(), request.brokerEpoch());
         if (stale.isFailure()) {
-            return Decision.answer(response.errorCode(stale.code().code()));
+            return Decision.responseOnly(response.errorCode(stale.code().code()));
         }
         long first = Math.max(0, view.image().nextProducerId());
         if (first > Long.MAX_VALUE - BLOCK_SIZE) {
-            return Decision.answer(response.errorCode(ErrorCode.UNKNOWN_SERVER_ERROR.code()));
+            return Decision.responseOnly(response.errorCode(ErrorCode.UNKNOWN_SERVER_ERROR.code()));
         }
         var record =
                 new ProducerIdsRecord()

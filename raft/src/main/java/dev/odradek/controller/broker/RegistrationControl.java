@@ -58,7 +58,7 @@ public final class RegistrationControl {
         BrokerRegistration existing = view.image().broker(id);
         ErrorCode error = check(view, context, request, existing, kraftVersion, nowMs);
         if (error != ErrorCode.NONE) {
-            return Decision.answer(response.errorCode(error.code()));
+            return Decision.responseOnly(response.errorCode(error.code()));
         }
         var record =
                 new RegisterBrokerRecord()
@@ -135,7 +135,7 @@ public final class RegistrationControl {
     private boolean isAlive(BrokerRegistration earlier, ControllerContext context, long nowMs) {
         boolean isSelf = context.isLocal() && earlier.id() == settings.nodeId();
         return sessions.isValid(earlier.id(), earlier.epoch(), nowMs)
-                && (!isSelf || sessions.wasHeardFromElsewhere(earlier.id(), earlier.epoch()));
+                && (!isSelf || sessions.hasRemoteHeartbeats(earlier.id(), earlier.epoch()));
     }
 
     private static boolean areDirectoriesValid(
@@ -186,19 +186,19 @@ public final class RegistrationControl {
     private static List<VersionedRecord> cleanUp(
             ClusterView view, int id, boolean wasClean, List<Uuid> directories) {
         if (!view.image().features().isElrEnabled()) {
-            return BrokerControl.leaveIsrs(view, id);
+            return BrokerControl.removeFromIsrs(view, id);
         }
         Predicate<PartitionRegistration> isLost =
                 partition -> !wasClean || isReplaceable(partition, id, directories);
         List<VersionedRecord> records =
-                view.move(
-                        ClusterView.Movement.loss(id),
-                        view.index().with(id),
+                view.applyTransition(
+                        ClusterView.BrokerTransition.loss(id),
+                        view.index().topicsOf(id),
                         p -> isComplete(p, id) && isLost.test(p));
         records.addAll(
-                view.move(
-                        ClusterView.Movement.removal(id),
-                        view.index().with(id),
+                view.applyTransition(
+                        ClusterView.BrokerTransition.removal(id),
+                        view.index().topicsOf(id),
                         p -> p.isr().contains(id) && !isLost.test(p)));
         return records;
     }
@@ -209,7 +209,7 @@ public final class RegistrationControl {
     /// directory.
     private static boolean isReplaceable(
             PartitionRegistration partition, int id, List<Uuid> directories) {
-        return DirectoryId.isGone(partition.directory(id), directories)
+        return DirectoryId.isMissing(partition.directory(id), directories)
                 && Stream.concat(partition.isr().stream(), partition.elr().stream())
                         .anyMatch(other -> other != id);
     }
@@ -225,16 +225,16 @@ public final class RegistrationControl {
         int id = request.brokerId();
         BrokerRegistration broker = view.image().broker(id);
         if (broker == null) {
-            return Decision.answer(
+            return Decision.responseOnly(
                     new UnregisterBrokerResponse()
                             .errorCode(ErrorCode.BROKER_ID_NOT_REGISTERED.code())
                             .errorMessage("Broker ID " + id + " is not currently registered"));
         }
         var records =
                 new ArrayList<>(
-                        view.move(
-                                ClusterView.Movement.removal(id),
-                                view.index().with(id),
+                        view.applyTransition(
+                                ClusterView.BrokerTransition.removal(id),
+                                view.index().topicsOf(id),
                                 p -> isComplete(p, id)));
         records.add(
                 VersionedRecord.of(
@@ -247,7 +247,7 @@ public final class RegistrationControl {
             ClusterView view, ControllerRegistrationRequest request) {
         var response = new ControllerRegistrationResponse().errorMessage(null);
         if (!view.version().isControllerRegistrationSupported()) {
-            return Decision.answer(
+            return Decision.responseOnly(
                     response.errorCode(ErrorCode.UNSUPPORTED_VERSION.code())
                             .errorMessage(
                                     "The current MetadataVersion is too old to support controller"

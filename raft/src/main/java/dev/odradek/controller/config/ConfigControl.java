@@ -59,30 +59,30 @@ public final class ConfigControl {
         for (var resource : request.resources()) {
             seen.merge(resource(resource.resourceType(), resource.resourceName()), 1, Integer::sum);
         }
-        var refusedTwice = new HashSet<ConfigResource>();
-        for (var asked : request.resources()) {
-            var resource = resource(asked.resourceType(), asked.resourceName());
-            ApiError error = checkResource(resource, asked.resourceType());
+        var reportedDuplicates = new HashSet<ConfigResource>();
+        for (var requested : request.resources()) {
+            var resource = resource(requested.resourceType(), requested.resourceName());
+            ApiError error = checkResource(resource, requested.resourceType());
             if (!error.isFailure() && seen.getOrDefault(resource, 1) > 1) {
-                if (!refusedTwice.add(resource)) {
+                if (!reportedDuplicates.add(resource)) {
                     continue;
                 }
                 error = new ApiError(ErrorCode.INVALID_REQUEST, "Duplicate resource.");
             }
             if (!error.isFailure()) {
-                error = alterOne(view, context, resource, asked, records);
+                error = alterOne(view, context, resource, requested, records);
             }
             response.responses()
                     .add(
                             new IncrementalAlterConfigsResponse.AlterConfigsResourceResponse()
-                                    .resourceType(asked.resourceType())
-                                    .resourceName(asked.resourceName())
+                                    .resourceType(requested.resourceType())
+                                    .resourceName(requested.resourceName())
                                     .errorCode(error.code().code())
                                     .errorMessage(error.message()));
         }
         records.addAll(EligibleLeaders.cleared(view, records));
         return request.validateOnly()
-                ? Decision.answer(response)
+                ? Decision.responseOnly(response)
                 : Decision.atomic(records, response);
     }
 
@@ -107,19 +107,19 @@ public final class ConfigControl {
             ClusterView view,
             ControllerContext context,
             ConfigResource resource,
-            IncrementalAlterConfigsRequest.AlterConfigsResource asked,
+            IncrementalAlterConfigsRequest.AlterConfigsResource requested,
             List<VersionedRecord> records) {
         // The last operation on a key wins.
         var operations =
                 new LinkedHashMap<String, IncrementalAlterConfigsRequest.AlterableConfig>();
-        for (var config : asked.configs()) {
+        for (var config : requested.configs()) {
             operations.put(config.name(), config);
         }
         var current = view.image().configs().of(resource);
         var changes = new ArrayList<Change>();
         for (var config : operations.values()) {
             String key = config.name();
-            String was = current.get(key);
+            String previous = current.get(key);
             String given = config.value();
             switch (config.configOperation()) {
                 case Operations.SET -> changes.add(new Change(key, given));
@@ -136,7 +136,9 @@ public final class ConfigControl {
                                         + " because its type is not LIST.");
                     }
                     String base =
-                            was == null ? view.configs().defaultValue(resource.type(), key) : was;
+                            previous == null
+                                    ? view.configs().defaultValue(resource.type(), key)
+                                    : previous;
                     changes.add(
                             new Change(
                                     key,
@@ -161,22 +163,23 @@ public final class ConfigControl {
         var response = new AlterConfigsResponse();
         var records = new ArrayList<VersionedRecord>();
         var seen = new HashMap<ConfigResource, Integer>();
-        for (var asked : request.resources()) {
-            seen.merge(resource(asked.resourceType(), asked.resourceName()), 1, Integer::sum);
+        for (var requested : request.resources()) {
+            seen.merge(
+                    resource(requested.resourceType(), requested.resourceName()), 1, Integer::sum);
         }
-        var refusedTwice = new HashSet<ConfigResource>();
-        for (var asked : request.resources()) {
-            var resource = resource(asked.resourceType(), asked.resourceName());
-            ApiError error = checkResource(resource, asked.resourceType());
+        var reportedDuplicates = new HashSet<ConfigResource>();
+        for (var requested : request.resources()) {
+            var resource = resource(requested.resourceType(), requested.resourceName());
+            ApiError error = checkResource(resource, requested.resourceType());
             if (!error.isFailure() && seen.getOrDefault(resource, 1) > 1) {
-                if (!refusedTwice.add(resource)) {
+                if (!reportedDuplicates.add(resource)) {
                     continue;
                 }
                 error = new ApiError(ErrorCode.INVALID_REQUEST, "Duplicate resource.");
             }
             if (!error.isFailure()) {
                 var wanted = new LinkedHashMap<String, Change>();
-                for (var config : asked.configs()) {
+                for (var config : requested.configs()) {
                     wanted.put(config.name(), new Change(config.name(), config.value()));
                 }
                 var dropped =
@@ -197,14 +200,14 @@ public final class ConfigControl {
             response.responses()
                     .add(
                             new AlterConfigsResponse.AlterConfigsResourceResponse()
-                                    .resourceType(asked.resourceType())
-                                    .resourceName(asked.resourceName())
+                                    .resourceType(requested.resourceType())
+                                    .resourceName(requested.resourceName())
                                     .errorCode(error.code().code())
                                     .errorMessage(error.message()));
         }
         records.addAll(EligibleLeaders.cleared(view, records));
         return request.validateOnly()
-                ? Decision.answer(response)
+                ? Decision.responseOnly(response)
                 : Decision.atomic(records, response);
     }
 
@@ -237,8 +240,8 @@ public final class ConfigControl {
         var added = new ArrayList<VersionedRecord>();
         var altered = new HashMap<String, Optional<String>>();
         for (var list : List.of(changes, dropped)) {
-            for (var asked : list) {
-                var change = new Change(asked.key(), stored(view, resource, asked));
+            for (var requested : list) {
+                var change = new Change(requested.key(), stored(view, resource, requested));
                 ApiError error = checkChange(view, context, resource, change, before);
                 if (error.isFailure()) {
                     return error;

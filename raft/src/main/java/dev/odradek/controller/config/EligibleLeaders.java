@@ -63,7 +63,7 @@ final class EligibleLeaders {
     /// Returns the records that clear ELRs when the feature is disabled. Leaders no longer maintain
     /// the guarantee, but a leaderless partition keeps its ELR so that a member can still be
     /// elected.
-    static List<VersionedRecord> clearedWhereLed(ClusterView view) {
+    static List<VersionedRecord> clearedUnlessLeaderless(ClusterView view) {
         return cleared(
                 view,
                 view.image().topics().byId().values(),

@@ -60,7 +60,7 @@ public final class FeatureControl {
                             proposed,
                             records);
             if (error.isFailure()) {
-                return Decision.answer(refusal(error));
+                return Decision.responseOnly(errorResponse(error));
             }
         }
         var kraft = updates.get(KRAFT_VERSION);
@@ -76,7 +76,7 @@ public final class FeatureControl {
                                     error ->
                                             done.accept(
                                                     error.isFailure()
-                                                            ? Optional.of(refusal(error))
+                                                            ? Optional.of(errorResponse(error))
                                                             : Optional.empty())),
                     response);
         }
@@ -91,7 +91,7 @@ public final class FeatureControl {
         }
         response.errorMessage(null);
         if (request.validateOnly()) {
-            return Decision.answer(response);
+            return Decision.responseOnly(response);
         }
         var elr = updates.get(Feature.ELIGIBLE_LEADER_REPLICAS_VERSION.featureName());
         if (elr != null) {
@@ -99,14 +99,14 @@ public final class FeatureControl {
                     new ArrayList<>(
                             elr.maxVersionLevel() > 0
                                     ? ConfigControl.elrSafetyRecords(view)
-                                    : EligibleLeaders.clearedWhereLed(view));
+                                    : EligibleLeaders.clearedUnlessLeaderless(view));
             all.addAll(records);
             return Decision.atomic(all, response);
         }
         return Decision.atomic(records, response);
     }
 
-    private static UpdateFeaturesResponse refusal(ApiError error) {
+    private static UpdateFeaturesResponse errorResponse(ApiError error) {
         return new UpdateFeaturesResponse()
                 .errorCode(error.code().code())
                 .errorMessage(
@@ -205,10 +205,10 @@ public final class FeatureControl {
         return ApiError.NONE;
     }
 
-    private static ApiError invalid(String name, short level, String why) {
+    private static ApiError invalid(String name, short level, String reason) {
         return new ApiError(
                 ErrorCode.INVALID_UPDATE_VERSION,
-                "Invalid update version " + level + " for feature " + name + ". " + why);
+                "Invalid update version " + level + " for feature " + name + ". " + reason);
     }
 
     private Optional<String> unsupported(ClusterView view, String name, short level) {
@@ -253,14 +253,14 @@ public final class FeatureControl {
     }
 
     private static Optional<String> unsupported(
-            String who, Map<String, VersionRange> supported, String name, short level) {
+            String node, Map<String, VersionRange> supported, String name, short level) {
         var range = supported.getOrDefault(name, VersionRange.DISABLED);
         if (range.contains(level)) {
             return Optional.empty();
         }
         return Optional.of(
                 range.max() == 0
-                        ? who + " does not support this feature."
-                        : who + " only supports versions " + range);
+                        ? node + " does not support this feature."
+                        : node + " only supports versions " + range);
     }
 }

@@ -64,19 +64,19 @@ public final class QuotaControl {
             entry.entity().forEach(e -> parts.add(part(e.entityType(), e.entityName())));
             var entity = new QuotaEntity(parts);
             var values = new HashMap<String, @Nullable Double>();
-            String twice = null;
+            String duplicateKey = null;
             for (var op : entry.ops()) {
                 if (values.containsKey(op.key())) {
-                    twice = op.key();
+                    duplicateKey = op.key();
                 }
                 values.put(op.key(), op.remove() ? null : op.value());
             }
-            if (twice != null) {
+            if (duplicateKey != null) {
                 results.put(
                         entity,
                         invalid(
                                 "Duplicate quota key "
-                                        + twice
+                                        + duplicateKey
                                         + " not updating quota for this entity "
                                         + entity));
             } else if (results.containsKey(entity)) {
@@ -87,21 +87,21 @@ public final class QuotaControl {
         }
         var response = new AlterClientQuotasResponse();
         results.forEach((entity, error) -> {
-            var answer =
+            var result =
                     new AlterClientQuotasResponse.EntryData()
                             .errorCode(error.code().code())
                             .errorMessage(error.message());
             for (var part : entity.parts()) {
-                answer.entity()
+                result.entity()
                         .add(
                                 new AlterClientQuotasResponse.EntityData()
                                         .entityType(part.type())
                                         .entityName(part.name()));
             }
-            response.entries().add(answer);
+            response.entries().add(result);
         });
         return request.validateOnly()
-                ? Decision.answer(response)
+                ? Decision.responseOnly(response)
                 : Decision.atomic(records, response);
     }
 
@@ -224,15 +224,15 @@ public final class QuotaControl {
         var exact = new HashMap<String, @Nullable String>();
         var specified = new HashSet<String>();
         for (var component : request.components()) {
-            Optional<ApiError> error = take(component, exact, specified);
+            Optional<ApiError> error = addFilterComponent(component, exact, specified);
             if (error.isPresent()) {
-                return refusal(response, error.get());
+                return errorResponse(response, error.get());
             }
         }
         var types = new HashSet<>(exact.keySet());
         types.addAll(specified);
         if (types.contains(IP) && types.size() > 1) {
-            return refusal(
+            return errorResponse(
                     response,
                     invalid(
                             "Invalid entity filter component combination. IP filter component"
@@ -249,12 +249,12 @@ public final class QuotaControl {
         return response.errorMessage(null).entries(entries);
     }
 
-    private static DescribeClientQuotasResponse refusal(
+    private static DescribeClientQuotasResponse errorResponse(
             DescribeClientQuotasResponse response, ApiError error) {
         return response.errorCode(error.code().code()).errorMessage(error.message()).entries(null);
     }
 
-    private static Optional<ApiError> take(
+    private static Optional<ApiError> addFilterComponent(
             DescribeClientQuotasRequest.ComponentData component,
             Map<String, @Nullable String> exact,
             Set<String> specified) {

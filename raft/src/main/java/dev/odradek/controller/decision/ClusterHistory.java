@@ -36,7 +36,7 @@ public final class ClusterHistory {
     /// The state after a batch that is not committed yet.
     private record Appended(long lastOffset, State state) {}
 
-    private final ImageLoader loader = new ImageLoader((delta, _) -> keepIndex(delta.topics()));
+    private final ImageLoader loader = new ImageLoader((delta, _) -> updateIndex(delta.topics()));
     private final ArrayDeque<Appended> appended = new ArrayDeque<>();
     private PartitionIndex partitions = PartitionIndex.EMPTY;
     private State committed = State.EMPTY;
@@ -97,7 +97,7 @@ public final class ClusterHistory {
     }
 
     /// Replays a committed batch that another node appended.
-    public void follow(CommittedBatch batch) {
+    public void replayCommitted(CommittedBatch batch) {
         loader.replayBatch(
                 batch.baseOffset(),
                 batch.lastOffset(),
@@ -108,7 +108,7 @@ public final class ClusterHistory {
     }
 
     /// Discards the uncommitted changes, which may never be committed.
-    public void forgetAppended() {
+    public void discardUncommitted() {
         appended.clear();
         reset(committed);
     }
@@ -120,7 +120,7 @@ public final class ClusterHistory {
         reset(state);
     }
 
-    private void keepIndex(TopicsDelta delta) {
+    private void updateIndex(TopicsDelta delta) {
         partitions = partitions.after(delta);
     }
 

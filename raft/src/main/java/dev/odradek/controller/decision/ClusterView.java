@@ -136,27 +136,27 @@ public record ClusterView(ClusterImage image, PartitionIndex index, ConfigRules 
     /// @param removed the broker that leaves every ISR and loses its leaderships
     /// @param added the broker that counts as active, although it is still fenced in the image
     /// @param lost like `removed`, but the broker may have lost data, so it also leaves the ELR
-    public record Movement(int removed, int added, int lost) {
-        public static Movement removal(int brokerId) {
-            return new Movement(brokerId, NO_LEADER, NO_LEADER);
+    public record BrokerTransition(int removed, int added, int lost) {
+        public static BrokerTransition removal(int brokerId) {
+            return new BrokerTransition(brokerId, NO_LEADER, NO_LEADER);
         }
 
-        public static Movement arrival(int brokerId) {
-            return new Movement(NO_LEADER, brokerId, NO_LEADER);
+        public static BrokerTransition arrival(int brokerId) {
+            return new BrokerTransition(NO_LEADER, brokerId, NO_LEADER);
         }
 
-        public static Movement loss(int brokerId) {
-            return new Movement(NO_LEADER, NO_LEADER, brokerId);
+        public static BrokerTransition loss(int brokerId) {
+            return new BrokerTransition(NO_LEADER, NO_LEADER, brokerId);
         }
     }
 
-    /// Returns the leader and ISR changes that `movement` causes in the partitions of `topics` that
-    /// match `concerned`. Source: Kafka 4.3.1
+    /// Returns the leader and ISR changes that `transition` causes in the partitions of `topics`
+    /// that match `isAffected`. Source: Kafka 4.3.1
     /// ReplicationControlManager.generateLeaderAndIsrUpdates.
-    public List<VersionedRecord> move(
-            Movement movement,
+    public List<VersionedRecord> applyTransition(
+            BrokerTransition transition,
             Collection<Uuid> topics,
-            Predicate<PartitionRegistration> concerned) {
+            Predicate<PartitionRegistration> isAffected) {
         var records = new ArrayList<VersionedRecord>();
         for (var topicId : topics) {
             TopicImage topic = image.topics().topic(topicId);
@@ -165,8 +165,8 @@ public record ClusterView(ClusterImage image, PartitionIndex index, ConfigRules 
             }
             var rules = new TopicRules(minIsr(topic), isUncleanElectionEnabled(topic));
             for (var entry : topic.partitions().entrySet()) {
-                if (concerned.test(entry.getValue())) {
-                    move(movement, rules, topic, entry.getKey(), entry.getValue())
+                if (isAffected.test(entry.getValue())) {
+                    applyTransition(transition, rules, topic, entry.getKey(), entry.getValue())
                             .record()
                             .ifPresent(records::add);
                 }
@@ -175,14 +175,17 @@ public record ClusterView(ClusterImage image, PartitionIndex index, ConfigRules 
         return records;
     }
 
-    public PartitionChange move(
-            Movement movement, TopicImage topic, int partitionId, PartitionRegistration partition) {
+    public PartitionChange applyTransition(
+            BrokerTransition transition,
+            TopicImage topic,
+            int partitionId,
+            PartitionRegistration partition) {
         var rules = new TopicRules(minIsr(topic), isUncleanElectionEnabled(topic));
-        return move(movement, rules, topic, partitionId, partition);
+        return applyTransition(transition, rules, topic, partitionId, partition);
     }
 
-    private PartitionChange move(
-            Movement movement,
+    private PartitionChange applyTransition(
+            BrokerTransition transition,
             TopicRules rules,
             TopicImage topic,
             int partitionId,
@@ -194,14 +197,14 @@ public record ClusterView(ClusterImage image, PartitionIndex index, ConfigRules 
                         partitionId,
                         partition,
                         id ->
-                                id != movement.removed()
-                                        && id != movement.lost()
-                                        && (id == movement.added() || isActive(id)));
-        if (movement.lost() != NO_LEADER) {
-            change.uncleanShutdown(movement.lost());
+                                id != transition.removed()
+                                        && id != transition.lost()
+                                        && (id == transition.added() || isActive(id)));
+        if (transition.lost() != NO_LEADER) {
+            change.uncleanShutdown(transition.lost());
         }
         var isr = new ArrayList<>(partition.isr());
-        isr.removeIf(id -> id == movement.removed() || id == movement.lost());
+        isr.removeIf(id -> id == transition.removed() || id == transition.lost());
         return change.isr(isr);
     }
 }

@@ -13,11 +13,14 @@ import org.jspecify.annotations.Nullable;
 /// @param response the response to send when the records are committed
 /// @param isAtomic whether the records must be in one batch; otherwise they may be split over
 ///   several batches, in order
-/// @param errand an action to run before the request is decided again, or null
+/// @param prerequisite an action to run before the request is decided again, or null
 public record Decision<R>(
-        List<VersionedRecord> records, R response, boolean isAtomic, @Nullable Errand<R> errand) {
+        List<VersionedRecord> records,
+        R response,
+        boolean isAtomic,
+        @Nullable Prerequisite<R> prerequisite) {
     /// An action that must complete first and is not expressed in metadata records.
-    public interface Errand<R> {
+    public interface Prerequisite<R> {
         /// @param epoch the epoch in which this node is the leader
         /// @param done called once, on any thread: with the error response if the action failed, or
         ///   empty if the request should be decided again
@@ -35,8 +38,8 @@ public record Decision<R>(
     /// Defers the decision until an action has completed.
     ///
     /// @param placeholder a response that is never sent
-    public static <R> Decision<R> after(Errand<R> errand, R placeholder) {
-        return new Decision<>(List.of(), placeholder, true, errand);
+    public static <R> Decision<R> after(Prerequisite<R> prerequisite, R placeholder) {
+        return new Decision<>(List.of(), placeholder, true, prerequisite);
     }
 
     public static <R> Decision<R> atomic(List<VersionedRecord> records, R response) {
@@ -48,7 +51,7 @@ public record Decision<R>(
     }
 
     /// Returns a decision without records.
-    public static <R> Decision<R> answer(R response) {
+    public static <R> Decision<R> responseOnly(R response) {
         return new Decision<>(List.of(), response, true);
     }
 }

@@ -45,11 +45,11 @@ public final class PartitionChange {
             IntPredicate acceptableLeader,
             IntFunction<Uuid> defaultDirectory) {}
 
-    private record Elected(int leader, boolean isUnclean) {}
+    private record ElectionResult(int leader, boolean isUnclean) {}
 
     private final Uuid topicId;
     private final int partitionId;
-    private final PartitionRegistration was;
+    private final PartitionRegistration current;
     private final Rules rules;
     private final Map<Integer, Uuid> directories = new HashMap<>();
     private List<Integer> isr;
@@ -61,42 +61,42 @@ public final class PartitionChange {
     private Election election = Election.ONLINE;
     private int uncleanShutdownBroker = NO_LEADER;
 
-    PartitionChange(Uuid topicId, int partitionId, PartitionRegistration was, Rules rules) {
+    PartitionChange(Uuid topicId, int partitionId, PartitionRegistration current, Rules rules) {
         this.topicId = topicId;
         this.partitionId = partitionId;
-        this.was = was;
+        this.current = current;
         this.rules = rules;
-        isr = was.isr();
-        replicas = was.replicas();
-        removing = was.removingReplicas();
-        adding = was.addingReplicas();
-        elr = was.elr();
-        recoveryState = was.leaderRecoveryState();
-        for (int i = 0; i < was.directories().size(); i++) {
-            directories.put(was.replicas().get(i), was.directories().get(i));
+        isr = current.isr();
+        replicas = current.replicas();
+        removing = current.removingReplicas();
+        adding = current.addingReplicas();
+        elr = current.elr();
+        recoveryState = current.leaderRecoveryState();
+        for (int i = 0; i < current.directories().size(); i++) {
+            directories.put(current.replicas().get(i), current.directories().get(i));
         }
     }
 
-    public PartitionChange isr(List<Integer> wanted) {
-        isr = List.copyOf(wanted);
+    public PartitionChange isr(List<Integer> target) {
+        isr = List.copyOf(target);
         return this;
     }
 
     public PartitionChange replicas(
-            List<Integer> wanted, List<Integer> nowRemoving, List<Integer> nowAdding) {
-        replicas = List.copyOf(wanted);
+            List<Integer> target, List<Integer> nowRemoving, List<Integer> nowAdding) {
+        replicas = List.copyOf(target);
         removing = List.copyOf(nowRemoving);
         adding = List.copyOf(nowAdding);
         return this;
     }
 
-    public PartitionChange recoveryState(LeaderRecoveryState wanted) {
-        recoveryState = wanted;
+    public PartitionChange recoveryState(LeaderRecoveryState target) {
+        recoveryState = target;
         return this;
     }
 
-    public PartitionChange election(Election wanted) {
-        election = wanted;
+    public PartitionChange election(Election target) {
+        election = target;
         return this;
     }
 
@@ -118,26 +118,26 @@ public final class PartitionChange {
         completeReassignment();
         populateElr();
         elect(record);
-        if (record.leader() == NO_LEADER_CHANGE && !replicas.containsAll(was.replicas())) {
+        if (record.leader() == NO_LEADER_CHANGE && !replicas.containsAll(current.replicas())) {
             // Bump the leader epoch, so that a removed replica cannot consider itself a member of
             // the current epoch.
-            record.leader(was.leader());
+            record.leader(current.leader());
         }
         if (record.isr() != null || (!rules.isElrEnabled() && !isr.isEmpty())) {
             elr = List.of();
         }
-        if (!elr.equals(was.elr())) {
+        if (!elr.equals(current.elr())) {
             record.eligibleLeaderReplicas(new ArrayList<>(elr));
         }
         if (record.isr() == null
                 && (!isr.isEmpty() || rules.isElrEnabled())
-                && !isr.equals(was.isr())) {
+                && !isr.equals(current.isr())) {
             record.isr(new ArrayList<>(isr));
         }
         bumpForOldIsrShrink(record);
         keepLastKnownLeader(record);
         assign(record);
-        if (recoveryState != was.leaderRecoveryState()) {
+        if (recoveryState != current.leaderRecoveryState()) {
             record.leaderRecoveryState(recoveryState.code());
         }
         return isEmpty(record)
@@ -192,7 +192,7 @@ public final class PartitionChange {
             return;
         }
         var eligible = new TreeSet<>(elr);
-        eligible.addAll(was.isr());
+        eligible.addAll(current.isr());
         eligible.removeAll(isr);
         eligible.remove(uncleanShutdownBroker);
         // A removed replica can never lead again, and in the ELR it would block the election of the
@@ -204,7 +204,7 @@ public final class PartitionChange {
     private void elect(PartitionChangeRecord record) {
         var elected = elected();
         int leader = elected.leader();
-        if (leader == was.leader()) {
+        if (leader == current.leader()) {
             return;
         }
         if (elr.contains(leader)) {
@@ -216,41 +216,41 @@ public final class PartitionChange {
         record.leader(leader);
         if (elected.isUnclean()) {
             record.isr(new ArrayList<>(List.of(leader)));
-            if (was.leaderRecoveryState() != LeaderRecoveryState.RECOVERING) {
+            if (current.leaderRecoveryState() != LeaderRecoveryState.RECOVERING) {
                 record.leaderRecoveryState(LeaderRecoveryState.RECOVERING.code());
             }
         }
     }
 
-    private Elected elected() {
+    private ElectionResult elected() {
         boolean wantsPreferred = election == Election.PREFERRED && !replicas.isEmpty();
         if (wantsPreferred && mayLead(replicas.getFirst())) {
-            return new Elected(replicas.getFirst(), false);
+            return new ElectionResult(replicas.getFirst(), false);
         }
-        if (mayLead(was.leader())) {
-            return new Elected(was.leader(), false);
+        if (mayLead(current.leader())) {
+            return new ElectionResult(current.leader(), false);
         }
         for (int replica : replicas) {
             if (mayLead(replica)) {
-                return new Elected(replica, false);
+                return new ElectionResult(replica, false);
             }
         }
         if (rules.isElrEnabled()
                 && elr.isEmpty()
                 && isr.isEmpty()
-                && was.lastKnownElr().size() == 1
-                && replicas.contains(was.lastKnownElr().getFirst())
-                && rules.acceptableLeader().test(was.lastKnownElr().getFirst())) {
-            return new Elected(was.lastKnownElr().getFirst(), true);
+                && current.lastKnownElr().size() == 1
+                && replicas.contains(current.lastKnownElr().getFirst())
+                && rules.acceptableLeader().test(current.lastKnownElr().getFirst())) {
+            return new ElectionResult(current.lastKnownElr().getFirst(), true);
         }
         if (election == Election.UNCLEAN) {
             for (int replica : replicas) {
                 if (rules.acceptableLeader().test(replica)) {
-                    return new Elected(replica, true);
+                    return new ElectionResult(replica, true);
                 }
             }
         }
-        return new Elected(NO_LEADER, false);
+        return new ElectionResult(NO_LEADER, false);
     }
 
     private boolean mayLead(int replica) {
@@ -265,8 +265,8 @@ public final class PartitionChange {
         if (rules.version().isLeaderEpochBumpRequiredOnIsrShrink()
                 && record.leader() == NO_LEADER_CHANGE
                 && newIsr != null
-                && !newIsr.containsAll(was.isr())) {
-            record.leader(was.leader());
+                && !newIsr.containsAll(current.isr())) {
+            record.leader(current.leader());
         }
     }
 
@@ -274,9 +274,9 @@ public final class PartitionChange {
         if (!rules.isElrEnabled()) {
             return;
         }
-        if (record.leader() == NO_LEADER && was.lastKnownElr().isEmpty()) {
-            record.lastKnownElr(new ArrayList<>(List.of(was.leader())));
-        } else if (record.leader() >= 0 && !was.lastKnownElr().isEmpty()) {
+        if (record.leader() == NO_LEADER && current.lastKnownElr().isEmpty()) {
+            record.lastKnownElr(new ArrayList<>(List.of(current.leader())));
+        } else if (record.leader() >= 0 && !current.lastKnownElr().isEmpty()) {
             record.lastKnownElr(new ArrayList<>());
         }
     }
@@ -284,26 +284,26 @@ public final class PartitionChange {
     private void assign(PartitionChangeRecord record) {
         if (!replicas.isEmpty()) {
             if (rules.version().isDirectoryAssignmentSupported()) {
-                var wanted = new ArrayList<Uuid>(replicas.size());
+                var target = new ArrayList<Uuid>(replicas.size());
                 for (int replica : replicas) {
                     Uuid directory = directories.get(replica);
-                    wanted.add(
+                    target.add(
                             directory == null
                                     ? rules.defaultDirectory().apply(replica)
                                     : directory);
                 }
-                if (!wanted.equals(was.directories())) {
-                    record.directories(wanted);
+                if (!target.equals(current.directories())) {
+                    record.directories(target);
                 }
             }
-            if (!replicas.equals(was.replicas())) {
+            if (!replicas.equals(current.replicas())) {
                 record.replicas(new ArrayList<>(replicas));
             }
         }
-        if (!removing.equals(was.removingReplicas())) {
+        if (!removing.equals(current.removingReplicas())) {
             record.removingReplicas(new ArrayList<>(removing));
         }
-        if (!adding.equals(was.addingReplicas())) {
+        if (!adding.equals(current.addingReplicas())) {
             record.addingReplicas(new ArrayList<>(adding));
         }
     }

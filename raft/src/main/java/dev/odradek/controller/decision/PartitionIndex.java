@@ -15,11 +15,11 @@ import org.pcollections.PMap;
 /// accompanies, it is immutable and shares most of its structure with its successor. It lists
 /// topics rather than partitions to stay small.
 ///
-/// @param tallies the number of matching partitions, by broker ID or special key and then by topic;
-///   zero counts are omitted
+/// @param partitionCounts the number of matching partitions, by broker ID or special key and then
+///   by topic; zero counts are omitted
 /// @param leaderships the number of partitions that each broker leads; zero counts are omitted
 public record PartitionIndex(
-        PMap<Integer, PMap<Uuid, Integer>> tallies, PMap<Integer, Integer> leaderships) {
+        PMap<Integer, PMap<Uuid, Integer>> partitionCounts, PMap<Integer, Integer> leaderships) {
     static final PartitionIndex EMPTY =
             new PartitionIndex(HashTreePMap.empty(), HashTreePMap.empty());
 
@@ -28,7 +28,7 @@ public record PartitionIndex(
     private static final int NOT_PREFERRED = -2;
 
     /// Returns the topics with a partition whose ISR or ELR contains the broker.
-    public Set<Uuid> with(int brokerId) {
+    public Set<Uuid> topicsOf(int brokerId) {
         return topics(brokerId);
     }
 
@@ -47,8 +47,8 @@ public record PartitionIndex(
         return leaderships.containsKey(brokerId);
     }
 
-    private Set<Uuid> topics(int asker) {
-        PMap<Uuid, Integer> found = tallies.get(asker);
+    private Set<Uuid> topics(int key) {
+        PMap<Uuid, Integer> found = partitionCounts.get(key);
         return found == null ? Set.of() : found.keySet();
     }
 
@@ -93,26 +93,26 @@ public record PartitionIndex(
         }
 
         void endTopic(Uuid topicId) {
-            ofTopic.forEach((asker, by) -> {
+            ofTopic.forEach((key, by) -> {
                 if (by != 0) {
-                    gathered.computeIfAbsent(asker, _ -> new HashMap<>()).put(topicId, by);
+                    gathered.computeIfAbsent(key, _ -> new HashMap<>()).put(topicId, by);
                 }
             });
             ofTopic.clear();
         }
 
         PartitionIndex apply() {
-            var newTallies = tallies;
-            for (var asker : gathered.entrySet()) {
+            var newCounts = partitionCounts;
+            for (var key : gathered.entrySet()) {
                 PMap<Uuid, Integer> was =
-                        tallies.getOrDefault(asker.getKey(), HashTreePMap.empty());
-                PMap<Uuid, Integer> now = add(was, asker.getValue());
-                newTallies =
+                        partitionCounts.getOrDefault(key.getKey(), HashTreePMap.empty());
+                PMap<Uuid, Integer> now = add(was, key.getValue());
+                newCounts =
                         now.isEmpty()
-                                ? newTallies.minus(asker.getKey())
-                                : newTallies.plus(asker.getKey(), now);
+                                ? newCounts.minus(key.getKey())
+                                : newCounts.plus(key.getKey(), now);
             }
-            return new PartitionIndex(newTallies, add(leaderships, led));
+            return new PartitionIndex(newCounts, add(leaderships, led));
         }
 
         private static <K> PMap<K, Integer> add(PMap<K, Integer> counts, Map<K, Integer> changes) {

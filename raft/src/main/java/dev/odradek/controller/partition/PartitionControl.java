@@ -43,15 +43,16 @@ public final class PartitionControl {
         var response = new AlterPartitionResponse();
         ApiError stale = view.checkBrokerEpoch(request.brokerId(), request.brokerEpoch());
         if (stale.isFailure()) {
-            return Decision.answer(response.errorCode(stale.code().code()));
+            return Decision.responseOnly(response.errorCode(stale.code().code()));
         }
         var records = new ArrayList<VersionedRecord>();
-        for (var asked : request.topics()) {
-            var answered = new AlterPartitionResponse.TopicData().topicId(asked.topicId());
-            response.topics().add(answered);
-            TopicImage topic = view.image().topics().topic(asked.topicId());
-            for (var partition : asked.partitions()) {
-                answered.partitions()
+        for (var requested : request.topics()) {
+            var topicResult = new AlterPartitionResponse.TopicData().topicId(requested.topicId());
+            response.topics().add(topicResult);
+            TopicImage topic = view.image().topics().topic(requested.topicId());
+            for (var partition : requested.partitions()) {
+                topicResult
+                        .partitions()
                         .add(alter(view, context, request.brokerId(), topic, partition, records));
             }
         }
@@ -63,36 +64,36 @@ public final class PartitionControl {
             ControllerContext context,
             int brokerId,
             @Nullable TopicImage topic,
-            AlterPartitionRequest.PartitionData asked,
+            AlterPartitionRequest.PartitionData requested,
             List<VersionedRecord> records) {
-        int id = asked.partitionIndex();
-        var answer = new AlterPartitionResponse.PartitionData().partitionIndex(id);
+        int id = requested.partitionIndex();
+        var result = new AlterPartitionResponse.PartitionData().partitionIndex(id);
         if (topic == null) {
-            return answer.errorCode(ErrorCode.UNKNOWN_TOPIC_ID.code());
+            return result.errorCode(ErrorCode.UNKNOWN_TOPIC_ID.code());
         }
         PartitionRegistration partition = topic.partition(id);
         if (partition == null) {
-            return answer.errorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code());
+            return result.errorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code());
         }
         var isr = new TreeMap<Integer, Long>();
         var wanted = new ArrayList<Integer>();
         if (context.apiVersion() < 3) {
-            asked.newIsr().forEach(broker -> isr.put(broker, -1L));
-            wanted.addAll(asked.newIsr());
+            requested.newIsr().forEach(broker -> isr.put(broker, -1L));
+            wanted.addAll(requested.newIsr());
         } else {
-            for (var state : asked.newIsrWithEpochs()) {
+            for (var state : requested.newIsrWithEpochs()) {
                 isr.put(state.brokerId(), state.brokerEpoch());
                 wanted.add(state.brokerId());
             }
         }
-        ErrorCode error = check(view, brokerId, partition, asked, isr, wanted);
+        ErrorCode error = check(view, brokerId, partition, requested, isr, wanted);
         if (error != ErrorCode.NONE) {
-            return answer.errorCode(error.code());
+            return result.errorCode(error.code());
         }
         var change =
                 view.change(topic, id, partition)
                         .isr(wanted)
-                        .recoveryState(LeaderRecoveryState.of(asked.leaderRecoveryState()));
+                        .recoveryState(LeaderRecoveryState.of(requested.leaderRecoveryState()));
         if (view.isUncleanElectionEnabled(topic)) {
             change.election(PartitionChange.Election.UNCLEAN);
         }
@@ -104,10 +105,10 @@ public final class PartitionControl {
             int leader = changed.leader();
             if (leader != brokerId && leader != PartitionRegistration.NO_LEADER_CHANGE) {
                 // The change completed a reassignment that also moved the leadership.
-                return answer.errorCode(ErrorCode.NEW_LEADER_ELECTED.code());
+                return result.errorCode(ErrorCode.NEW_LEADER_ELECTED.code());
             }
         }
-        return answer.leaderId(partition.leader())
+        return result.leaderId(partition.leader())
                 .isr(new ArrayList<>(partition.isr()))
                 .leaderRecoveryState(partition.leaderRecoveryState().code())
                 .leaderEpoch(partition.leaderEpoch())
@@ -118,24 +119,24 @@ public final class PartitionControl {
             ClusterView view,
             int brokerId,
             PartitionRegistration partition,
-            AlterPartitionRequest.PartitionData asked,
+            AlterPartitionRequest.PartitionData requested,
             TreeMap<Integer, Long> isr,
             List<Integer> wanted) {
         // A leader that is ahead of this image has seen records from a newer controller.
-        if (asked.leaderEpoch() > partition.leaderEpoch()
-                || asked.partitionEpoch() > partition.partitionEpoch()) {
+        if (requested.leaderEpoch() > partition.leaderEpoch()
+                || requested.partitionEpoch() > partition.partitionEpoch()) {
             return ErrorCode.NOT_CONTROLLER;
         }
-        if (asked.leaderEpoch() < partition.leaderEpoch()) {
+        if (requested.leaderEpoch() < partition.leaderEpoch()) {
             return ErrorCode.FENCED_LEADER_EPOCH;
         }
         if (brokerId != partition.leader()) {
             return ErrorCode.INVALID_REQUEST;
         }
-        if (asked.partitionEpoch() < partition.partitionEpoch()) {
+        if (requested.partitionEpoch() < partition.partitionEpoch()) {
             return ErrorCode.INVALID_UPDATE_VERSION;
         }
-        byte recovery = asked.leaderRecoveryState();
+        byte recovery = requested.leaderRecoveryState();
         boolean recovering = recovery == LeaderRecoveryState.RECOVERING.code();
         if (isr.size() != wanted.size()
                 || !partition.replicas().containsAll(isr.keySet())
@@ -163,7 +164,7 @@ public final class PartitionControl {
         var response = new ElectLeadersResponse();
         byte type = request.electionType();
         if (type != PREFERRED && type != UNCLEAN) {
-            return Decision.answer(response.errorCode(ErrorCode.INVALID_REQUEST.code()));
+            return Decision.responseOnly(response.errorCode(ErrorCode.INVALID_REQUEST.code()));
         }
         var records = new ArrayList<VersionedRecord>();
         var wanted = request.topicPartitions();
@@ -253,7 +254,7 @@ public final class PartitionControl {
 
     /// Elects leaders for leaderless partitions, from outside the ISR if the topic allows unclean
     /// elections. The response indicates whether more work remains.
-    public Decision<Boolean> electMissing(ClusterView view) {
+    public Decision<Boolean> electForLeaderless(ClusterView view) {
         return visit(
                 view,
                 view.index().leaderless(),
@@ -269,12 +270,13 @@ public final class PartitionControl {
                 });
     }
 
-    private interface Visit {
+    private interface PartitionVisitor {
         Optional<VersionedRecord> record(
                 TopicImage topic, int partitionId, PartitionRegistration partition);
     }
 
-    private static Decision<Boolean> visit(ClusterView view, Set<Uuid> topics, Visit visit) {
+    private static Decision<Boolean> visit(
+            ClusterView view, Set<Uuid> topics, PartitionVisitor visit) {
         var records = new ArrayList<VersionedRecord>();
         for (var topicId : topics) {
             TopicImage topic = view.image().topics().topic(topicId);
@@ -298,22 +300,22 @@ public final class PartitionControl {
             ClusterView view, AssignReplicasToDirsRequest request) {
         var response = new AssignReplicasToDirsResponse();
         if (!view.version().isDirectoryAssignmentSupported()) {
-            return Decision.answer(response.errorCode(ErrorCode.UNSUPPORTED_VERSION.code()));
+            return Decision.responseOnly(response.errorCode(ErrorCode.UNSUPPORTED_VERSION.code()));
         }
         int brokerId = request.brokerId();
         ApiError stale = view.checkBrokerEpoch(brokerId, request.brokerEpoch());
         BrokerRegistration broker = view.image().broker(brokerId);
         if (stale.isFailure() || broker == null) {
-            return Decision.answer(response.errorCode(stale.code().code()));
+            return Decision.responseOnly(response.errorCode(stale.code().code()));
         }
         var records = new ArrayList<VersionedRecord>();
         for (var directory : request.directories()) {
             boolean isOffline = !broker.hasOnlineDirectory(directory.id());
-            var directoryAnswer =
+            var directoryResult =
                     new AssignReplicasToDirsResponse.DirectoryData().id(directory.id());
             for (var topicData : directory.topics()) {
                 TopicImage topic = view.image().topics().topic(topicData.topicId());
-                var topicAnswer =
+                var topicResult =
                         new AssignReplicasToDirsResponse.TopicData().topicId(topicData.topicId());
                 for (var partitionData : topicData.partitions()) {
                     int id = partitionData.partitionIndex();
@@ -328,16 +330,16 @@ public final class PartitionControl {
                                             directory.id(),
                                             isOffline,
                                             records);
-                    topicAnswer
+                    topicResult
                             .partitions()
                             .add(
                                     new AssignReplicasToDirsResponse.PartitionData()
                                             .partitionIndex(id)
                                             .errorCode(error.code()));
                 }
-                directoryAnswer.topics().add(topicAnswer);
+                directoryResult.topics().add(topicResult);
             }
-            response.directories().add(directoryAnswer);
+            response.directories().add(directoryResult);
         }
         return Decision.of(records, response);
     }
@@ -361,8 +363,8 @@ public final class PartitionControl {
         // change.
         var change =
                 isOffline
-                        ? view.move(
-                                ClusterView.Movement.removal(brokerId),
+                        ? view.applyTransition(
+                                ClusterView.BrokerTransition.removal(brokerId),
                                 topic,
                                 partitionId,
                                 partition)

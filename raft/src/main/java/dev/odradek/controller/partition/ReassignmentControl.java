@@ -31,7 +31,7 @@ public final class ReassignmentControl {
                         .allowReplicationFactorChange(request.allowReplicationFactorChange());
         var records = new ArrayList<VersionedRecord>();
         for (var topic : request.topics()) {
-            var answer =
+            var topicResult =
                     new AlterPartitionReassignmentsResponse.ReassignableTopicResponse()
                             .name(topic.name());
             for (var partition : topic.partitions()) {
@@ -43,7 +43,8 @@ public final class ReassignmentControl {
                                 partition.replicas(),
                                 request.allowReplicationFactorChange(),
                                 records);
-                answer.partitions()
+                topicResult
+                        .partitions()
                         .add(
                                 new AlterPartitionReassignmentsResponse
                                                 .ReassignablePartitionResponse()
@@ -51,7 +52,7 @@ public final class ReassignmentControl {
                                         .errorCode(error.code().code())
                                         .errorMessage(error.message()));
             }
-            response.responses().add(answer);
+            response.responses().add(topicResult);
         }
         return Decision.atomic(records, response);
     }
@@ -60,7 +61,7 @@ public final class ReassignmentControl {
             ClusterView view,
             String topicName,
             int id,
-            @Nullable List<Integer> wanted,
+            @Nullable List<Integer> target,
             boolean mayChangeFactor,
             List<VersionedRecord> records) {
         TopicImage topic = view.image().topics().topic(topicName);
@@ -75,9 +76,9 @@ public final class ReassignmentControl {
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
                     "Unable to find partition " + topicName + ":" + id + ".");
         }
-        return wanted == null
+        return target == null
                 ? cancel(view, topic, id, partition, records)
-                : change(view, topic, id, partition, wanted, mayChangeFactor, records);
+                : change(view, topic, id, partition, target, mayChangeFactor, records);
     }
 
     private static ApiError change(
@@ -85,10 +86,10 @@ public final class ReassignmentControl {
             TopicImage topic,
             int id,
             PartitionRegistration partition,
-            List<Integer> wanted,
+            List<Integer> target,
             boolean mayChangeFactor,
             List<VersionedRecord> records) {
-        ApiError error = ReplicaAssignments.check(view.image(), wanted, -1);
+        ApiError error = ReplicaAssignments.check(view.image(), target, -1);
         if (error.isFailure()) {
             return error;
         }
@@ -96,17 +97,17 @@ public final class ReassignmentControl {
             var now = new HashSet<>(partition.replicas());
             now.addAll(partition.addingReplicas());
             now.removeAll(partition.removingReplicas());
-            if (now.size() != wanted.size()) {
+            if (now.size() != target.size()) {
                 return new ApiError(
                         ErrorCode.INVALID_REPLICATION_FACTOR,
                         "The replication factor is changed from "
                                 + now.size()
                                 + " to "
-                                + wanted.size());
+                                + target.size());
             }
         }
-        var removing = minus(partition.replicas(), wanted);
-        var replicas = new ArrayList<>(wanted);
+        var removing = minus(partition.replicas(), target);
+        var replicas = new ArrayList<>(target);
         replicas.addAll(removing);
         // If a reassignment is already in progress, a cancellation must still return to the
         // original replicas (KIP-455). Kafka's controller loses track of them, and its reassignment
@@ -167,16 +168,16 @@ public final class ReassignmentControl {
     public static ListPartitionReassignmentsResponse list(
             ClusterImage image, ListPartitionReassignmentsRequest request) {
         var response = new ListPartitionReassignmentsResponse().errorMessage(null);
-        var wanted = request.topics();
-        if (wanted == null) {
+        var target = request.topics();
+        if (target == null) {
             for (var topic : image.topics().byName().values()) {
                 list(response, topic, topic.partitions().keySet());
             }
         } else {
-            for (var asked : wanted) {
-                TopicImage topic = image.topics().topic(asked.name());
+            for (var requested : target) {
+                TopicImage topic = image.topics().topic(requested.name());
                 if (topic != null) {
-                    list(response, topic, asked.partitionIndexes());
+                    list(response, topic, requested.partitionIndexes());
                 }
             }
         }

@@ -14,25 +14,25 @@ public final class ReplicaAssignments {
     /// @param factor the required replication factor, or -1 for any
     public static ApiError check(ClusterImage image, List<Integer> replicas, int factor) {
         if (replicas.isEmpty()) {
-            return fault("The manual partition assignment includes an empty replica list.");
+            return invalid("The manual partition assignment includes an empty replica list.");
         }
         Integer previous = null;
         for (Integer broker : replicas.stream().sorted().toList()) {
             BrokerRegistration registration = image.broker(broker);
             if (registration == null) {
-                return fault(
+                return invalid(
                         "The manual partition assignment includes broker "
                                 + broker
                                 + ", but no such broker is registered.");
             }
             if (!registration.hasUncordonedDirectory()) {
-                return fault(
+                return invalid(
                         "The manual partition assignment includes broker "
                                 + broker
                                 + ", but all its log directories are cordoned.");
             }
             if (broker.equals(previous)) {
-                return fault(
+                return invalid(
                         "The manual partition assignment includes the broker "
                                 + broker
                                 + " more than once.");
@@ -40,7 +40,7 @@ public final class ReplicaAssignments {
             previous = broker;
         }
         if (factor != -1 && replicas.size() != factor) {
-            return fault(
+            return invalid(
                     "The manual partition assignment includes a partition with "
                             + replicas.size()
                             + " replica(s), but this is not consistent with previous partitions,"
@@ -51,14 +51,14 @@ public final class ReplicaAssignments {
         return ApiError.NONE;
     }
 
-    public static ApiError inactive(int partitionId) {
-        return fault(
+    public static ApiError allBrokersInactive(int partitionId) {
+        return invalid(
                 "All brokers specified in the manual partition assignment for partition "
                         + partitionId
                         + " are fenced or in controlled shutdown.");
     }
 
-    private static ApiError fault(String message) {
+    private static ApiError invalid(String message) {
         return new ApiError(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
     }
 }

@@ -115,21 +115,21 @@ public final class AclControl {
     public Decision<DeleteAclsResponse> delete(ClusterView view, DeleteAclsRequest request) {
         Set<Uuid> deleted = new LinkedHashSet<>();
         var response = new DeleteAclsResponse();
-        for (DeleteAclsFilter asked : request.filters()) {
+        for (DeleteAclsFilter requested : request.filters()) {
             var filter =
                     AclFilter.of(
-                            asked.resourceTypeFilter(),
-                            asked.resourceNameFilter(),
-                            asked.patternTypeFilter(),
-                            asked.principalFilter(),
-                            asked.hostFilter(),
-                            asked.operation(),
-                            asked.permissionType());
+                            requested.resourceTypeFilter(),
+                            requested.resourceNameFilter(),
+                            requested.patternTypeFilter(),
+                            requested.principalFilter(),
+                            requested.hostFilter(),
+                            requested.operation(),
+                            requested.permissionType());
             var result = new DeleteAclsFilterResult();
             response.filterResults().add(result);
-            String fault = filter.fault();
-            if (fault != null) {
-                result.errorCode(ErrorCode.INVALID_REQUEST.code()).errorMessage(fault);
+            String error = filter.validationError();
+            if (error != null) {
+                result.errorCode(ErrorCode.INVALID_REQUEST.code()).errorMessage(error);
                 continue;
             }
             view.image()
@@ -142,7 +142,7 @@ public final class AclControl {
                     });
         }
         if (deleted.size() > DELETIONS_MAX) {
-            return Decision.answer(tooMany(request));
+            return Decision.responseOnly(tooMany(request));
         }
         return Decision.atomic(
                 deleted.stream()
@@ -189,11 +189,11 @@ public final class AclControl {
                         request.hostFilter(),
                         request.operation(),
                         request.permissionType());
-        String fault = filter.fault();
-        if (fault != null) {
+        String error = filter.validationError();
+        if (error != null) {
             return new DescribeAclsResponse()
                     .errorCode(ErrorCode.INVALID_REQUEST.code())
-                    .errorMessage(fault);
+                    .errorMessage(error);
         }
         record Pattern(byte resourceType, String name, byte patternType) {}
         Map<Pattern, DescribeAclsResource> resources = new LinkedHashMap<>();

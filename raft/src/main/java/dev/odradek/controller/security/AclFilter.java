@@ -40,7 +40,7 @@ record AclFilter(
     }
 
     /// Returns Kafka's error message if the filter is invalid, otherwise null.
-    @Nullable String fault() {
+    @Nullable String validationError() {
         if (resourceType == ResourceType.UNKNOWN || patternType == PatternType.UNKNOWN) {
             return "Unknown patternFilter.";
         }

@@ -34,7 +34,7 @@ public final class ScramControl {
         var errors = new LinkedHashMap<String, ApiError>();
         var deletions = new LinkedHashMap<String, ScramCredentialDeletion>();
         var upsertions = new LinkedHashMap<String, ScramCredentialUpsertion>();
-        var tooLow =
+        var unsupported =
                 new ApiError(
                         ErrorCode.UNSUPPORTED_VERSION,
                         "The current metadata.version does not support SCRAM");
@@ -44,10 +44,10 @@ public final class ScramControl {
                 continue;
             }
             if (deletions.remove(user) != null) {
-                errors.put(user, twice());
+                errors.put(user, duplicateUser());
                 continue;
             }
-            ApiError error = isSupported ? check(view.image(), deletion) : tooLow;
+            ApiError error = isSupported ? check(view.image(), deletion) : unsupported;
             if (error.isFailure()) {
                 errors.put(user, error);
             } else {
@@ -60,10 +60,10 @@ public final class ScramControl {
                 continue;
             }
             if (deletions.remove(user) != null || upsertions.remove(user) != null) {
-                errors.put(user, twice());
+                errors.put(user, duplicateUser());
                 continue;
             }
-            ApiError error = isSupported ? check(upsertion) : tooLow;
+            ApiError error = isSupported ? check(upsertion) : unsupported;
             if (error.isFailure()) {
                 errors.put(user, error);
             } else {
@@ -89,7 +89,7 @@ public final class ScramControl {
         return Decision.atomic(records, response);
     }
 
-    private static ApiError twice() {
+    private static ApiError duplicateUser() {
         return new ApiError(
                 ErrorCode.DUPLICATE_RESOURCE,
                 "A user credential cannot be altered twice in the same request");

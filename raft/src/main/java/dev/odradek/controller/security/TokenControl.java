@@ -64,19 +64,19 @@ public final class TokenControl {
     /// Returns the error response for a rejected request.
     ///
     /// @param version the version of the response
-    public static CreateDelegationTokenResponse refused(
+    public static CreateDelegationTokenResponse errorResponse(
             CreateDelegationTokenRequest request,
             Principal requester,
             short version,
             ErrorCode error) {
-        return answer(request, requester, version)
+        return baseResponse(request, requester, version)
                 .errorCode(error.code())
                 .issueTimestampMs(-1)
                 .expiryTimestampMs(-1)
                 .maxTimestampMs(-1);
     }
 
-    private static CreateDelegationTokenResponse answer(
+    private static CreateDelegationTokenResponse baseResponse(
             CreateDelegationTokenRequest request, Principal requester, short version) {
         Principal owner = owner(request, requester);
         var response = new CreateDelegationTokenResponse();
@@ -97,12 +97,12 @@ public final class TokenControl {
             long nowMs) {
         Principal requester = from.principal();
         Principal owner = owner(request, requester);
-        var response = answer(request, requester, from.apiVersion());
+        var response = baseResponse(request, requester, from.apiVersion());
         if (owner == null
                 || request.renewers().stream()
                         .anyMatch(renewer -> !renewer.principalType().equals(USER))) {
-            return Decision.answer(
-                    refused(
+            return Decision.responseOnly(
+                    errorResponse(
                             request,
                             requester,
                             from.apiVersion(),
@@ -111,10 +111,10 @@ public final class TokenControl {
         TokenSecret secret = settings.secret();
         ErrorCode error = check(view);
         if (secret == null || error != ErrorCode.NONE) {
-            return Decision.answer(response.errorCode(error.code()));
+            return Decision.responseOnly(response.errorCode(error.code()));
         }
         long lifetimeMs = atMost(request.maxLifetimeMs(), settings.maxLifetimeMs());
-        long maxMs = later(nowMs, lifetimeMs);
+        long maxMs = saturatedAdd(nowMs, lifetimeMs);
         var token =
                 new DelegationToken(
                         ids.next().toString(),
@@ -125,7 +125,7 @@ public final class TokenControl {
                                 .toList(),
                         nowMs,
                         maxMs,
-                        Math.min(maxMs, later(nowMs, settings.expiryTimeMs())));
+                        Math.min(maxMs, saturatedAdd(nowMs, settings.expiryTimeMs())));
         return Decision.atomic(
                 List.of(record(token)),
                 response.tokenId(token.tokenId())
@@ -144,23 +144,25 @@ public final class TokenControl {
         var response = new RenewDelegationTokenResponse();
         ErrorCode error = check(view);
         if (error != ErrorCode.NONE) {
-            return Decision.answer(response.errorCode(error.code()));
+            return Decision.responseOnly(response.errorCode(error.code()));
         }
         DelegationToken token = find(view, request.hmac());
         if (token == null) {
-            return Decision.answer(response.errorCode(ErrorCode.DELEGATION_TOKEN_NOT_FOUND.code()));
+            return Decision.responseOnly(
+                    response.errorCode(ErrorCode.DELEGATION_TOKEN_NOT_FOUND.code()));
         }
         if (token.isExpired(nowMs)) {
-            return Decision.answer(response.errorCode(ErrorCode.DELEGATION_TOKEN_EXPIRED.code()));
+            return Decision.responseOnly(
+                    response.errorCode(ErrorCode.DELEGATION_TOKEN_EXPIRED.code()));
         }
-        if (!token.isRenewedBy(from.principal())) {
-            return Decision.answer(
+        if (!token.isOwnerOrRenewer(from.principal())) {
+            return Decision.responseOnly(
                     response.errorCode(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH.code()));
         }
         long periodMs = atMost(request.renewPeriodMs(), settings.expiryTimeMs());
-        long endMs = Math.min(token.maxTimestampMs(), later(nowMs, periodMs));
+        long endMs = Math.min(token.maxTimestampMs(), saturatedAdd(nowMs, periodMs));
         return Decision.atomic(
-                List.of(record(token.until(endMs))), response.expiryTimestampMs(endMs));
+                List.of(record(token.withExpiration(endMs))), response.expiryTimestampMs(endMs));
     }
 
     /// Sets the expiry time of a token. A negative period expires and removes the token
@@ -173,25 +175,28 @@ public final class TokenControl {
         var response = new ExpireDelegationTokenResponse();
         ErrorCode error = check(view);
         if (error != ErrorCode.NONE) {
-            return Decision.answer(response.errorCode(error.code()));
+            return Decision.responseOnly(response.errorCode(error.code()));
         }
         DelegationToken token = find(view, request.hmac());
         if (token == null) {
-            return Decision.answer(response.errorCode(ErrorCode.DELEGATION_TOKEN_NOT_FOUND.code()));
+            return Decision.responseOnly(
+                    response.errorCode(ErrorCode.DELEGATION_TOKEN_NOT_FOUND.code()));
         }
-        if (!token.isRenewedBy(from.principal())) {
-            return Decision.answer(
+        if (!token.isOwnerOrRenewer(from.principal())) {
+            return Decision.responseOnly(
                     response.errorCode(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH.code()));
         }
         if (request.expiryTimePeriodMs() < 0) {
             return Decision.atomic(List.of(removal(token)), response.expiryTimestampMs(nowMs));
         }
         if (token.isExpired(nowMs)) {
-            return Decision.answer(response.errorCode(ErrorCode.DELEGATION_TOKEN_EXPIRED.code()));
+            return Decision.responseOnly(
+                    response.errorCode(ErrorCode.DELEGATION_TOKEN_EXPIRED.code()));
         }
-        long endMs = Math.min(token.maxTimestampMs(), later(nowMs, request.expiryTimePeriodMs()));
+        long endMs =
+                Math.min(token.maxTimestampMs(), saturatedAdd(nowMs, request.expiryTimePeriodMs()));
         return Decision.atomic(
-                List.of(record(token.until(endMs))), response.expiryTimestampMs(endMs));
+                List.of(record(token.withExpiration(endMs))), response.expiryTimestampMs(endMs));
     }
 
     /// Removes expired tokens.
@@ -212,7 +217,7 @@ public final class TokenControl {
             }
         }
         if (index != null) {
-            index.follow(view.image());
+            index.update(view.image());
         }
         return Decision.of(removals, false);
     }
@@ -234,11 +239,11 @@ public final class TokenControl {
 
     /// Returns the requested duration capped at the node's setting, or the setting if no duration
     /// was requested.
-    private static long atMost(long askedMs, long settingMs) {
-        return askedMs > 0 ? Math.min(askedMs, settingMs) : settingMs;
+    private static long atMost(long requestedMs, long settingMs) {
+        return requestedMs > 0 ? Math.min(requestedMs, settingMs) : settingMs;
     }
 
-    private static long later(long nowMs, long durationMs) {
+    private static long saturatedAdd(long nowMs, long durationMs) {
         return nowMs > Long.MAX_VALUE - durationMs ? Long.MAX_VALUE : nowMs + durationMs;
     }
 

@@ -27,7 +27,7 @@ final class TokenIndex {
         var key = ByteBuffer.wrap(hmac);
         String id = ids.get(key);
         if (id == null) {
-            follow(image);
+            update(image);
             id = ids.get(key);
         }
         return id == null ? null : image.tokens().get(id);
@@ -36,7 +36,7 @@ final class TokenIndex {
     /// Indexes new tokens and drops removed ones.
     @SuppressWarnings(
             "ReferenceEquality") // The map is persistent, so every change produces a new object.
-    void follow(ClusterImage image) {
+    void update(ClusterImage image) {
         Map<String, DelegationToken> tokens = image.tokens();
         if (tokens == seen) {
             return;

@@ -9,7 +9,7 @@ public interface MutationQuotas {
     /// Returns the quota of one request.
     ///
     /// @param context identifies the client
-    /// @param refusalSince the first request version whose clients can handle a rejection; older
-    ///   requests are accepted and throttled afterwards
-    MutationQuota of(ControllerContext context, int refusalSince);
+    /// @param strictSinceVersion the first request version whose clients can handle a rejection;
+    ///   older requests are accepted and throttled afterwards
+    MutationQuota of(ControllerContext context, int strictSinceVersion);
 }

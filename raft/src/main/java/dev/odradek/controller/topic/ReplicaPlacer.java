@@ -24,7 +24,7 @@ final class ReplicaPlacer {
         /// @param replicas the replicas of each partition, leader first
         record Placed(List<List<Integer>> replicas) implements Placement {}
 
-        record Impossible(String why) implements Placement {}
+        record Impossible(String reason) implements Placement {}
     }
 
     /// Places `partitionCount` partitions on brokers that are not shutting down and have a
@@ -75,7 +75,7 @@ final class ReplicaPlacer {
             Collections.shuffle(brokers, java.util.Random.from(random));
         }
 
-        void rest() {
+        void endRound() {
             taken = 0;
             start = brokers.isEmpty() ? 0 : (start + 1) % brokers.size();
         }
@@ -92,20 +92,20 @@ final class ReplicaPlacer {
     private final class Rack {
         final Ring live = new Ring();
         final Ring fenced = new Ring();
-        boolean isResting = true;
+        boolean isRoundEnded = true;
 
         /// @param mayBeFenced whether to fall back to a fenced broker if no unfenced one is left
         int next(boolean mayBeFenced) {
-            isResting = false;
+            isRoundEnded = false;
             int broker = live.next();
             return broker < 0 && mayBeFenced ? fenced.next() : broker;
         }
 
-        void rest() {
-            if (!isResting) {
-                live.rest();
-                fenced.rest();
-                isResting = true;
+        void endRound() {
+            if (!isRoundEnded) {
+                live.endRound();
+                fenced.endRound();
+                isRoundEnded = true;
             }
         }
     }
@@ -169,7 +169,7 @@ final class ReplicaPlacer {
                 }
                 at = (at + 1) % racks.size();
             }
-            racks.forEach(Rack::rest);
+            racks.forEach(Rack::endRound);
             sinceShuffle++;
             first = (first + 1) % racks.size();
             return replicas;

@@ -46,8 +46,8 @@ public final class TopicControl {
     private static final int PARTITIONS_PER_REQUEST_MAX = 10_000;
 
     // The first request versions that support THROTTLING_QUOTA_EXCEEDED. Source: KIP-599.
-    private static final int CREATION_REFUSED_SINCE = 6;
-    private static final int GROWTH_REFUSED_SINCE = 3;
+    private static final int CREATE_TOPICS_STRICT_QUOTA_VERSION = 6;
+    private static final int CREATE_PARTITIONS_STRICT_QUOTA_VERSION = 3;
 
     private static final String CLUSTER_METADATA = "__cluster_metadata";
 
@@ -79,29 +79,29 @@ public final class TopicControl {
             for (var topic : request.topics()) {
                 response.topics()
                         .add(
-                                refusal(
+                                errorResult(
                                         topic.name(),
                                         new ApiError(
                                                 ErrorCode.POLICY_VIOLATION,
                                                 "Excessively large number of partitions per"
                                                         + " request.")));
             }
-            return Decision.answer(response);
+            return Decision.responseOnly(response);
         }
-        MutationQuota quota = quotas.of(context, CREATION_REFUSED_SINCE);
+        MutationQuota quota = quotas.of(context, CREATE_TOPICS_STRICT_QUOTA_VERSION);
         for (var topic : request.topics()) {
             if (duplicates.contains(topic.name()) || topic.name().equals(CLUSTER_METADATA)) {
                 continue;
             }
             var result = new CreateTopicsResponse.CreatableTopicResult().name(topic.name());
             ApiError error = create(view, context, quota, topic, records, result);
-            response.topics().add(error.isFailure() ? refusal(topic.name(), error) : result);
+            response.topics().add(error.isFailure() ? errorResult(topic.name(), error) : result);
         }
         response.throttleTimeMs(quota.throttleTimeMs());
         for (var name : duplicates) {
             response.topics()
                     .add(
-                            refusal(
+                            errorResult(
                                     name,
                                     new ApiError(
                                             ErrorCode.INVALID_REQUEST, "Duplicate topic name.")));
@@ -110,7 +110,7 @@ public final class TopicControl {
                 && request.topics().stream().anyMatch(t -> t.name().equals(CLUSTER_METADATA))) {
             response.topics()
                     .add(
-                            refusal(
+                            errorResult(
                                     CLUSTER_METADATA,
                                     new ApiError(
                                             ErrorCode.INVALID_REQUEST,
@@ -119,11 +119,12 @@ public final class TopicControl {
                                                     + " is prohibited.")));
         }
         return request.validateOnly()
-                ? Decision.answer(response)
+                ? Decision.responseOnly(response)
                 : Decision.atomic(records, response);
     }
 
-    private static CreateTopicsResponse.CreatableTopicResult refusal(String name, ApiError error) {
+    private static CreateTopicsResponse.CreatableTopicResult errorResult(
+            String name, ApiError error) {
         return new CreateTopicsResponse.CreatableTopicResult()
                 .name(name)
                 .errorCode(error.code().code())
@@ -133,19 +134,19 @@ public final class TopicControl {
     /// Returns the distinct names that occur more than once.
     private static Collection<String> duplicates(List<String> names) {
         var seen = new HashSet<String>();
-        var twice = new java.util.LinkedHashSet<String>();
+        var duplicates = new java.util.LinkedHashSet<String>();
         for (String name : names) {
             if (!seen.add(name)) {
-                twice.add(name);
+                duplicates.add(name);
             }
         }
-        return twice;
+        return duplicates;
     }
 
-    private long partitionCount(CreateTopicsRequest request, Collection<String> left) {
+    private long partitionCount(CreateTopicsRequest request, Collection<String> skipped) {
         long count = 0;
         for (var topic : request.topics()) {
-            if (left.contains(topic.name())) {
+            if (skipped.contains(topic.name())) {
                 continue;
             }
             if (!topic.assignments().isEmpty()) {
@@ -208,7 +209,11 @@ public final class TopicControl {
                 settings.topicPolicy()
                         .check(
                                 new TopicPolicy.NewTopic(
-                                        name, partitions.size(), factor, chosen(topic), configs));
+                                        name,
+                                        partitions.size(),
+                                        factor,
+                                        manualAssignments(topic),
+                                        configs));
         if (error.isFailure()) {
             return error;
         }
@@ -240,7 +245,7 @@ public final class TopicControl {
     }
 
     /// Returns the client's manual assignment by partition, which may be empty.
-    private static Map<Integer, List<Integer>> chosen(CreatableTopic topic) {
+    private static Map<Integer, List<Integer>> manualAssignments(CreatableTopic topic) {
         return topic.assignments().stream()
                 .collect(
                         Collectors.toMap(
@@ -249,9 +254,9 @@ public final class TopicControl {
     }
 
     private static ApiError checkNewName(ClusterView view, String name) {
-        Optional<String> fault = TopicNames.fault(name);
-        if (fault.isPresent()) {
-            return new ApiError(ErrorCode.INVALID_TOPIC_EXCEPTION, fault.get());
+        Optional<String> problem = TopicNames.validationError(name);
+        if (problem.isPresent()) {
+            return new ApiError(ErrorCode.INVALID_TOPIC_EXCEPTION, problem.get());
         }
         if (view.image().topics().topic(name) != null) {
             return new ApiError(
@@ -306,13 +311,13 @@ public final class TopicControl {
                         ? settings.defaultReplicationFactor()
                         : topic.replicationFactor();
         return switch (placer.place(view.image().brokers().values(), count, factor)) {
-            case ReplicaPlacer.Placement.Impossible(var why) ->
+            case ReplicaPlacer.Placement.Impossible(var reason) ->
                     new ApiError(
                             ErrorCode.INVALID_REPLICATION_FACTOR,
-                            "Unable to replicate the partition " + factor + " time(s): " + why);
+                            "Unable to replicate the partition " + factor + " time(s): " + reason);
             case ReplicaPlacer.Placement.Placed(var placed) -> {
                 for (int i = 0; i < placed.size(); i++) {
-                    var partition = fresh(view, placed.get(i));
+                    var partition = newPartition(view, placed.get(i));
                     if (partition.isEmpty()) {
                         yield allInactive(factor);
                     }
@@ -358,9 +363,9 @@ public final class TopicControl {
                 return error;
             }
             factor = assignment.brokerIds().size();
-            var partition = fresh(view, assignment.brokerIds());
+            var partition = newPartition(view, assignment.brokerIds());
             if (partition.isEmpty()) {
-                return ReplicaAssignments.inactive(partitionId);
+                return ReplicaAssignments.allBrokersInactive(partitionId);
             }
             into.put(partitionId, partition.get());
         }
@@ -375,7 +380,8 @@ public final class TopicControl {
     }
 
     /// Returns a new partition on these replicas, or empty if none of them is active.
-    private static Optional<PartitionRegistration> fresh(ClusterView view, List<Integer> replicas) {
+    private static Optional<PartitionRegistration> newPartition(
+            ClusterView view, List<Integer> replicas) {
         var isr = replicas.stream().filter(view::isActive).toList();
         if (isr.isEmpty()) {
             return Optional.empty();
@@ -396,7 +402,7 @@ public final class TopicControl {
     }
 
     /// Adds partitions. Each topic succeeds or fails independently.
-    public Decision<CreatePartitionsResponse> grow(
+    public Decision<CreatePartitionsResponse> createPartitions(
             ClusterView view, ControllerContext context, CreatePartitionsRequest request) {
         var response = new CreatePartitionsResponse();
         var records = new ArrayList<VersionedRecord>();
@@ -408,7 +414,7 @@ public final class TopicControl {
                             ErrorCode.POLICY_VIOLATION,
                             "Excessively large number of additional partitions per request.");
             request.topics().forEach(topic -> response.results().add(result(topic.name(), error)));
-            return Decision.answer(response);
+            return Decision.responseOnly(response);
         }
         for (var name : duplicates) {
             response.results()
@@ -418,15 +424,16 @@ public final class TopicControl {
                                     new ApiError(
                                             ErrorCode.INVALID_REQUEST, "Duplicate topic name.")));
         }
-        MutationQuota quota = quotas.of(context, GROWTH_REFUSED_SINCE);
+        MutationQuota quota = quotas.of(context, CREATE_PARTITIONS_STRICT_QUOTA_VERSION);
         for (var topic : request.topics()) {
             if (!duplicates.contains(topic.name())) {
-                response.results().add(result(topic.name(), grow(view, quota, topic, records)));
+                response.results()
+                        .add(result(topic.name(), createPartitions(view, quota, topic, records)));
             }
         }
         response.throttleTimeMs(quota.throttleTimeMs());
         return request.validateOnly()
-                ? Decision.answer(response)
+                ? Decision.responseOnly(response)
                 : Decision.atomic(records, response);
     }
 
@@ -451,7 +458,7 @@ public final class TopicControl {
                 .errorMessage(error.message());
     }
 
-    private ApiError grow(
+    private ApiError createPartitions(
             ClusterView view,
             MutationQuota quota,
             CreatePartitionsTopic request,
@@ -495,8 +502,8 @@ public final class TopicControl {
         List<List<Integer>> placed = new ArrayList<>();
         if (assignments == null) {
             switch (placer.place(view.image().brokers().values(), additional, factor)) {
-                case ReplicaPlacer.Placement.Impossible(var why) -> {
-                    return new ApiError(ErrorCode.INVALID_REPLICATION_FACTOR, why);
+                case ReplicaPlacer.Placement.Impossible(var reason) -> {
+                    return new ApiError(ErrorCode.INVALID_REPLICATION_FACTOR, reason);
                 }
                 case ReplicaPlacer.Placement.Placed(var replicas) -> placed.addAll(replicas);
             }
@@ -512,11 +519,11 @@ public final class TopicControl {
         }
         var added = new ArrayList<VersionedRecord>(additional);
         for (int i = 0; i < additional; i++) {
-            var partition = fresh(view, placed.get(i));
+            var partition = newPartition(view, placed.get(i));
             if (partition.isEmpty()) {
                 return assignments == null
                         ? allInactive(factor)
-                        : ReplicaAssignments.inactive(count + i);
+                        : ReplicaAssignments.allBrokersInactive(count + i);
             }
             added.add(partitionRecord(view, topic.id(), count + i, partition.get()));
         }

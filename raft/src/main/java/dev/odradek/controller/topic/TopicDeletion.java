@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// Deletes topics by name or by ID. Source: Kafka 4.3.1 ControllerApis.deleteTopics.
 public final class TopicDeletion {
     /// The first request version that supports TOPIC_DELETION_DISABLED.
-    private static final int CAN_SAY_DISABLED = 3;
+    private static final int DELETION_DISABLED_ERROR_VERSION = 3;
 
     /// The first request version that supports THROTTLING_QUOTA_EXCEEDED. Source: KIP-599.
-    private static final int REFUSED_SINCE = 5;
+    private static final int STRICT_QUOTA_VERSION = 5;
 
     private final ControllerSettings settings;
     private final MutationQuotas quotas;
@@ -43,17 +43,17 @@ public final class TopicDeletion {
     public Decision<DeleteTopicsResponse> delete(
             ClusterView view, ControllerContext context, DeleteTopicsRequest request) {
         if (!settings.deleteTopicEnable()) {
-            return Decision.answer(
+            return Decision.responseOnly(
                     Apis.DELETE_TOPICS.errorReply(
                             request,
                             context.apiVersion(),
-                            context.apiVersion() < CAN_SAY_DISABLED
+                            context.apiVersion() < DELETION_DISABLED_ERROR_VERSION
                                     ? ErrorCode.INVALID_REQUEST
                                     : ErrorCode.TOPIC_DELETION_DISABLED));
         }
         var response = new DeleteTopicsResponse();
-        var names = new Asked<String>();
-        var ids = new Asked<Uuid>();
+        var names = new Requested<String>();
+        var ids = new Requested<Uuid>();
         request.topicNames().forEach(names::add);
         for (var topic : request.topics()) {
             String name = topic.name();
@@ -63,7 +63,7 @@ public final class TopicDeletion {
             } else if (name != null && !hasId) {
                 names.add(name);
             } else {
-                answer(
+                addResult(
                         response,
                         name,
                         topic.topicId(),
@@ -74,63 +74,63 @@ public final class TopicDeletion {
                                         : "Neither topic name nor id were specified."));
             }
         }
-        for (var name : names.twice) {
-            answer(response, name, Uuid.ZERO, invalid("Duplicate topic name."));
+        for (var name : names.duplicates) {
+            addResult(response, name, Uuid.ZERO, invalid("Duplicate topic name."));
         }
-        for (var id : ids.twice) {
-            answer(response, null, id, invalid("Duplicate topic id."));
+        for (var id : ids.duplicates) {
+            addResult(response, null, id, invalid("Duplicate topic id."));
         }
-        Map<Uuid, TopicImage> doomed = new LinkedHashMap<>();
-        for (var id : ids.once) {
+        Map<Uuid, TopicImage> toDelete = new LinkedHashMap<>();
+        for (var id : ids.unique) {
             TopicImage topic = view.image().topics().topic(id);
             if (topic == null) {
-                answer(response, null, id, ApiError.of(ErrorCode.UNKNOWN_TOPIC_ID));
+                addResult(response, null, id, ApiError.of(ErrorCode.UNKNOWN_TOPIC_ID));
             } else {
-                doomed.put(id, topic);
+                toDelete.put(id, topic);
             }
         }
-        for (var name : names.once) {
+        for (var name : names.unique) {
             TopicImage topic = view.image().topics().topic(name);
             if (topic == null) {
-                answer(
+                addResult(
                         response,
                         name,
                         Uuid.ZERO,
                         ApiError.of(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
-            } else if (ids.twice.contains(topic.id()) || doomed.containsKey(topic.id())) {
-                doomed.remove(topic.id());
-                answer(
+            } else if (ids.duplicates.contains(topic.id()) || toDelete.containsKey(topic.id())) {
+                toDelete.remove(topic.id());
+                addResult(
                         response,
                         name,
                         topic.id(),
                         invalid(
                                 "The provided topic name maps to an ID that was already supplied."));
             } else {
-                doomed.put(topic.id(), topic);
+                toDelete.put(topic.id(), topic);
             }
         }
         var records = new ArrayList<VersionedRecord>();
-        MutationQuota quota = quotas.of(context, REFUSED_SINCE);
-        for (var topic : doomed.values()) {
+        MutationQuota quota = quotas.of(context, STRICT_QUOTA_VERSION);
+        for (var topic : toDelete.values()) {
             ApiError error = quota.take(topic.partitions().size());
             if (!error.isFailure()) {
                 records.add(VersionedRecord.of(new RemoveTopicRecord().topicId(topic.id()), 0));
             }
-            answer(response, topic.name(), topic.id(), error);
+            addResult(response, topic.name(), topic.id(), error);
         }
         response.throttleTimeMs(quota.throttleTimeMs());
         return Decision.atomic(records, response);
     }
 
     /// Separates the values that were requested once from the duplicates.
-    private static final class Asked<T> {
-        final Set<T> once = new LinkedHashSet<>();
-        final Set<T> twice = new LinkedHashSet<>();
+    private static final class Requested<T> {
+        final Set<T> unique = new LinkedHashSet<>();
+        final Set<T> duplicates = new LinkedHashSet<>();
 
-        void add(T what) {
-            if (twice.contains(what) || !once.add(what)) {
-                once.remove(what);
-                twice.add(what);
+        void add(T value) {
+            if (duplicates.contains(value) || !unique.add(value)) {
+                unique.remove(value);
+                duplicates.add(value);
             }
         }
     }
@@ -139,7 +139,7 @@ public final class TopicDeletion {
         return new ApiError(ErrorCode.INVALID_REQUEST, message);
     }
 
-    private static void answer(
+    private static void addResult(
             DeleteTopicsResponse response, @Nullable String name, Uuid id, ApiError error) {
         response.responses()
                 .add(

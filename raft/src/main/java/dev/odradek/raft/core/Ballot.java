@@ -36,10 +36,10 @@ final class Ballot {
         return new TreeSet<>(granted);
     }
 
-    Set<Integer> silent() {
-        var silent = new TreeSet<>(voters);
-        silent.removeAll(granted);
-        silent.removeAll(rejected);
-        return silent;
+    Set<Integer> unrecorded() {
+        var unrecorded = new TreeSet<>(voters);
+        unrecorded.removeAll(granted);
+        unrecorded.removeAll(rejected);
+        return unrecorded;
     }
 }

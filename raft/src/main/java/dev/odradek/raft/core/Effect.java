@@ -55,7 +55,7 @@ public sealed interface Effect {
             implements Effect {}
 
     /// Sends the response to a request.
-    record Answer(long replyTo, Reply reply) implements Effect {}
+    record SendResponse(long replyTo, Response response) implements Effect {}
 
     /// Sends a request to a replica.
     ///
@@ -74,40 +74,40 @@ public sealed interface Effect {
     record FinishDownload(OffsetAndEpoch id) implements Effect {}
 
     /// The response to a request. The driver adds the leader and the epoch.
-    sealed interface Reply {
+    sealed interface Response {
         /// An error response to any request. The code is not NONE.
-        record Refused(ErrorCode error) implements Reply {}
+        record Rejected(ErrorCode error) implements Response {}
 
         /// An error response to a voter change, with a message. The code is not NONE.
-        record Declined(ErrorCode error, String why) implements Reply {}
+        record VoterChangeRejected(ErrorCode error, String reason) implements Response {}
 
         /// A successful response to BeginQuorumEpoch, EndQuorumEpoch or a voter change.
-        record Accepted() implements Reply {}
+        record Accepted() implements Response {}
 
-        record Voted(boolean granted) implements Reply {}
+        record Voted(boolean granted) implements Response {}
 
         /// A Fetch response with the records from `offset` to the log end, limited to about
         /// `bytesMax`.
         ///
         /// @param highWatermark -1 while the leader does not know it
-        record Read(long offset, int bytesMax, long highWatermark) implements Reply {}
+        record Read(long offset, int bytesMax, long highWatermark) implements Response {}
 
-        record Empty(long highWatermark) implements Reply {}
+        record Empty(long highWatermark) implements Response {}
 
-        record Diverging(OffsetAndEpoch end, long highWatermark) implements Reply {}
+        record Diverging(OffsetAndEpoch end, long highWatermark) implements Response {}
 
-        record Snapshot(OffsetAndEpoch id, long highWatermark) implements Reply {}
+        record Snapshot(OffsetAndEpoch id, long highWatermark) implements Response {}
 
         /// A FetchSnapshot response with the bytes from `position` on.
-        record SnapshotSlice(OffsetAndEpoch id, long position, int bytesMax) implements Reply {}
+        record SnapshotSlice(OffsetAndEpoch id, long position, int bytesMax) implements Response {}
     }
 
     /// A request to another replica.
     sealed interface Request {
-        record Vote(ReplicaKey addressee, int epoch, OffsetAndEpoch lastOffset, boolean preVote)
+        record Vote(ReplicaKey recipient, int epoch, OffsetAndEpoch lastOffset, boolean preVote)
                 implements Request {}
 
-        record BeginEpoch(ReplicaKey addressee, int epoch) implements Request {}
+        record BeginEpoch(ReplicaKey recipient, int epoch) implements Request {}
 
         record EndEpoch(int epoch, List<ReplicaKey> preferred) implements Request {}
 

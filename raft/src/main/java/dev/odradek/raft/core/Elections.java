@@ -36,17 +36,17 @@ final class Elections {
         int lastEpoch = e.lastOffset().epoch();
         boolean epochTooLow = e.preVote() ? lastEpoch > e.epoch() : lastEpoch >= e.epoch();
         if (e.lastOffset().offset() < 0 || lastEpoch < 0 || epochTooLow) {
-            effects.refuse(e.replyTo(), ErrorCode.INVALID_REQUEST);
+            effects.reject(e.replyTo(), ErrorCode.INVALID_REQUEST);
             return;
         }
-        if (refusedAsVoter(e.replyTo(), e.candidate().id(), e.epoch())) {
+        if (rejectIfStaleOrInvalid(e.replyTo(), e.candidate().id(), e.epoch())) {
             return;
         }
         if (e.epoch() > state.epoch()) {
             state.becomeUnattached(e.epoch(), ElectionState.NO_LEADER, nowMs);
         }
-        if (!isAddressee(e.addressee())) {
-            effects.refuse(e.replyTo(), ErrorCode.INVALID_VOTER_KEY);
+        if (!isRecipient(e.recipient())) {
+            effects.reject(e.replyTo(), ErrorCode.INVALID_VOTER_KEY);
             return;
         }
         boolean upToDate = e.lastOffset().compareTo(log.end()) >= 0;
@@ -57,47 +57,47 @@ final class Elections {
         if (granted && !e.preVote()) {
             state.recordVote(e.candidate(), nowMs);
         }
-        effects.answer(e.replyTo(), new Effect.Reply.Voted(granted));
+        effects.respond(e.replyTo(), new Effect.Response.Voted(granted));
     }
 
     void onBeginEpochRequested(RaftEvent.BeginEpochRequested e, long nowMs) {
-        if (refusedAsVoter(e.replyTo(), e.leaderId(), e.epoch())) {
+        if (rejectIfStaleOrInvalid(e.replyTo(), e.leaderId(), e.epoch())) {
             return;
         }
         if (!hints.isConsistent(e.epoch(), e.leaderId())) {
-            effects.refuse(e.replyTo(), ErrorCode.INVALID_REQUEST);
+            effects.reject(e.replyTo(), ErrorCode.INVALID_REQUEST);
             return;
         }
         hints.follow(new RaftEvent.LeaderHint(e.leaderId(), e.epoch(), e.leaderEndpoints()), nowMs);
-        if (isAddressee(e.addressee())) {
-            effects.answer(e.replyTo(), new Effect.Reply.Accepted());
+        if (isRecipient(e.recipient())) {
+            effects.respond(e.replyTo(), new Effect.Response.Accepted());
         } else {
-            effects.refuse(e.replyTo(), ErrorCode.INVALID_VOTER_KEY);
+            effects.reject(e.replyTo(), ErrorCode.INVALID_VOTER_KEY);
         }
     }
 
     void onEndEpochRequested(RaftEvent.EndEpochRequested e, long nowMs) {
-        if (refusedAsVoter(e.replyTo(), e.leaderId(), e.epoch())) {
+        if (rejectIfStaleOrInvalid(e.replyTo(), e.leaderId(), e.epoch())) {
             return;
         }
         if (!hints.isConsistent(e.epoch(), e.leaderId())) {
-            effects.refuse(e.replyTo(), ErrorCode.INVALID_REQUEST);
+            effects.reject(e.replyTo(), ErrorCode.INVALID_REQUEST);
             return;
         }
         hints.follow(new RaftEvent.LeaderHint(e.leaderId(), e.epoch(), e.leaderEndpoints()), nowMs);
         if (state.role() instanceof Role.Follower follower && follower.leaderId() == e.leaderId()) {
-            state.update(follower.doubted(nowMs + successorBackoffMs(e.preferred())));
+            state.update(follower.withLeaderSuspected(nowMs + successorBackoffMs(e.preferred())));
         }
-        effects.answer(e.replyTo(), new Effect.Reply.Accepted());
+        effects.respond(e.replyTo(), new Effect.Response.Accepted());
     }
 
-    private boolean refusedAsVoter(long replyTo, int remoteId, int remoteEpoch) {
+    private boolean rejectIfStaleOrInvalid(long replyTo, int remoteId, int remoteEpoch) {
         if (remoteEpoch < state.epoch()) {
-            effects.refuse(replyTo, ErrorCode.FENCED_LEADER_EPOCH);
+            effects.reject(replyTo, ErrorCode.FENCED_LEADER_EPOCH);
             return true;
         }
         if (remoteId < 0) {
-            effects.refuse(replyTo, ErrorCode.INVALID_REQUEST);
+            effects.reject(replyTo, ErrorCode.INVALID_REQUEST);
             return true;
         }
         return false;
@@ -107,7 +107,7 @@ final class Elections {
     /// at once and each further one waits longer, so that they do not split the vote.
     private long successorBackoffMs(List<ReplicaKey> preferred) {
         int position = 0;
-        while (position < preferred.size() && !preferred.get(position).admits(local)) {
+        while (position < preferred.size() && !preferred.get(position).matches(local)) {
             position++;
         }
         if (position == 0) {
@@ -120,14 +120,14 @@ final class Elections {
         return Math.min(backoffMsMax, baseMs << (position - 1));
     }
 
-    private boolean isAddressee(@Nullable ReplicaKey addressee) {
-        return addressee == null || addressee.admits(local);
+    private boolean isRecipient(@Nullable ReplicaKey recipient) {
+        return recipient == null || recipient.matches(local);
     }
 
     // --- Incoming responses ----------------------------------------------------------------------
 
-    void onVoteAnswered(RaftEvent.VoteAnswered e, long nowMs) {
-        if (!requests.answered(e.from(), e.number(), e.error() == ErrorCode.NONE, nowMs)) {
+    void onVoteResponse(RaftEvent.VoteResponded e, long nowMs) {
+        if (!requests.onResponse(e.from(), e.number(), e.error() == ErrorCode.NONE, nowMs)) {
             return;
         }
         if (e.error() == ErrorCode.UNSUPPORTED_VERSION) {
@@ -146,7 +146,7 @@ final class Elections {
                 if (r.ballot().isWon()) {
                     state.becomeCandidate(nowMs);
                 } else if (r.ballot().isLost()) {
-                    state.giveUpStanding(r, nowMs);
+                    state.abandonPreVote(r, nowMs);
                 }
             }
             case Role.Candidate r -> {
@@ -157,14 +157,14 @@ final class Elections {
         }
     }
 
-    void onBeginEpochAnswered(RaftEvent.BeginEpochAnswered e, long nowMs) {
-        if (requests.answered(e.from(), e.number(), e.error() == ErrorCode.NONE, nowMs)) {
+    void onBeginEpochResponse(RaftEvent.BeginEpochResponded e, long nowMs) {
+        if (requests.onResponse(e.from(), e.number(), e.error() == ErrorCode.NONE, nowMs)) {
             hints.handleCommonResponse(e.error(), e.leader(), nowMs);
         }
     }
 
-    void onEndEpochAnswered(RaftEvent.EndEpochAnswered e, long nowMs) {
-        if (requests.answered(e.from(), e.number(), e.error() == ErrorCode.NONE, nowMs)
+    void onEndEpochResponse(RaftEvent.EndEpochResponded e, long nowMs) {
+        if (requests.onResponse(e.from(), e.number(), e.error() == ErrorCode.NONE, nowMs)
                 && !hints.handleCommonResponse(e.error(), e.leader(), nowMs)
                 && state.role() instanceof Role.Resigned resigned) {
             state.update(resigned.acked(e.from()));
@@ -173,11 +173,11 @@ final class Elections {
 
     // --- Outgoing requests -----------------------------------------------------------------------
 
-    void askForVotes(Ballot ballot, boolean preVote, long nowMs) {
+    void requestVotes(Ballot ballot, boolean preVote, long nowMs) {
         if (ballot.isLost()) {
             return;
         }
-        for (int id : ballot.silent()) {
+        for (int id : ballot.unrecorded()) {
             VoterNode voter = state.voters().get(id);
             if (voter != null) {
                 var request =
@@ -187,9 +187,9 @@ final class Elections {
         }
     }
 
-    /// Returns the next time at which [#askForVotes] may send a request.
-    long nextAskMs(Ballot ballot) {
-        return ballot.isLost() ? Long.MAX_VALUE : readyAtMs(ballot.silent());
+    /// Returns the next time at which [#requestVotes] may send a request.
+    long nextVoteRequestMs(Ballot ballot) {
+        return ballot.isLost() ? Long.MAX_VALUE : readyAtMs(ballot.unrecorded());
     }
 
     void endEpoch(Role.Resigned resigned, long nowMs) {

@@ -22,7 +22,7 @@ final class LeaderState {
     private final int beginEpochMs;
     private final TreeMap<Integer, ReplicaState> voters = new TreeMap<>();
     private final TreeMap<ReplicaKey, ReplicaState> observers = new TreeMap<>();
-    private final Set<Integer> heardFrom = new TreeSet<>();
+    private final Set<Integer> contactedVoters = new TreeSet<>();
     private long checkQuorumDeadlineMs;
     private long beginEpochAtMs;
     private long highWatermark = UNKNOWN;
@@ -35,7 +35,7 @@ final class LeaderState {
             int fetchTimeoutMs,
             long nowMs) {
         this.local = local.key();
-        this.describedVoters = voterSet.describing(local);
+        this.describedVoters = voterSet.withUpdatedVoter(local);
         this.epochStartOffset = epochStartOffset;
         this.checkQuorumMs = fetchTimeoutMs * 3 / 2;
         this.beginEpochMs = fetchTimeoutMs / 2;
@@ -66,19 +66,19 @@ final class LeaderState {
             return false;
         }
         progress(replica).fetched(offset, leaderEnd, nowMs);
-        heard(replica, nowMs);
+        recordContact(replica, nowMs);
         return isVoter(replica) && maybeAdvance();
     }
 
     /// Records contact from a voter for the check-quorum timer.
-    void heard(ReplicaKey replica, long nowMs) {
+    void recordContact(ReplicaKey replica, long nowMs) {
         if (!isVoter(replica) || replica.id() == local.id()) {
             return;
         }
-        heardFrom.add(replica.id());
+        contactedVoters.add(replica.id());
         int needed = voters.size() / 2 + 1 - (voters.containsKey(local.id()) ? 1 : 0);
-        if (heardFrom.size() >= needed) {
-            heardFrom.clear();
+        if (contactedVoters.size() >= needed) {
+            contactedVoters.clear();
             checkQuorumDeadlineMs = nowMs + checkQuorumMs;
         }
     }
@@ -108,23 +108,23 @@ final class LeaderState {
 
     /// Returns the voters that need a BeginQuorumEpoch request because they are not fetching, and
     /// schedules the next check.
-    List<ReplicaState> takeSilentVoters(long nowMs) {
-        var silent = new ArrayList<ReplicaState>();
+    List<ReplicaState> takeNonFetchingVoters(long nowMs) {
+        var nonFetching = new ArrayList<ReplicaState>();
         for (ReplicaState voter : voters.values()) {
             if (voter.key().id() != local.id()
                     && (voter.lastFetchMs() < 0 || nowMs - voter.lastFetchMs() >= beginEpochMs)) {
-                silent.add(voter);
+                nonFetching.add(voter);
             }
         }
         beginEpochAtMs = nowMs + beginEpochMs;
-        return silent;
+        return nonFetching;
     }
 
     /// Returns the other voters, sorted by descending log end offset.
     List<ReplicaKey> successors() {
         var keys = new ArrayList<ReplicaKey>();
         for (ReplicaState voter : byEndOffset()) {
-            if (!voter.key().admits(local)) {
+            if (!voter.key().matches(local)) {
                 keys.add(voter.key());
             }
         }
@@ -143,7 +143,7 @@ final class LeaderState {
         voters.clear();
         for (VoterNode voter : voterSet.voters()) {
             ReplicaState known = before.get(voter.key().id());
-            if (known != null && known.key().admits(voter.key())) {
+            if (known != null && known.key().matches(voter.key())) {
                 before.remove(voter.key().id());
             } else {
                 known = observers.remove(voter.key());
@@ -184,12 +184,12 @@ final class LeaderState {
 
     boolean isVoter(ReplicaKey replica) {
         ReplicaState voter = voters.get(replica.id());
-        return voter != null && voter.key().admits(replica);
+        return voter != null && voter.key().matches(replica);
     }
 
     private ReplicaState progress(ReplicaKey replica) {
         ReplicaState voter = voters.get(replica.id());
-        if (voter != null && voter.key().admits(replica)) {
+        if (voter != null && voter.key().matches(replica)) {
             return voter;
         }
         return observers.computeIfAbsent(replica, key -> new ReplicaState(key, List.of()));

@@ -16,7 +16,7 @@ final class Membership {
     private final RequestManager requests;
     private int epoch = -1;
     private long dueMs;
-    private boolean leaderKnowsUs;
+    private boolean hasUpdatedLeader;
 
     Membership(QuorumConfig config, QuorumState state, LeaderHints hints, RequestManager requests) {
         this.config = config;
@@ -29,7 +29,7 @@ final class Membership {
     Effect.@Nullable Request next(Role.Follower r, long nowMs) {
         if (r.epoch() != epoch) {
             epoch = r.epoch();
-            leaderKnowsUs = false;
+            hasUpdatedLeader = false;
             postpone(nowMs);
         }
         if (nowMs < dueMs || !r.hasFetched() || state.isShuttingDown()) {
@@ -44,9 +44,9 @@ final class Membership {
 
     private Effect.@Nullable Request update(Role.Follower r) {
         boolean isInLog = state.kraftVersion() >= 1;
-        boolean isRight =
-                isInLog ? config.local().equals(state.voters().get(localId())) : leaderKnowsUs;
-        return isRight ? null : new Effect.Request.UpdateVoter(r.epoch());
+        boolean isUpToDate =
+                isInLog ? config.local().equals(state.voters().get(localId())) : hasUpdatedLeader;
+        return isUpToDate ? null : new Effect.Request.UpdateVoter(r.epoch());
     }
 
     private Effect.@Nullable Request join() {
@@ -65,9 +65,9 @@ final class Membership {
         dueMs = nowMs + config.fetchTimeoutMs();
     }
 
-    void onAnswered(RaftEvent.MembershipAnswered e, long nowMs) {
-        boolean understood = e.error() == ErrorCode.NONE;
-        if (!requests.answered(e.from(), e.number(), understood, nowMs)) {
+    void onResponse(RaftEvent.MembershipResponded e, long nowMs) {
+        boolean succeeded = e.error() == ErrorCode.NONE;
+        if (!requests.onResponse(e.from(), e.number(), succeeded, nowMs)) {
             return;
         }
         RaftEvent.LeaderHint leader = e.leader();
@@ -76,9 +76,9 @@ final class Membership {
                 && hints.handleCommonResponse(e.error(), leader, nowMs)) {
             return;
         }
-        leaderKnowsUs |= understood || e.error() == ErrorCode.UNSUPPORTED_VERSION;
-        if (understood && state.role() instanceof Role.Follower r) {
-            state.update(r.fetchedUntil(nowMs + config.fetchTimeoutMs()));
+        hasUpdatedLeader |= succeeded || e.error() == ErrorCode.UNSUPPORTED_VERSION;
+        if (succeeded && state.role() instanceof Role.Follower r) {
+            state.update(r.withSuccessfulFetch(nowMs + config.fetchTimeoutMs()));
         }
     }
 

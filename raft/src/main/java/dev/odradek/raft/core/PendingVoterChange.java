@@ -22,34 +22,35 @@ final class PendingVoterChange {
     }
 
     /// The leader is querying the new voter's supported versions.
-    record AskingVersions(long replyTo, long deadlineMs, VoterNode voter, boolean ackWhenCommitted)
+    record AwaitingVersions(
+            long replyTo, long deadlineMs, VoterNode voter, boolean ackWhenCommitted)
             implements Change {}
 
     /// The new voter set is being written and committed.
     ///
     /// @param offset the offset of its record, or [#NOT_IN_LOG] until it is appended
-    /// @param answered whether the response has been sent, so that the change only blocks the next
+    /// @param responded whether the response has been sent, so that the change only blocks the next
     ///   one
-    private record Writing(long replyTo, long deadlineMs, long offset, boolean answered)
+    private record Writing(long replyTo, long deadlineMs, long offset, boolean responded)
             implements Change {}
 
     boolean exists() {
         return change != null;
     }
 
-    void askVersions(AskingVersions asking) {
-        change = asking;
+    void awaitVersions(AwaitingVersions awaiting) {
+        change = awaiting;
     }
 
     /// Returns the change that waits for the versions of node `voterId`, or null.
-    @Nullable AskingVersions asking(int voterId) {
-        return change instanceof AskingVersions asking && asking.voter().key().id() == voterId
-                ? asking
+    @Nullable AwaitingVersions awaiting(int voterId) {
+        return change instanceof AwaitingVersions awaiting && awaiting.voter().key().id() == voterId
+                ? awaiting
                 : null;
     }
 
-    void write(long replyTo, long deadlineMs, boolean answered) {
-        change = new Writing(replyTo, deadlineMs, NOT_IN_LOG, answered);
+    void write(long replyTo, long deadlineMs, boolean responded) {
+        change = new Writing(replyTo, deadlineMs, NOT_IN_LOG, responded);
     }
 
     /// Records that the new voter set was appended at `offset`.
@@ -57,7 +58,7 @@ final class PendingVoterChange {
         if (change instanceof Writing writing && writing.offset() == NOT_IN_LOG) {
             change =
                     new Writing(
-                            writing.replyTo(), writing.deadlineMs(), offset, writing.answered());
+                            writing.replyTo(), writing.deadlineMs(), offset, writing.responded());
         }
     }
 
@@ -84,16 +85,16 @@ final class PendingVoterChange {
     /// Ends the change and sends the response, unless it has already been sent.
     ///
     /// @param error NONE if the change succeeded
-    void finish(ErrorCode error, String why) {
+    void finish(ErrorCode error, String reason) {
         Change done = change;
         change = null;
-        if (done == null || (done instanceof Writing writing && writing.answered())) {
+        if (done == null || (done instanceof Writing writing && writing.responded())) {
             return;
         }
         if (error == ErrorCode.NONE) {
-            effects.answer(done.replyTo(), new Effect.Reply.Accepted());
+            effects.respond(done.replyTo(), new Effect.Response.Accepted());
         } else {
-            effects.decline(done.replyTo(), error, why);
+            effects.rejectVoterChange(done.replyTo(), error, reason);
         }
     }
 }

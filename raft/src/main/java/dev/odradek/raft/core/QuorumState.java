@@ -44,9 +44,9 @@ final class QuorumState {
     /// @param stored the content of `quorum-state`, or null if the file does not exist
     void initialize(@Nullable ElectionState stored, long nowMs) {
         int logEpoch = log.end().epoch();
-        abstaining = FirstRole.abstains(stored, voters.last(), local.key(), logEpoch);
+        abstaining = InitialRole.abstains(stored, voters.last(), local.key(), logEpoch);
         role =
-                FirstRole.of(
+                InitialRole.of(
                         stored,
                         voters.last(),
                         local,
@@ -112,7 +112,7 @@ final class QuorumState {
         return shuttingDown;
     }
 
-    boolean mayStand() {
+    boolean mayRunForElection() {
         return isVoter() && !abstaining && !shuttingDown;
     }
 
@@ -190,10 +190,10 @@ final class QuorumState {
                     case Role.Leader _, Role.Follower _ -> nowMs + randomElectionTimeoutMs();
                 };
         ReplicaKey voted = epoch == epoch() ? role.voted() : null;
-        leave();
+        leaveRole();
         role = new Role.Unattached(epoch, leaderId, voted, deadlineMs);
         persist();
-        announce(-1);
+        notifyLeaderChange(-1);
     }
 
     void recordVote(ReplicaKey candidate, long nowMs) {
@@ -227,7 +227,7 @@ final class QuorumState {
         Invariant.check(
                 isVoter() && !isLeader(), "invalid transition to prospective from %s", role);
         Role before = role;
-        leave();
+        leaveRole();
         var prospective =
                 new Role.Prospective(
                         before.epoch(),
@@ -245,7 +245,7 @@ final class QuorumState {
     }
 
     /// Handles a lost or timed-out pre-vote by returning to the previous leader, if there was one.
-    void giveUpStanding(Role.Prospective r, long nowMs) {
+    void abandonPreVote(Role.Prospective r, long nowMs) {
         if (r.leaderId() != ElectionState.NO_LEADER && !r.leaderEndpoints().isEmpty()) {
             becomeFollower(r.epoch(), r.leaderId(), r.leaderEndpoints(), nowMs);
         } else {
@@ -258,13 +258,13 @@ final class QuorumState {
                 role instanceof Role.Prospective && isVoter(),
                 "invalid transition to candidate from %s",
                 role);
-        leave();
+        leaveRole();
         var candidate =
                 new Role.Candidate(
                         epoch() + 1, local.key(), newBallot(), nowMs + randomElectionTimeoutMs());
         role = candidate;
         persist();
-        announce(-1);
+        notifyLeaderChange(-1);
         maybeWin(candidate, nowMs);
     }
 
@@ -278,7 +278,7 @@ final class QuorumState {
         VoterSet voterSet = voters.last();
         Set<Integer> granting = candidate.ballot().granting();
         long startOffset = log.end().offset();
-        leave();
+        leaveRole();
         role =
                 new Role.Leader(
                         candidate.epoch(),
@@ -288,7 +288,7 @@ final class QuorumState {
                         new FetchPurgatory(),
                         new PendingVoterChange(effects));
         persist();
-        announce(startOffset);
+        notifyLeaderChange(startOffset);
         short kraftVersion = voters.lastKraftVersion();
         effects.add(
                 new Effect.AppendEpochStart(
@@ -306,9 +306,9 @@ final class QuorumState {
         Long offset = voters.lastOffset();
         Invariant.check(offset != null, "kraft.version 1 without voters in log or snapshot");
         VoterNode known = voterSet.get(local.key().id());
-        boolean changed = known != null && known.key().admits(local.key()) && !known.equals(local);
+        boolean changed = known != null && known.key().matches(local.key()) && !known.equals(local);
         return offset != null && (offset == VoterHistory.BOOTSTRAP_OFFSET || changed)
-                ? voterSet.describing(local)
+                ? voterSet.withUpdatedVoter(local)
                 : null;
     }
 
@@ -322,7 +322,7 @@ final class QuorumState {
                 !isLeader() || epoch > epoch(),
                 "a leader cannot become a follower in its own epoch");
         ReplicaKey voted = epoch == epoch() ? role.voted() : null;
-        leave();
+        leaveRole();
         role =
                 new Role.Follower(
                         epoch,
@@ -333,13 +333,13 @@ final class QuorumState {
                         nowMs + config.fetchTimeoutMs(),
                         null);
         persist();
-        announce(-1);
+        notifyLeaderChange(-1);
     }
 
     void becomeResigned(Role.Leader leader, long nowMs) {
         var others = new TreeSet<>(voters.last().ids());
         others.remove(local.key().id());
-        leave();
+        leaveRole();
         role =
                 new Role.Resigned(
                         leader.epoch(),
@@ -356,7 +356,7 @@ final class QuorumState {
         shuttingDown = true;
         switch (role) {
             case Role.Leader r -> becomeResigned(r, nowMs);
-            case Role.Prospective r -> giveUpStanding(r, nowMs);
+            case Role.Prospective r -> abandonPreVote(r, nowMs);
             case Role.Candidate r -> becomeUnattached(r.epoch(), ElectionState.NO_LEADER, nowMs);
             case Role.Unattached _, Role.Follower _, Role.Resigned _ -> {}
         }
@@ -364,11 +364,11 @@ final class QuorumState {
 
     /// Leaves the current role: abandons in-flight requests, and fails pending requests that only a
     /// leader can handle.
-    private void leave() {
+    private void leaveRole() {
         requests.reset();
         if (role instanceof Role.Leader leader) {
             for (RaftEvent.FetchRequested fetch : leader.fetches().takeAll()) {
-                effects.refuse(fetch.replyTo(), ErrorCode.NOT_LEADER_OR_FOLLOWER);
+                effects.reject(fetch.replyTo(), ErrorCode.NOT_LEADER_OR_FOLLOWER);
             }
             leader.voterChange()
                     .finish(ErrorCode.NOT_LEADER_OR_FOLLOWER, "The leader has resigned");
@@ -393,7 +393,7 @@ final class QuorumState {
 
     /// @param epochStartOffset the start offset of the epoch if this replica is the leader,
     ///   otherwise -1
-    void announce(long epochStartOffset) {
+    void notifyLeaderChange(long epochStartOffset) {
         effects.add(
                 new Effect.ChangeLeader(
                         leaderId(), epoch(), role.leaderEndpoints(), epochStartOffset));

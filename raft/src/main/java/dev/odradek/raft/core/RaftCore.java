@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// crash could let a replica vote twice in one epoch.
 ///
 /// This class only dispatches events. [QuorumState] holds the role and its transitions;
-/// [Elections], [Leading], [Following] and [VoterChanges] change it and write to [StepEffects].
+/// [Elections], [LeaderHandler], [FollowerFetcher] and [VoterChanges] change it and write to
+/// [StepEffects].
 ///
 /// Source: KIP-595 (the protocol), KIP-630 (snapshots), KIP-853 (voter sets), KIP-996 (pre-vote),
 /// KIP-835 (check quorum); the responses match those of Kafka 4.3.1.
@@ -25,8 +26,8 @@ public final class RaftCore {
     private final RequestManager requests;
     final QuorumState state;
     private final Elections elections;
-    private final Leading leading;
-    private final Following following;
+    private final LeaderHandler leading;
+    private final FollowerFetcher following;
     private final VoterChanges voterChanges;
     // Whether this replica was the leader when the shutdown began, so that another must take over.
     private boolean handingOver;
@@ -49,8 +50,8 @@ public final class RaftCore {
         state.initialize(stored, nowMs);
         var hints = new LeaderHints(local.id(), state);
         this.elections = new Elections(config, log, state, hints, requests, effects);
-        this.leading = new Leading(local.id(), log, state, requests, effects);
-        this.following = new Following(config, log, state, hints, requests, effects);
+        this.leading = new LeaderHandler(local.id(), log, state, requests, effects);
+        this.following = new FollowerFetcher(config, log, state, hints, requests, effects);
         this.voterChanges = new VoterChanges(config, state, requests, effects);
     }
 
@@ -65,7 +66,7 @@ public final class RaftCore {
                     when state.voters().isOnly(local) ->
                     state.becomeProspective(nowMs);
             // No later transition would announce the leader that the file names.
-            case Role.Follower _ -> state.announce(-1);
+            case Role.Follower _ -> state.notifyLeaderChange(-1);
             case Role.Unattached _, Role.Prospective _, Role.Leader _, Role.Resigned _ -> {}
         }
         drive(nowMs);
@@ -87,13 +88,13 @@ public final class RaftCore {
             case RaftEvent.RemoveVoterRequested e -> voterChanges.onRemoveRequested(e, nowMs);
             case RaftEvent.UpdateVoterRequested e -> voterChanges.onUpdateRequested(e, nowMs);
             case RaftEvent.KraftUpgradeRequested e -> voterChanges.onUpgradeRequested(e, nowMs);
-            case RaftEvent.VoteAnswered e -> elections.onVoteAnswered(e, nowMs);
-            case RaftEvent.BeginEpochAnswered e -> elections.onBeginEpochAnswered(e, nowMs);
-            case RaftEvent.EndEpochAnswered e -> elections.onEndEpochAnswered(e, nowMs);
-            case RaftEvent.FetchAnswered e -> following.onFetchAnswered(e, nowMs);
-            case RaftEvent.SnapshotAnswered e -> following.onSnapshotAnswered(e, nowMs);
-            case RaftEvent.VersionsAnswered e -> voterChanges.onVersionsAnswered(e, nowMs);
-            case RaftEvent.MembershipAnswered e -> following.onMembershipAnswered(e, nowMs);
+            case RaftEvent.VoteResponded e -> elections.onVoteResponse(e, nowMs);
+            case RaftEvent.BeginEpochResponded e -> elections.onBeginEpochResponse(e, nowMs);
+            case RaftEvent.EndEpochResponded e -> elections.onEndEpochResponse(e, nowMs);
+            case RaftEvent.FetchResponded e -> following.onFetchResponse(e, nowMs);
+            case RaftEvent.SnapshotResponded e -> following.onSnapshotResponse(e, nowMs);
+            case RaftEvent.VersionsResponded e -> voterChanges.onVersionsResponse(e, nowMs);
+            case RaftEvent.MembershipResponded e -> following.onMembershipResponse(e, nowMs);
             case RaftEvent.RequestFailed e -> onRequestFailed(e, nowMs);
             case RaftEvent.Appended _ -> {
                 if (state.role() instanceof Role.Leader leader) {
@@ -127,11 +128,11 @@ public final class RaftCore {
     }
 
     private void onRequestFailed(RaftEvent.RequestFailed e, long nowMs) {
-        if (!requests.answered(e.from(), e.number(), false, nowMs)) {
+        if (!requests.onResponse(e.from(), e.number(), false, nowMs)) {
             return;
         }
         if (state.role() instanceof Role.Follower r && r.leaderId() == e.from()) {
-            following.onLeaderFailed(r, e.refused(), nowMs);
+            following.onLeaderFailed(r, e.connectionRefused(), nowMs);
         } else if (state.role() instanceof Role.Leader r) {
             voterChanges.onRequestFailed(r, e.from());
         }
@@ -141,7 +142,7 @@ public final class RaftCore {
     private void drive(long nowMs) {
         switch (state.role()) {
             case Role.Unattached r -> {
-                if (state.mayStand() && nowMs >= r.electionDeadlineMs()) {
+                if (state.mayRunForElection() && nowMs >= r.electionDeadlineMs()) {
                     state.becomeProspective(nowMs);
                     drive(nowMs);
                 } else {
@@ -150,10 +151,10 @@ public final class RaftCore {
             }
             case Role.Prospective r -> {
                 if (nowMs >= r.electionDeadlineMs()) {
-                    state.giveUpStanding(r, nowMs);
+                    state.abandonPreVote(r, nowMs);
                     drive(nowMs);
                 } else {
-                    elections.askForVotes(r.ballot(), true, nowMs);
+                    elections.requestVotes(r.ballot(), true, nowMs);
                 }
             }
             case Role.Candidate r -> {
@@ -161,7 +162,7 @@ public final class RaftCore {
                     state.becomeProspective(nowMs);
                     drive(nowMs);
                 } else {
-                    elections.askForVotes(r.ballot(), false, nowMs);
+                    elections.requestVotes(r.ballot(), false, nowMs);
                 }
             }
             case Role.Leader r -> {
@@ -176,7 +177,7 @@ public final class RaftCore {
                 }
             }
             case Role.Follower r -> {
-                if (state.mayStand() && nowMs >= r.fetchDeadlineMs()) {
+                if (state.mayRunForElection() && nowMs >= r.fetchDeadlineMs()) {
                     state.becomeProspective(nowMs);
                     drive(nowMs);
                 } else if (!effects.changesLog()) {
@@ -200,12 +201,12 @@ public final class RaftCore {
         return switch (state.role()) {
             case Role.Unattached r ->
                     Math.min(
-                            state.mayStand() ? r.electionDeadlineMs() : Long.MAX_VALUE,
+                            state.mayRunForElection() ? r.electionDeadlineMs() : Long.MAX_VALUE,
                             following.nextSearchMs());
             case Role.Prospective r ->
-                    Math.min(r.electionDeadlineMs(), elections.nextAskMs(r.ballot()));
+                    Math.min(r.electionDeadlineMs(), elections.nextVoteRequestMs(r.ballot()));
             case Role.Candidate r ->
-                    Math.min(r.electionDeadlineMs(), elections.nextAskMs(r.ballot()));
+                    Math.min(r.electionDeadlineMs(), elections.nextVoteRequestMs(r.ballot()));
             case Role.Leader r -> leading.nextTickMs(r);
             case Role.Follower r -> following.nextTickMs(r);
             case Role.Resigned r -> Math.min(r.electionDeadlineMs(), elections.nextEndEpochMs(r));
@@ -239,7 +240,7 @@ public final class RaftCore {
 
     /// Whether this replica can complete its shutdown: it was not the leader, all other voters have
     /// acknowledged its resignation, or another voter leads.
-    public boolean isFreeToGo() {
+    public boolean canShutDown() {
         return switch (state.role()) {
             case Role.Leader _ -> false;
             case Role.Resigned r -> r.unacked().isEmpty();

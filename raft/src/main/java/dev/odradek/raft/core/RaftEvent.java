@@ -13,14 +13,14 @@ public sealed interface RaftEvent {
     /// Signals only that time has passed.
     record Tick() implements RaftEvent {}
 
-    /// @param addressee the replica that the sender intends to reach, or null if unspecified
+    /// @param recipient the replica that the sender intends to reach, or null if unspecified
     record VoteRequested(
             long replyTo,
             ReplicaKey candidate,
             int epoch,
             OffsetAndEpoch lastOffset,
             boolean preVote,
-            @Nullable ReplicaKey addressee)
+            @Nullable ReplicaKey recipient)
             implements RaftEvent {}
 
     /// @param leaderEndpoints empty if the request has no endpoints
@@ -29,7 +29,7 @@ public sealed interface RaftEvent {
             int leaderId,
             int epoch,
             List<QuorumEndpoint> leaderEndpoints,
-            @Nullable ReplicaKey addressee)
+            @Nullable ReplicaKey recipient)
             implements RaftEvent {}
 
     /// @param preferred the preferred successors, best first
@@ -82,18 +82,18 @@ public sealed interface RaftEvent {
             implements RaftEvent {}
 
     /// @param leader the leader and epoch in the response
-    record VoteAnswered(int from, long number, ErrorCode error, LeaderHint leader, boolean granted)
+    record VoteResponded(int from, long number, ErrorCode error, LeaderHint leader, boolean granted)
             implements RaftEvent {}
 
-    record BeginEpochAnswered(int from, long number, ErrorCode error, LeaderHint leader)
+    record BeginEpochResponded(int from, long number, ErrorCode error, LeaderHint leader)
             implements RaftEvent {}
 
-    record EndEpochAnswered(int from, long number, ErrorCode error, LeaderHint leader)
+    record EndEpochResponded(int from, long number, ErrorCode error, LeaderHint leader)
             implements RaftEvent {}
 
     /// @param diverging the diverging epoch and its end offset, or null if the logs match
     /// @param snapshot the snapshot that must be fetched first, or null
-    record FetchAnswered(
+    record FetchResponded(
             int from,
             long number,
             ErrorCode error,
@@ -105,7 +105,7 @@ public sealed interface RaftEvent {
             implements RaftEvent {}
 
     /// @param sizeBytes the size of the whole snapshot
-    record SnapshotAnswered(
+    record SnapshotResponded(
             int from,
             long number,
             ErrorCode error,
@@ -118,21 +118,21 @@ public sealed interface RaftEvent {
 
     /// The response to [Effect.Request.Versions]. The range is 0 to 0 if the response does not list
     /// `kraft.version`.
-    record VersionsAnswered(
+    record VersionsResponded(
             int from, long number, ErrorCode error, short kraftVersionMin, short kraftVersionMax)
             implements RaftEvent {}
 
     /// The response to this replica's request to add, remove or update its own voter entry.
     ///
     /// @param leader null if the response has no leader information
-    record MembershipAnswered(int from, long number, ErrorCode error, @Nullable LeaderHint leader)
+    record MembershipResponded(int from, long number, ErrorCode error, @Nullable LeaderHint leader)
             implements RaftEvent {}
 
     /// A request failed without a response.
     ///
-    /// @param refused whether the connection was refused, which means that nothing listens at the
-    ///   peer's address
-    record RequestFailed(int from, long number, boolean refused) implements RaftEvent {}
+    /// @param connectionRefused whether the connection was refused, which means that nothing
+    ///   listens at the peer's address
+    record RequestFailed(int from, long number, boolean connectionRefused) implements RaftEvent {}
 
     /// The leader's log has grown to `endOffset`.
     record Appended(long endOffset) implements RaftEvent {}

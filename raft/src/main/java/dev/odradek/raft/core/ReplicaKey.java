@@ -18,7 +18,7 @@ public record ReplicaKey(int id, Uuid directoryId) implements Comparable<Replica
 
     /// Whether `other` is this replica. A key without a directory ID matches any key of the same
     /// node.
-    public boolean admits(ReplicaKey other) {
+    public boolean matches(ReplicaKey other) {
         return id == other.id && (!hasDirectoryId() || directoryId.equals(other.directoryId));
     }
 

@@ -32,12 +32,12 @@ final class RequestManager {
         if (endpoints.isEmpty() || to == localId || !isReady(to, nowMs)) {
             return false;
         }
-        effects.add(new Effect.Send(to, endpoints, sent(to, nowMs), request));
+        effects.add(new Effect.Send(to, endpoints, onRequestSent(to, nowMs), request));
         return true;
     }
 
     /// @return the number of the request
-    long sent(int to, long nowMs) {
+    long onRequestSent(int to, long nowMs) {
         long number = ++lastNumber;
         connections.put(to, new Connection(number, nowMs + requestTimeoutMs));
         return number;
@@ -62,7 +62,7 @@ final class RequestManager {
     }
 
     /// @return false if the response does not belong to the in-flight request
-    boolean answered(int from, long number, boolean success, long nowMs) {
+    boolean onResponse(int from, long number, boolean success, long nowMs) {
         Connection connection = connections.get(from);
         if (connection == null || connection.number != number) {
             return false;

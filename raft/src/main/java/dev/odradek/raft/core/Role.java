@@ -105,14 +105,14 @@ sealed interface Role {
             long fetchDeadlineMs,
             @Nullable Download download)
             implements Role {
-        Follower fetchedUntil(long deadlineMs) {
+        Follower withSuccessfulFetch(long deadlineMs) {
             return new Follower(
                     epoch, leaderId, leaderEndpoints, voted, true, deadlineMs, download);
         }
 
         /// Returns the role after the leader failed to respond or resigned. The follower then
         /// grants pre-votes.
-        Follower doubted(long deadlineMs) {
+        Follower withLeaderSuspected(long deadlineMs) {
             return new Follower(
                     epoch, leaderId, leaderEndpoints, voted, false, deadlineMs, download);
         }

@@ -34,16 +34,16 @@ final class StepEffects {
         return changesLog;
     }
 
-    void answer(long replyTo, Effect.Reply reply) {
-        effects.add(new Effect.Answer(replyTo, reply));
+    void respond(long replyTo, Effect.Response response) {
+        effects.add(new Effect.SendResponse(replyTo, response));
     }
 
-    void refuse(long replyTo, ErrorCode error) {
-        answer(replyTo, new Effect.Reply.Refused(error));
+    void reject(long replyTo, ErrorCode error) {
+        respond(replyTo, new Effect.Response.Rejected(error));
     }
 
     /// Rejects a voter change with an error message.
-    void decline(long replyTo, ErrorCode error, String why) {
-        answer(replyTo, new Effect.Reply.Declined(error, why));
+    void rejectVoterChange(long replyTo, ErrorCode error, String reason) {
+        respond(replyTo, new Effect.Response.VoterChangeRejected(error, reason));
     }
 }

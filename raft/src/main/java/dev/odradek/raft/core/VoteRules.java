@@ -30,7 +30,7 @@ final class VoteRules {
             return upToDate;
         }
         if (voted != null) {
-            return voted.admits(candidate);
+            return voted.matches(candidate);
         }
         return leaderId == ElectionState.NO_LEADER && upToDate;
     }

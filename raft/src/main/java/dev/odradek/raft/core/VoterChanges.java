@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Source: KIP-853; the order of the checks and the error codes follow Kafka 4.3.1.
 final class VoterChanges {
     private static final long CAUGHT_UP_WITHIN_MS = 3_600_000;
-    private static final short WITH_VOTERS_IN_LOG = 1;
+    private static final short DYNAMIC_VOTERS_VERSION = 1;
 
     private final QuorumConfig config;
     private final QuorumState state;
@@ -31,16 +31,16 @@ final class VoterChanges {
     void onAddRequested(RaftEvent.AddVoterRequested e, long nowMs) {
         VoterNode voter = e.voter();
         if (!(state.role() instanceof Role.Leader leader)) {
-            effects.refuse(e.replyTo(), ErrorCode.NOT_LEADER_OR_FOLLOWER);
+            effects.reject(e.replyTo(), ErrorCode.NOT_LEADER_OR_FOLLOWER);
         } else if (isMalformed(voter)) {
-            effects.decline(
+            effects.rejectVoterChange(
                     e.replyTo(),
                     ErrorCode.INVALID_REQUEST,
                     "A voter must have an ID, a directory ID and an endpoint for the first"
                             + " controller listener");
         } else if (mayChange(e.replyTo(), leader)) {
             if (state.voters().get(voter.key().id()) != null) {
-                effects.decline(
+                effects.rejectVoterChange(
                         e.replyTo(),
                         ErrorCode.DUPLICATE_VOTER,
                         "Node "
@@ -50,14 +50,14 @@ final class VoterChanges {
             } else if (requests.sendIfReady(
                     voter.key().id(), voter.endpoints(), new Effect.Request.Versions(), nowMs)) {
                 leader.voterChange()
-                        .askVersions(
-                                new PendingVoterChange.AskingVersions(
+                        .awaitVersions(
+                                new PendingVoterChange.AwaitingVersions(
                                         e.replyTo(),
                                         nowMs + config.requestTimeoutMs(),
                                         voter,
                                         e.ackWhenCommitted()));
             } else {
-                effects.decline(
+                effects.rejectVoterChange(
                         e.replyTo(),
                         ErrorCode.REQUEST_TIMED_OUT,
                         "Cannot send an ApiVersions request to the new voter "
@@ -69,16 +69,16 @@ final class VoterChanges {
 
     void onRemoveRequested(RaftEvent.RemoveVoterRequested e, long nowMs) {
         if (!(state.role() instanceof Role.Leader leader)) {
-            effects.refuse(e.replyTo(), ErrorCode.NOT_LEADER_OR_FOLLOWER);
+            effects.reject(e.replyTo(), ErrorCode.NOT_LEADER_OR_FOLLOWER);
         } else if (e.voter().id() < 0 || !e.voter().hasDirectoryId()) {
-            effects.decline(
+            effects.rejectVoterChange(
                     e.replyTo(),
                     ErrorCode.INVALID_REQUEST,
                     "Removing a voter requires both its ID and its directory ID");
         } else if (mayChange(e.replyTo(), leader)) {
             VoterSet voters = state.voters();
             if (!voters.contains(e.voter()) || voters.size() == 1) {
-                effects.decline(
+                effects.rejectVoterChange(
                         e.replyTo(),
                         ErrorCode.VOTER_NOT_FOUND,
                         "Cannot remove voter " + e.voter() + " from the voter set " + voters);
@@ -93,37 +93,37 @@ final class VoterChanges {
         VoterNode voter = e.voter();
         ErrorCode error = state.validateLeaderOnlyRequest(e.epoch());
         if (error != ErrorCode.NONE) {
-            effects.refuse(e.replyTo(), error);
+            effects.reject(e.replyTo(), error);
             return;
         }
         if (isMalformed(voter)
                 || voter.kraftVersionMin() < 0
                 || voter.kraftVersionMax() < voter.kraftVersionMin()) {
-            effects.refuse(e.replyTo(), ErrorCode.INVALID_REQUEST);
+            effects.reject(e.replyTo(), ErrorCode.INVALID_REQUEST);
             return;
         }
         if (!(state.role() instanceof Role.Leader leader)
                 || leader.voterChange().exists()
                 || leader.state().highWatermark() == LeaderState.UNKNOWN
                 || (hasVotersInLog() && !state.isVoterSetCommitted(leader))) {
-            effects.refuse(e.replyTo(), ErrorCode.REQUEST_TIMED_OUT);
+            effects.reject(e.replyTo(), ErrorCode.REQUEST_TIMED_OUT);
             return;
         }
         VoterSet voters = hasVotersInLog() ? state.voters() : leader.state().describedVoters();
         if (!voter.supportsKraftVersion(state.kraftVersion())) {
-            effects.refuse(e.replyTo(), ErrorCode.INVALID_REQUEST);
+            effects.reject(e.replyTo(), ErrorCode.INVALID_REQUEST);
         } else if (hasVotersInLog()
                 ? !voters.contains(voter.key())
                 : voters.get(voter.key().id()) == null) {
-            effects.refuse(e.replyTo(), ErrorCode.VOTER_NOT_FOUND);
+            effects.reject(e.replyTo(), ErrorCode.VOTER_NOT_FOUND);
         } else {
             if (!hasVotersInLog()) {
-                leader.state().describedVoters(voters.describing(voter));
+                leader.state().describedVoters(voters.withUpdatedVoter(voter));
             } else if (!voter.equals(voters.get(voter.key().id()))) {
-                effects.changeLog(new Effect.AppendVoters(voters.describing(voter)));
+                effects.changeLog(new Effect.AppendVoters(voters.withUpdatedVoter(voter)));
             }
-            leader.state().heard(voter.key(), nowMs);
-            effects.answer(e.replyTo(), new Effect.Reply.Accepted());
+            leader.state().recordContact(voter.key(), nowMs);
+            effects.respond(e.replyTo(), new Effect.Response.Accepted());
         }
     }
 
@@ -131,22 +131,23 @@ final class VoterChanges {
     void onUpgradeRequested(RaftEvent.KraftUpgradeRequested e, long nowMs) {
         short current = state.kraftVersion();
         if (!(state.role() instanceof Role.Leader leader) || leader.epoch() != e.epoch()) {
-            effects.refuse(e.replyTo(), ErrorCode.NOT_CONTROLLER);
+            effects.reject(e.replyTo(), ErrorCode.NOT_CONTROLLER);
         } else if (e.version() == current) {
-            effects.answer(e.replyTo(), new Effect.Reply.Accepted());
+            effects.respond(e.replyTo(), new Effect.Response.Accepted());
         } else if (leader.voterChange().exists()
                 || leader.state().highWatermark() == LeaderState.UNKNOWN) {
-            effects.decline(
+            effects.rejectVoterChange(
                     e.replyTo(),
                     ErrorCode.REQUEST_TIMED_OUT,
                     "The leader must commit an earlier change first; retry later");
         } else {
             VoterSet voters = leader.state().describedVoters();
-            String hindrance = hindrance(voters, current, e.version());
-            if (hindrance != null) {
-                effects.decline(e.replyTo(), ErrorCode.INVALID_UPDATE_VERSION, hindrance);
+            String upgradeError = upgradeError(voters, current, e.version());
+            if (upgradeError != null) {
+                effects.rejectVoterChange(
+                        e.replyTo(), ErrorCode.INVALID_UPDATE_VERSION, upgradeError);
             } else if (e.validateOnly()) {
-                effects.answer(e.replyTo(), new Effect.Reply.Accepted());
+                effects.respond(e.replyTo(), new Effect.Response.Accepted());
             } else {
                 leader.voterChange().write(e.replyTo(), nowMs + config.requestTimeoutMs(), false);
                 effects.changeLog(new Effect.AppendKraftVersion(e.version(), voters));
@@ -154,8 +155,8 @@ final class VoterChanges {
         }
     }
 
-    private static @Nullable String hindrance(VoterSet voters, short current, short version) {
-        if (version < current || version > WITH_VOTERS_IN_LOG) {
+    private static @Nullable String upgradeError(VoterSet voters, short current, short version) {
+        if (version < current || version > DYNAMIC_VOTERS_VERSION) {
             return "Cannot change kraft.version from " + current + " to " + version;
         }
         for (VoterNode voter : voters.voters()) {
@@ -181,24 +182,24 @@ final class VoterChanges {
 
     private boolean mayChange(long replyTo, Role.Leader leader) {
         if (leader.voterChange().exists()) {
-            effects.decline(
+            effects.rejectVoterChange(
                     replyTo,
                     ErrorCode.REQUEST_TIMED_OUT,
                     "Another voter change is in progress; retry later");
         } else if (leader.state().highWatermark() == LeaderState.UNKNOWN) {
-            effects.decline(
+            effects.rejectVoterChange(
                     replyTo,
                     ErrorCode.REQUEST_TIMED_OUT,
                     "The leader has not committed a record in its epoch yet; retry later");
         } else if (!hasVotersInLog()) {
-            effects.decline(
+            effects.rejectVoterChange(
                     replyTo,
                     ErrorCode.UNSUPPORTED_VERSION,
                     "Changing voters requires kraft.version 1 or higher, but the current"
                             + " version is "
                             + state.kraftVersion());
         } else if (!state.isVoterSetCommitted(leader)) {
-            effects.decline(
+            effects.rejectVoterChange(
                     replyTo,
                     ErrorCode.REQUEST_TIMED_OUT,
                     "The previous voter change is not committed yet; retry later");
@@ -209,25 +210,25 @@ final class VoterChanges {
     }
 
     private boolean hasVotersInLog() {
-        return state.kraftVersion() >= WITH_VOTERS_IN_LOG;
+        return state.kraftVersion() >= DYNAMIC_VOTERS_VERSION;
     }
 
     // --- ApiVersions response of the new voter ---------------------------------------------------
 
-    void onVersionsAnswered(RaftEvent.VersionsAnswered e, long nowMs) {
-        if (!requests.answered(e.from(), e.number(), e.error() == ErrorCode.NONE, nowMs)
+    void onVersionsResponse(RaftEvent.VersionsResponded e, long nowMs) {
+        if (!requests.onResponse(e.from(), e.number(), e.error() == ErrorCode.NONE, nowMs)
                 || !(state.role() instanceof Role.Leader leader)) {
             return;
         }
         PendingVoterChange change = leader.voterChange();
-        PendingVoterChange.AskingVersions asking = change.asking(e.from());
-        if (asking == null) {
+        PendingVoterChange.AwaitingVersions awaiting = change.awaiting(e.from());
+        if (awaiting == null) {
             return;
         }
         var voter =
                 new VoterNode(
-                        asking.voter().key(),
-                        asking.voter().endpoints(),
+                        awaiting.voter().key(),
+                        awaiting.voter().endpoints(),
                         e.kraftVersionMin(),
                         e.kraftVersionMax());
         short kraftVersion = state.kraftVersion();
@@ -247,21 +248,21 @@ final class VoterChanges {
                     ErrorCode.REQUEST_TIMED_OUT,
                     "Voter " + voter.key() + " has not caught up with the leader's log yet");
         } else {
-            change.write(asking.replyTo(), asking.deadlineMs(), !asking.ackWhenCommitted());
-            if (!asking.ackWhenCommitted()) {
-                effects.answer(asking.replyTo(), new Effect.Reply.Accepted());
+            change.write(awaiting.replyTo(), awaiting.deadlineMs(), !awaiting.ackWhenCommitted());
+            if (!awaiting.ackWhenCommitted()) {
+                effects.respond(awaiting.replyTo(), new Effect.Response.Accepted());
             }
             effects.changeLog(new Effect.AppendVoters(state.voters().plus(voter)));
         }
     }
 
     void onRequestFailed(Role.Leader leader, int to) {
-        PendingVoterChange.AskingVersions asking = leader.voterChange().asking(to);
-        if (asking != null) {
+        PendingVoterChange.AwaitingVersions awaiting = leader.voterChange().awaiting(to);
+        if (awaiting != null) {
             leader.voterChange()
                     .finish(
                             ErrorCode.REQUEST_TIMED_OUT,
-                            "Voter " + asking.voter().key() + " did not respond at its endpoint");
+                            "Voter " + awaiting.voter().key() + " did not respond at its endpoint");
         }
     }
 }

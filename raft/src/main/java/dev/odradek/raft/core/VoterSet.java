@@ -48,7 +48,7 @@ public final class VoterSet {
     /// node ID is compared.
     public boolean contains(ReplicaKey replica) {
         VoterNode voter = byId.get(replica.id());
-        return voter != null && voter.key().admits(replica);
+        return voter != null && voter.key().matches(replica);
     }
 
     public boolean isOnly(ReplicaKey replica) {
@@ -63,7 +63,7 @@ public final class VoterSet {
 
     /// Returns a set in which `voter` replaces the voter with the same node ID, regardless of its
     /// directory ID. Returns this set if there is no such voter.
-    public VoterSet describing(VoterNode voter) {
+    public VoterSet withUpdatedVoter(VoterNode voter) {
         if (get(voter.key().id()) == null) {
             return this;
         }

@@ -43,7 +43,7 @@ final class InboundRequests {
                 p.replicaEpoch(),
                 new OffsetAndEpoch(p.lastOffset(), p.lastOffsetEpoch()),
                 p.preVote(),
-                addressee(request.voterId(), p.voterDirectoryId()));
+                recipient(request.voterId(), p.voterDirectoryId()));
     }
 
     static RaftEvent.@Nullable BeginEpochRequested beginEpoch(
@@ -67,7 +67,7 @@ final class InboundRequests {
                 p.leaderId(),
                 p.leaderEpoch(),
                 endpoints,
-                addressee(request.voterId(), p.voterDirectoryId()));
+                recipient(request.voterId(), p.voterDirectoryId()));
     }
 
     static RaftEvent.@Nullable EndEpochRequested endEpoch(
@@ -195,7 +195,7 @@ final class InboundRequests {
                 : null;
     }
 
-    private static @Nullable ReplicaKey addressee(int id, Uuid directoryId) {
+    private static @Nullable ReplicaKey recipient(int id, Uuid directoryId) {
         return id < 0 ? null : new ReplicaKey(id, directoryId);
     }
 

@@ -33,19 +33,20 @@ final class InboundResponses {
     static RaftEvent event(Effect.Send send, QuorumPeers.Outcome outcome) {
         return switch (outcome) {
             case QuorumPeers.Outcome.Failed f ->
-                    new RaftEvent.RequestFailed(send.to(), send.number(), f.refused());
+                    new RaftEvent.RequestFailed(send.to(), send.number(), f.connectionRefused());
             case QuorumPeers.Outcome.Unsupported _ -> unsupported(send);
-            case QuorumPeers.Outcome.Answered a ->
+            case QuorumPeers.Outcome.Responded a ->
                     switch (a.response()) {
-                        case VoteResponse r -> voteAnswered(send, r);
-                        case BeginQuorumEpochResponse r -> beginEpochAnswered(send, r);
-                        case EndQuorumEpochResponse r -> endEpochAnswered(send, r);
-                        case FetchResponse r -> fetchAnswered(send, r);
-                        case FetchSnapshotResponse r -> snapshotAnswered(send, r);
-                        case ApiVersionsResponse r -> versionsAnswered(send, r);
-                        case UpdateRaftVoterResponse r -> voterUpdated(send, r);
-                        case AddRaftVoterResponse r -> membershipAnswered(send, r.errorCode());
-                        case RemoveRaftVoterResponse r -> membershipAnswered(send, r.errorCode());
+                        case VoteResponse r -> fromVoteResponse(send, r);
+                        case BeginQuorumEpochResponse r -> fromBeginEpochResponse(send, r);
+                        case EndQuorumEpochResponse r -> fromEndEpochResponse(send, r);
+                        case FetchResponse r -> fromFetchResponse(send, r);
+                        case FetchSnapshotResponse r -> fromSnapshotResponse(send, r);
+                        case ApiVersionsResponse r -> fromVersionsResponse(send, r);
+                        case UpdateRaftVoterResponse r -> fromUpdateVoterResponse(send, r);
+                        case AddRaftVoterResponse r -> fromMembershipResponse(send, r.errorCode());
+                        case RemoveRaftVoterResponse r ->
+                                fromMembershipResponse(send, r.errorCode());
                         default -> failed(send);
                     };
         };
@@ -58,7 +59,7 @@ final class InboundResponses {
     private static RaftEvent unsupported(Effect.Send send) {
         return switch (send.request()) {
             case Effect.Request.Vote vote ->
-                    new RaftEvent.VoteAnswered(
+                    new RaftEvent.VoteResponded(
                             send.to(),
                             send.number(),
                             ErrorCode.UNSUPPORTED_VERSION,
@@ -67,7 +68,7 @@ final class InboundResponses {
             case Effect.Request.UpdateVoter _,
                     Effect.Request.AddVoter _,
                     Effect.Request.RemoveVoter _ ->
-                    membershipAnswered(send, ErrorCode.UNSUPPORTED_VERSION.code());
+                    fromMembershipResponse(send, ErrorCode.UNSUPPORTED_VERSION.code());
             case Effect.Request.BeginEpoch _,
                     Effect.Request.EndEpoch _,
                     Effect.Request.Fetch _,
@@ -77,7 +78,7 @@ final class InboundResponses {
         };
     }
 
-    private static RaftEvent voteAnswered(Effect.Send send, VoteResponse r) {
+    private static RaftEvent fromVoteResponse(Effect.Send send, VoteResponse r) {
         if (r.errorCode() != 0
                 || r.topics().isEmpty()
                 || r.topics().getFirst().partitions().isEmpty()) {
@@ -88,7 +89,7 @@ final class InboundResponses {
         for (VoteResponse.NodeEndpoint e : r.nodeEndpoints()) {
             add(endpoints, send, e.nodeId(), p.leaderId(), e.host(), e.port());
         }
-        return new RaftEvent.VoteAnswered(
+        return new RaftEvent.VoteResponded(
                 send.to(),
                 send.number(),
                 ErrorCode.of(p.errorCode()),
@@ -96,7 +97,7 @@ final class InboundResponses {
                 p.voteGranted());
     }
 
-    private static RaftEvent beginEpochAnswered(Effect.Send send, BeginQuorumEpochResponse r) {
+    private static RaftEvent fromBeginEpochResponse(Effect.Send send, BeginQuorumEpochResponse r) {
         if (r.errorCode() != 0
                 || r.topics().isEmpty()
                 || r.topics().getFirst().partitions().isEmpty()) {
@@ -107,14 +108,14 @@ final class InboundResponses {
         for (BeginQuorumEpochResponse.NodeEndpoint e : r.nodeEndpoints()) {
             add(endpoints, send, e.nodeId(), p.leaderId(), e.host(), e.port());
         }
-        return new RaftEvent.BeginEpochAnswered(
+        return new RaftEvent.BeginEpochResponded(
                 send.to(),
                 send.number(),
                 ErrorCode.of(p.errorCode()),
                 new RaftEvent.LeaderHint(p.leaderId(), p.leaderEpoch(), endpoints));
     }
 
-    private static RaftEvent endEpochAnswered(Effect.Send send, EndQuorumEpochResponse r) {
+    private static RaftEvent fromEndEpochResponse(Effect.Send send, EndQuorumEpochResponse r) {
         if (r.errorCode() != 0
                 || r.topics().isEmpty()
                 || r.topics().getFirst().partitions().isEmpty()) {
@@ -125,18 +126,18 @@ final class InboundResponses {
         for (EndQuorumEpochResponse.NodeEndpoint e : r.nodeEndpoints()) {
             add(endpoints, send, e.nodeId(), p.leaderId(), e.host(), e.port());
         }
-        return new RaftEvent.EndEpochAnswered(
+        return new RaftEvent.EndEpochResponded(
                 send.to(),
                 send.number(),
                 ErrorCode.of(p.errorCode()),
                 new RaftEvent.LeaderHint(p.leaderId(), p.leaderEpoch(), endpoints));
     }
 
-    private static RaftEvent fetchAnswered(Effect.Send send, FetchResponse r) {
+    private static RaftEvent fromFetchResponse(Effect.Send send, FetchResponse r) {
         if (r.errorCode() != 0
                 || r.responses().isEmpty()
                 || r.responses().getFirst().partitions().isEmpty()
-                || isDamaged(r.responses().getFirst().partitions().getFirst().records())) {
+                || isCorrupt(r.responses().getFirst().partitions().getFirst().records())) {
             return failed(send);
         }
         FetchResponse.PartitionData p = r.responses().getFirst().partitions().getFirst();
@@ -146,9 +147,9 @@ final class InboundResponses {
             add(endpoints, send, e.nodeId(), leaderId, e.host(), e.port());
         }
         boolean diverges = p.divergingEpoch().epoch() >= 0 && p.divergingEpoch().endOffset() >= 0;
-        boolean behind = p.snapshotId().epoch() >= 0 && p.snapshotId().endOffset() >= 0;
+        boolean needsSnapshot = p.snapshotId().epoch() >= 0 && p.snapshotId().endOffset() >= 0;
         RecordBytes records = p.records();
-        return new RaftEvent.FetchAnswered(
+        return new RaftEvent.FetchResponded(
                 send.to(),
                 send.number(),
                 ErrorCode.of(p.errorCode()),
@@ -158,7 +159,7 @@ final class InboundResponses {
                         ? new OffsetAndEpoch(
                                 p.divergingEpoch().endOffset(), p.divergingEpoch().epoch())
                         : null,
-                behind
+                needsSnapshot
                         ? new OffsetAndEpoch(p.snapshotId().endOffset(), p.snapshotId().epoch())
                         : null,
                 records == null ? new BufferedRecords(Unpooled.EMPTY_BUFFER) : records);
@@ -167,7 +168,7 @@ final class InboundResponses {
     /// Whether even the first batch is truncated or corrupt. The sender is then treated as
     /// unresponsive: the fetch is retried after a backoff, and if the sender is the leader, an
     /// election may start.
-    private static boolean isDamaged(@Nullable RecordBytes records) {
+    private static boolean isCorrupt(@Nullable RecordBytes records) {
         if (!(records instanceof BufferedRecords(var buffer)) || !buffer.isReadable()) {
             return false;
         }
@@ -175,7 +176,7 @@ final class InboundResponses {
         return !scanner.next() || !scanner.batch().isCrcValid();
     }
 
-    private static RaftEvent snapshotAnswered(Effect.Send send, FetchSnapshotResponse r) {
+    private static RaftEvent fromSnapshotResponse(Effect.Send send, FetchSnapshotResponse r) {
         if (r.errorCode() != 0
                 || r.topics().isEmpty()
                 || r.topics().getFirst().partitions().isEmpty()) {
@@ -187,7 +188,7 @@ final class InboundResponses {
         for (FetchSnapshotResponse.NodeEndpoint e : r.nodeEndpoints()) {
             add(endpoints, send, e.nodeId(), leaderId, e.host(), e.port());
         }
-        return new RaftEvent.SnapshotAnswered(
+        return new RaftEvent.SnapshotResponded(
                 send.to(),
                 send.number(),
                 ErrorCode.of(p.errorCode()),
@@ -198,7 +199,7 @@ final class InboundResponses {
                 p.unalignedRecords());
     }
 
-    private static RaftEvent versionsAnswered(Effect.Send send, ApiVersionsResponse r) {
+    private static RaftEvent fromVersionsResponse(Effect.Send send, ApiVersionsResponse r) {
         short min = 0;
         short max = 0;
         for (ApiVersionsResponse.SupportedFeatureKey feature : r.supportedFeatures()) {
@@ -207,11 +208,11 @@ final class InboundResponses {
                 max = feature.maxVersion();
             }
         }
-        return new RaftEvent.VersionsAnswered(
+        return new RaftEvent.VersionsResponded(
                 send.to(), send.number(), ErrorCode.of(r.errorCode()), min, max);
     }
 
-    private static RaftEvent voterUpdated(Effect.Send send, UpdateRaftVoterResponse r) {
+    private static RaftEvent fromUpdateVoterResponse(Effect.Send send, UpdateRaftVoterResponse r) {
         var leader = r.currentLeader();
         List<QuorumEndpoint> endpoints =
                 leader.host().isEmpty()
@@ -221,15 +222,15 @@ final class InboundResponses {
                                         send.endpoints().getFirst().listener(),
                                         leader.host(),
                                         leader.port()));
-        return new RaftEvent.MembershipAnswered(
+        return new RaftEvent.MembershipResponded(
                 send.to(),
                 send.number(),
                 ErrorCode.of(r.errorCode()),
                 new RaftEvent.LeaderHint(leader.leaderId(), leader.leaderEpoch(), endpoints));
     }
 
-    private static RaftEvent membershipAnswered(Effect.Send send, short errorCode) {
-        return new RaftEvent.MembershipAnswered(
+    private static RaftEvent fromMembershipResponse(Effect.Send send, short errorCode) {
+        return new RaftEvent.MembershipResponded(
                 send.to(), send.number(), ErrorCode.of(errorCode), null);
     }
 

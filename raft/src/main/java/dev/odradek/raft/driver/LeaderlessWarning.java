@@ -22,51 +22,51 @@ final class LeaderlessWarning {
 
     private final TaskQueue queue;
     private final Supplier<VoterSet> voters;
-    private final Consumer<String> tell;
+    private final Consumer<String> warn;
     // Display names of the unresponsive nodes, keyed by address because a bootstrap server may turn
     // out to be a voter.
-    private final Map<String, String> silent = new TreeMap<>();
-    private boolean begun;
-    private long number;
+    private final Map<String, String> unresponsive = new TreeMap<>();
+    private boolean isLeaderless;
+    private long generation;
 
     /// @param voters supplies the current voter set
-    /// @param tell receives the warning
-    LeaderlessWarning(TaskQueue queue, Supplier<VoterSet> voters, Consumer<String> tell) {
+    /// @param warn receives the warning
+    LeaderlessWarning(TaskQueue queue, Supplier<VoterSet> voters, Consumer<String> warn) {
         this.queue = queue;
         this.voters = voters;
-        this.tell = tell;
+        this.warn = warn;
     }
 
     /// Starts the timer when this replica knows no leader.
     void begin() {
-        if (!begun) {
-            begun = true;
-            long mine = ++number;
+        if (!isLeaderless) {
+            isLeaderless = true;
+            long scheduledGeneration = ++generation;
             queue.schedule(
                     DELAY_MS,
                     () -> {
-                        if (begun && mine == number) {
-                            tell.accept(line());
+                        if (isLeaderless && scheduledGeneration == generation) {
+                            warn.accept(line());
                         }
                     });
         }
     }
 
     void end() {
-        begun = false;
+        isLeaderless = false;
     }
 
     /// Records the outcome of a request to another replica.
     ///
     /// @param to the node ID; negative for a bootstrap server
-    void heard(int to, List<QuorumEndpoint> endpoints, QuorumPeers.Outcome outcome) {
+    void recordOutcome(int to, List<QuorumEndpoint> endpoints, QuorumPeers.Outcome outcome) {
         String address = address(endpoints);
         if (!(outcome instanceof QuorumPeers.Outcome.Failed)) {
-            silent.remove(address);
+            unresponsive.remove(address);
         } else if (to >= 0) {
-            silent.put(address, name(to, endpoints));
+            unresponsive.put(address, name(to, endpoints));
         } else {
-            silent.putIfAbsent(address, address);
+            unresponsive.putIfAbsent(address, address);
         }
     }
 
@@ -83,8 +83,8 @@ final class LeaderlessWarning {
                             .map(voter -> name(voter.key().id(), voter.endpoints()))
                             .collect(Collectors.joining(", ")));
         }
-        if (!silent.isEmpty()) {
-            line.append("; no response from ").append(String.join(", ", silent.values()));
+        if (!unresponsive.isEmpty()) {
+            line.append("; no response from ").append(String.join(", ", unresponsive.values()));
         }
         return line.toString();
     }

@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The position of one listener in the metadata log. Owned by the quorum's queue.
 final class ListenerFeed {
-    private static final long NOTHING_YET = -1;
+    private static final long NOT_STARTED = -1;
 
     private final QuorumListener listener;
-    private long nextOffset = NOTHING_YET;
-    private @Nullable LeaderAndEpoch leaderTold;
+    private long nextOffset = NOT_STARTED;
+    private @Nullable LeaderAndEpoch lastNotifiedLeader;
 
     ListenerFeed(QuorumListener listener) {
         this.listener = listener;
@@ -23,7 +23,7 @@ final class ListenerFeed {
     }
 
     boolean isNew() {
-        return nextOffset == NOTHING_YET;
+        return nextOffset == NOT_STARTED;
     }
 
     long nextOffset() {
@@ -52,10 +52,10 @@ final class ListenerFeed {
     /// @param epochStartOffset the start offset of this node's epoch, or -1 if another node leads
     void leader(LeaderAndEpoch leader, long epochStartOffset) {
         boolean tooEarly = epochStartOffset >= 0 && nextOffset <= epochStartOffset;
-        if (leader.equals(leaderTold) || tooEarly) {
+        if (leader.equals(lastNotifiedLeader) || tooEarly) {
             return;
         }
-        leaderTold = leader;
+        lastNotifiedLeader = leader;
         listener.onLeaderChange(leader);
     }
 

@@ -21,7 +21,7 @@ final class ListenerFeeds {
     private final MetadataStore store;
     private final List<ListenerFeed> feeds = new ArrayList<>();
     // The batches that this node appended and that are not committed yet, in order.
-    private final ArrayDeque<MetadataBatch> remembered = new ArrayDeque<>();
+    private final ArrayDeque<MetadataBatch> uncommitted = new ArrayDeque<>();
 
     ListenerFeeds(MetadataStore store) {
         this.store = store;
@@ -32,14 +32,14 @@ final class ListenerFeeds {
     }
 
     /// Keeps a batch that was just appended, so that it need not be read again.
-    void remember(MetadataBatch batch) {
-        remembered.add(batch);
+    void cache(MetadataBatch batch) {
+        uncommitted.add(batch);
     }
 
     /// Drops the cached batches, because uncommitted records may be truncated. They are read from
     /// the log instead.
-    void forget() {
-        remembered.clear();
+    void clearCache() {
+        uncommitted.clear();
     }
 
     /// @param highWatermark -1 if unknown
@@ -52,8 +52,8 @@ final class ListenerFeeds {
             }
             feed.leader(leader, epochStartOffset);
         }
-        while (!remembered.isEmpty() && remembered.peek().lastOffset() < highWatermark) {
-            remembered.remove();
+        while (!uncommitted.isEmpty() && uncommitted.peek().lastOffset() < highWatermark) {
+            uncommitted.remove();
         }
     }
 
@@ -62,9 +62,9 @@ final class ListenerFeeds {
             return;
         }
         if (feed.isNew() || feed.nextOffset() < store.startOffset()) {
-            startOver(feed);
+            startFromSnapshot(feed);
         }
-        for (MetadataBatch batch : remembered) {
+        for (MetadataBatch batch : uncommitted) {
             if (batch.lastOffset() >= highWatermark) {
                 break;
             }
@@ -78,7 +78,7 @@ final class ListenerFeeds {
         readUpTo(feed, highWatermark);
     }
 
-    private void startOver(ListenerFeed feed) throws IOException {
+    private void startFromSnapshot(ListenerFeed feed) throws IOException {
         OffsetAndEpoch latest = store.latestSnapshot();
         if (latest == null) {
             feed.startAt(store.startOffset());
@@ -104,7 +104,7 @@ final class ListenerFeeds {
                 }
             }
             if (feed.nextOffset() == before) {
-                throw store.damagedLog(before, "no complete committed batch at this offset", null);
+                throw store.corruptLog(before, "no complete committed batch at this offset", null);
             }
         }
     }
@@ -113,7 +113,7 @@ final class ListenerFeeds {
         try {
             return BatchCodec.read(bytes, at);
         } catch (MalformedRecordException e) {
-            throw store.damagedLog(bytes.getLong(at), e.getMessage(), e);
+            throw store.corruptLog(bytes.getLong(at), e.getMessage(), e);
         }
     }
 }

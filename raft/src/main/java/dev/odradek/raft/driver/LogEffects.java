@@ -101,7 +101,7 @@ final class LogEffects implements AutoCloseable {
         List<BatchAccumulator.CompletedBatch> batches = accumulator.drain();
         for (BatchAccumulator.CompletedBatch batch : batches) {
             store.log().append(batch.bytes());
-            feeds.remember(batch.batch());
+            feeds.cache(batch.batch());
             controlRecordsRead(batch.batch().baseOffset(), batch.batch().quorumRecords());
         }
         if (batches.isEmpty()) {
@@ -193,7 +193,7 @@ final class LogEffects implements AutoCloseable {
         if (current != null && current.id().equals(id)) {
             current.finish();
             download = null;
-            store.replaceLogBy(id);
+            store.replaceLogWith(id);
             history.clear();
             new VoterHistoryReader(store, history).readSnapshot();
         }

@@ -57,13 +57,13 @@ final class OutboundRequests {
                         .replicaEpoch(r.epoch())
                         .replicaId(local.key().id())
                         .replicaDirectoryId(local.key().directoryId())
-                        .voterDirectoryId(r.addressee().directoryId())
+                        .voterDirectoryId(r.recipient().directoryId())
                         .lastOffsetEpoch(r.lastOffset().epoch())
                         .lastOffset(r.lastOffset().offset())
                         .preVote(r.preVote());
         return new VoteRequest()
                 .clusterId(clusterId)
-                .voterId(r.addressee().id())
+                .voterId(r.recipient().id())
                 .topics(
                         List.of(
                                 new VoteRequest.TopicData()
@@ -76,7 +76,7 @@ final class OutboundRequests {
                 new BeginQuorumEpochRequest.PartitionData()
                         .leaderId(local.key().id())
                         .leaderEpoch(r.epoch())
-                        .voterDirectoryId(r.addressee().directoryId());
+                        .voterDirectoryId(r.recipient().directoryId());
         var endpoints = new ArrayList<BeginQuorumEpochRequest.LeaderEndpoint>();
         for (QuorumEndpoint e : local.endpoints()) {
             endpoints.add(
@@ -87,7 +87,7 @@ final class OutboundRequests {
         }
         return new BeginQuorumEpochRequest()
                 .clusterId(clusterId)
-                .voterId(r.addressee().id())
+                .voterId(r.recipient().id())
                 .leaderEndpoints(endpoints)
                 .topics(
                         List.of(

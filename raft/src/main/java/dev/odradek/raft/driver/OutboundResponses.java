@@ -37,14 +37,15 @@ final class OutboundResponses {
         this.store = store;
     }
 
-    VoteResponse vote(Effect.Reply reply, RequestOrigin origin) {
+    VoteResponse vote(Effect.Response result, RequestOrigin origin) {
         var response = new VoteResponse();
         var partition =
                 new VoteResponse.PartitionData()
-                        .errorCode(errorOf(reply).code())
+                        .errorCode(errorOf(result).code())
                         .leaderId(core.leaderId())
                         .leaderEpoch(core.epoch())
-                        .voteGranted(reply instanceof Effect.Reply.Voted voted && voted.granted());
+                        .voteGranted(
+                                result instanceof Effect.Response.Voted voted && voted.granted());
         response.topics()
                 .add(
                         new VoteResponse.TopicData()
@@ -62,11 +63,11 @@ final class OutboundResponses {
         return response;
     }
 
-    BeginQuorumEpochResponse beginEpoch(Effect.Reply reply, RequestOrigin origin) {
+    BeginQuorumEpochResponse beginEpoch(Effect.Response result, RequestOrigin origin) {
         var response = new BeginQuorumEpochResponse();
         var partition =
                 new BeginQuorumEpochResponse.PartitionData()
-                        .errorCode(errorOf(reply).code())
+                        .errorCode(errorOf(result).code())
                         .leaderId(core.leaderId())
                         .leaderEpoch(core.epoch());
         response.topics()
@@ -86,11 +87,11 @@ final class OutboundResponses {
         return response;
     }
 
-    EndQuorumEpochResponse endEpoch(Effect.Reply reply, RequestOrigin origin) {
+    EndQuorumEpochResponse endEpoch(Effect.Response result, RequestOrigin origin) {
         var response = new EndQuorumEpochResponse();
         var partition =
                 new EndQuorumEpochResponse.PartitionData()
-                        .errorCode(errorOf(reply).code())
+                        .errorCode(errorOf(result).code())
                         .leaderId(core.leaderId())
                         .leaderEpoch(core.epoch());
         response.topics()
@@ -110,38 +111,38 @@ final class OutboundResponses {
         return response;
     }
 
-    FetchResponse fetch(Effect.Reply reply, RequestOrigin origin) throws IOException {
+    FetchResponse fetch(Effect.Response result, RequestOrigin origin) throws IOException {
         var partition =
                 new FetchResponse.PartitionData()
-                        .errorCode(errorOf(reply).code())
+                        .errorCode(errorOf(result).code())
                         .highWatermark(-1)
                         .logStartOffset(store.startOffset());
         ByteBuf records = Unpooled.EMPTY_BUFFER;
-        switch (reply) {
-            case Effect.Reply.Read r -> {
+        switch (result) {
+            case Effect.Response.Read r -> {
                 partition.highWatermark(r.highWatermark());
                 records = store.log().read(r.offset(), r.bytesMax());
             }
-            case Effect.Reply.Empty r -> partition.highWatermark(r.highWatermark());
-            case Effect.Reply.Diverging r -> {
+            case Effect.Response.Empty r -> partition.highWatermark(r.highWatermark());
+            case Effect.Response.Diverging r -> {
                 partition.highWatermark(r.highWatermark());
                 partition.divergingEpoch(
                         new FetchResponse.EpochEndOffset()
                                 .epoch(r.end().epoch())
                                 .endOffset(r.end().offset()));
             }
-            case Effect.Reply.Snapshot r -> {
+            case Effect.Response.Snapshot r -> {
                 partition.highWatermark(r.highWatermark());
                 partition.snapshotId(
                         new FetchResponse.SnapshotId()
                                 .epoch(r.id().epoch())
                                 .endOffset(r.id().offset()));
             }
-            case Effect.Reply.Refused _,
-                    Effect.Reply.Declined _,
-                    Effect.Reply.Accepted _,
-                    Effect.Reply.Voted _,
-                    Effect.Reply.SnapshotSlice _ -> {}
+            case Effect.Response.Rejected _,
+                    Effect.Response.VoterChangeRejected _,
+                    Effect.Response.Accepted _,
+                    Effect.Response.Voted _,
+                    Effect.Response.SnapshotSlice _ -> {}
         }
         partition.records(new BufferedRecords(records));
         partition.currentLeader(
@@ -167,17 +168,17 @@ final class OutboundResponses {
         return response;
     }
 
-    FetchSnapshotResponse fetchSnapshot(Effect.Reply reply, RequestOrigin origin)
+    FetchSnapshotResponse fetchSnapshot(Effect.Response result, RequestOrigin origin)
             throws IOException {
         var partition =
                 new FetchSnapshotResponse.PartitionSnapshot()
-                        .errorCode(errorOf(reply).code())
+                        .errorCode(errorOf(result).code())
                         .currentLeader(
                                 new FetchSnapshotResponse.LeaderIdAndEpoch()
                                         .leaderId(core.leaderId())
                                         .leaderEpoch(core.epoch()));
         partition.unalignedRecords(new BufferedRecords(Unpooled.EMPTY_BUFFER));
-        if (reply instanceof Effect.Reply.SnapshotSlice slice) {
+        if (result instanceof Effect.Response.SnapshotSlice slice) {
             OffsetAndEpoch id = slice.id();
             Long sizeBytes = store.snapshotFiles().sizeBytes(id);
             partition.snapshotId(
@@ -194,10 +195,10 @@ final class OutboundResponses {
 
     /// Returns the response for a partition other than the metadata partition.
     FetchSnapshotResponse unknownSnapshot(
-            String topic, FetchSnapshotRequest.PartitionSnapshot asked, RequestOrigin origin) {
+            String topic, FetchSnapshotRequest.PartitionSnapshot requested, RequestOrigin origin) {
         var partition =
                 new FetchSnapshotResponse.PartitionSnapshot()
-                        .index(asked.partition())
+                        .index(requested.partition())
                         .errorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code())
                         .unalignedRecords(new BufferedRecords(Unpooled.EMPTY_BUFFER));
         return fetchSnapshot(topic, partition, origin);
@@ -229,8 +230,10 @@ final class OutboundResponses {
                 : null;
     }
 
-    private static ErrorCode errorOf(Effect.Reply reply) {
-        return reply instanceof Effect.Reply.Refused refused ? refused.error() : ErrorCode.NONE;
+    private static ErrorCode errorOf(Effect.Response result) {
+        return result instanceof Effect.Response.Rejected rejected
+                ? rejected.error()
+                : ErrorCode.NONE;
     }
 
     private static <T> List<T> listOf(T element) {

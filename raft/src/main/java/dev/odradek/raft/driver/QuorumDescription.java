@@ -27,12 +27,12 @@ final class QuorumDescription {
             long nowMs,
             long wallMs) {
         if (!isAboutMetadata(request)) {
-            return refused(request, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+            return errorResponse(request, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
         }
         if (!core.isLeader()) {
-            return refused(request, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+            return errorResponse(request, ErrorCode.NOT_LEADER_OR_FOLLOWER);
         }
-        var clock = new Wall(nowMs, wallMs);
+        var clock = new WallClockMapping(nowMs, wallMs);
         Collection<ReplicaState> voters = core.voterStates().values();
         var response = new DescribeQuorumResponse();
         response.topics()
@@ -73,7 +73,8 @@ final class QuorumDescription {
                 && request.topics().getFirst().partitions().getFirst().partitionIndex() == 0;
     }
 
-    private static DescribeQuorumResponse refused(DescribeQuorumRequest request, ErrorCode error) {
+    private static DescribeQuorumResponse errorResponse(
+            DescribeQuorumRequest request, ErrorCode error) {
         var response = new DescribeQuorumResponse();
         for (DescribeQuorumRequest.TopicData topic : request.topics()) {
             var partitions = new ArrayList<DescribeQuorumResponse.PartitionData>();
@@ -94,7 +95,10 @@ final class QuorumDescription {
     }
 
     private static List<DescribeQuorumResponse.ReplicaState> states(
-            RaftCore core, Collection<ReplicaState> replicas, short apiVersion, Wall clock) {
+            RaftCore core,
+            Collection<ReplicaState> replicas,
+            short apiVersion,
+            WallClockMapping clock) {
         var states = new ArrayList<DescribeQuorumResponse.ReplicaState>();
         for (ReplicaState replica : replicas) {
             boolean leader = replica.key().id() == core.leaderId();
@@ -126,7 +130,7 @@ final class QuorumDescription {
         return new DescribeQuorumResponse.Node().nodeId(voter.key().id()).listeners(listeners);
     }
 
-    private record Wall(long nowMs, long wallMs) {
+    private record WallClockMapping(long nowMs, long wallMs) {
         /// @param coreMs a time on the core's clock; -1 means never and is returned unchanged
         long at(long coreMs) {
             return coreMs < 0 ? -1 : wallMs - (nowMs - coreMs);

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 final class QuorumLoop {
     private static final Logger log = LoggerFactory.getLogger(QuorumLoop.class);
     private static final BugLog bugs = new BugLog(log);
-    private static final int RESIGN_MS_MAX = 1_000;
+    private static final int RESIGN_TIMEOUT_MS = 1_000;
 
     private final Clock clock;
     private final TaskQueue queue;
@@ -43,7 +43,7 @@ final class QuorumLoop {
 
     private final ListenerFeeds feeds;
     private final LogEffects logEffects;
-    private final PendingReplies replies = new PendingReplies();
+    private final PendingResponses pendingResponses = new PendingResponses();
     private final OutboundRequests outbound;
     private final LeaderlessWarning leaderless;
     private final QuorumMeters meters;
@@ -55,7 +55,7 @@ final class QuorumLoop {
     private boolean resigning;
     private final CompletableFuture<Void> resigned = new CompletableFuture<>();
 
-    private final AtomicBoolean drainWaits = new AtomicBoolean();
+    private final AtomicBoolean drainScheduled = new AtomicBoolean();
     private volatile KnownLeader leader;
     private volatile long highWatermark = -1;
     private volatile short kraftVersion;
@@ -120,7 +120,7 @@ final class QuorumLoop {
     ///
     /// @throws QueueClosedException if the queue is closed, so that they will never be written
     void appended() {
-        if (drainWaits.compareAndSet(false, true)) {
+        if (drainScheduled.compareAndSet(false, true)) {
             execute(this::drain);
         }
     }
@@ -132,17 +132,17 @@ final class QuorumLoop {
 
     /// Runs `action` on the queue. Runs `reject` instead if the queue is full or closed, or the
     /// replica has failed.
-    void offer(Action action, Runnable refuse) {
-        boolean taken =
+    void offer(Action action, Runnable reject) {
+        boolean accepted =
                 queue.offer(() -> {
                     if (failed) {
-                        refuse.run();
+                        reject.run();
                     } else {
                         run(action);
                     }
                 });
-        if (!taken) {
-            refuse.run();
+        if (!accepted) {
+            reject.run();
         }
     }
 
@@ -152,7 +152,7 @@ final class QuorumLoop {
                 queue.tryExecute(() -> {
                     if (!resigning) {
                         resigning = true;
-                        queue.schedule(RESIGN_MS_MAX, () -> resigned.complete(null));
+                        queue.schedule(RESIGN_TIMEOUT_MS, () -> resigned.complete(null));
                         run(() -> {
                             drain();
                             step(new RaftEvent.ShutdownRequested());
@@ -173,21 +173,22 @@ final class QuorumLoop {
     void start() throws IOException {
         leaderless.begin();
         perform(core.start(nowMs()));
-        settle();
+        processPending();
     }
 
     void add(QuorumListener listener) throws IOException {
         feeds.add(listener);
-        tellListeners();
+        notifyListeners();
     }
 
     /// Handles a request from another node.
     ///
-    /// @return false if the request is not for the metadata partition, in which case `onReply` is
+    /// @return false if the request is not for the metadata partition, in which case `callback` is
     ///   never called
-    boolean take(PendingReplies.ToEvent request, PendingReplies.OnReply onReply)
+    boolean handleRequest(
+            PendingResponses.ToEvent request, PendingResponses.ResponseCallback callback)
             throws IOException {
-        RaftEvent event = replies.add(request, onReply);
+        RaftEvent event = pendingResponses.add(request, callback);
         if (event == null) {
             return false;
         }
@@ -197,17 +198,17 @@ final class QuorumLoop {
 
     void step(RaftEvent event) throws IOException {
         pending.add(event);
-        settle();
+        processPending();
     }
 
-    private void settle() throws IOException {
-        runToEnd(this::advance);
+    private void processPending() throws IOException {
+        runOrFail(this::advance);
     }
 
     /// Runs a step to completion, or fails the replica. After a partial step, a vote that the core
     /// recorded but did not persist could be cast twice, and a batch with assigned offsets could be
     /// missing.
-    private void runToEnd(Action step) throws IOException {
+    private void runOrFail(Action step) throws IOException {
         try {
             step.run();
         } catch (UncheckedIOException | MetadataFileException | QueueClosedException e) {
@@ -227,8 +228,8 @@ final class QuorumLoop {
         }
         voters = core.voters().last();
         kraftVersion = core.voters().lastKraftVersion();
-        tellListeners();
-        if (resigning && core.isFreeToGo()) {
+        notifyListeners();
+        if (resigning && core.canShutDown()) {
             resigned.complete(null);
         }
         scheduleTick();
@@ -236,7 +237,7 @@ final class QuorumLoop {
 
     /// Notifies the listeners. A listener's failure fails the replica, because that listener could
     /// never receive later records.
-    private void tellListeners() throws IOException {
+    private void notifyListeners() throws IOException {
         try {
             feeds.advance(core.highWatermark(), leader.id(), epochStartOffset);
         } catch (MetadataFileException | UncheckedIOException e) {
@@ -251,7 +252,7 @@ final class QuorumLoop {
         for (int i = 0; i < effects.size(); i++) {
             switch (effects.get(i)) {
                 case Effect.PersistElection e -> {
-                    if (!isOvertaken(effects, i)) {
+                    if (!isSuperseded(effects, i)) {
                         store.quorumState().write(e.state(), e.kraftVersion());
                     }
                 }
@@ -276,7 +277,7 @@ final class QuorumLoop {
                     meters.committed(e.offset());
                 }
                 case Effect.ChangeLeader e -> changeLeader(e);
-                case Effect.Answer e -> replies.answer(e);
+                case Effect.SendResponse e -> pendingResponses.respond(e);
                 case Effect.Send e -> send(e);
                 case Effect.BeginDownload e -> logEffects.beginDownload(e.id());
                 case Effect.StoreDownload e ->
@@ -288,7 +289,7 @@ final class QuorumLoop {
 
     /// Whether an election state need not be written, because the next one supersedes it before any
     /// effect depends on it.
-    private static boolean isOvertaken(List<Effect> effects, int at) {
+    private static boolean isSuperseded(List<Effect> effects, int at) {
         for (Effect effect : effects.subList(at + 1, effects.size())) {
             if (effect instanceof Effect.PersistElection) {
                 return true;
@@ -301,8 +302,8 @@ final class QuorumLoop {
     }
 
     private void drain() throws IOException {
-        drainWaits.set(false);
-        runToEnd(() -> {
+        drainScheduled.set(false);
+        runOrFail(() -> {
             long before = store.end().offset();
             if (logEffects.writeAccumulated()) {
                 meters.appended(before, store.end().offset());
@@ -317,7 +318,7 @@ final class QuorumLoop {
         boolean leads = e.epochStartOffset() >= 0;
         if (!leads) {
             accumulator.end();
-            feeds.forget();
+            feeds.clearCache();
         }
         epochStartOffset = e.epochStartOffset();
         leader = new KnownLeader(new LeaderAndEpoch(e.leaderId(), e.epoch()), e.endpoints());
@@ -340,7 +341,7 @@ final class QuorumLoop {
                 outcome ->
                         queue.offer(() ->
                                 run(() -> {
-                                    leaderless.heard(e.to(), e.endpoints(), outcome);
+                                    leaderless.recordOutcome(e.to(), e.endpoints(), outcome);
                                     step(InboundResponses.event(e, outcome));
                                 })));
     }
@@ -380,7 +381,7 @@ final class QuorumLoop {
         } catch (IOException | UncheckedIOException | MetadataFileException e) {
             fail(e);
         }
-        replies.throwCallbackFailure();
+        pendingResponses.throwCallbackFailure();
     }
 
     void fail(Throwable cause) {

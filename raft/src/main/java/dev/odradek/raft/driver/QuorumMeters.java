@@ -77,7 +77,7 @@ public final class QuorumMeters {
     }
 
     void leaderChanged(boolean isKnown) {
-        commitTimer.forget();
+        commitTimer.reset();
         if (!isKnown && leaderlessSinceNanos == NONE) {
             leaderlessSinceNanos = clock.nanoTime();
         } else if (isKnown && leaderlessSinceNanos != NONE) {

@@ -23,13 +23,13 @@ public interface QuorumPeers {
 
     /// The outcome of a request.
     sealed interface Outcome {
-        record Answered(Message response) implements Outcome {}
+        record Responded(Message response) implements Outcome {}
 
         /// The peer does not support any version that can express the request.
         record Unsupported() implements Outcome {}
 
-        /// @param refused whether the connection was refused, which means that nothing listens at
-        ///   the address
-        record Failed(boolean refused) implements Outcome {}
+        /// @param connectionRefused whether the connection was refused, which means that nothing
+        ///   listens at the address
+        record Failed(boolean connectionRefused) implements Outcome {}
     }
 }

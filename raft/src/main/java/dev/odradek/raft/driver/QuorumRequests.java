@@ -50,10 +50,10 @@ public final class QuorumRequests {
     }
 
     public void vote(VoteRequest request, RequestOrigin origin, Consumer<VoteResponse> onDone) {
-        take(
+        handle(
                 request.clusterId(),
                 number -> InboundRequests.vote(number, request),
-                reply -> responses.vote(reply, origin),
+                result -> responses.vote(result, origin),
                 error -> new VoteResponse().errorCode(error.code()),
                 onDone);
     }
@@ -62,10 +62,10 @@ public final class QuorumRequests {
             BeginQuorumEpochRequest request,
             RequestOrigin origin,
             Consumer<BeginQuorumEpochResponse> onDone) {
-        take(
+        handle(
                 request.clusterId(),
                 number -> InboundRequests.beginEpoch(number, request),
-                reply -> responses.beginEpoch(reply, origin),
+                result -> responses.beginEpoch(result, origin),
                 error -> new BeginQuorumEpochResponse().errorCode(error.code()),
                 onDone);
     }
@@ -74,10 +74,10 @@ public final class QuorumRequests {
             EndQuorumEpochRequest request,
             RequestOrigin origin,
             Consumer<EndQuorumEpochResponse> onDone) {
-        take(
+        handle(
                 request.clusterId(),
                 number -> InboundRequests.endEpoch(number, request),
-                reply -> responses.endEpoch(reply, origin),
+                result -> responses.endEpoch(result, origin),
                 error -> new EndQuorumEpochResponse().errorCode(error.code()),
                 onDone);
     }
@@ -85,10 +85,10 @@ public final class QuorumRequests {
     /// Handles a fetch of the metadata log. The returned records are in a heap buffer that needs no
     /// release.
     public void fetch(FetchRequest request, RequestOrigin origin, Consumer<FetchResponse> onDone) {
-        take(
+        handle(
                 request.clusterId(),
                 number -> InboundRequests.fetch(number, request),
-                reply -> responses.fetch(reply, origin),
+                result -> responses.fetch(result, origin),
                 error -> new FetchResponse().errorCode(error.code()),
                 onDone);
     }
@@ -106,10 +106,10 @@ public final class QuorumRequests {
                     () -> onDone.accept(snapshotError(ErrorCode.BROKER_NOT_AVAILABLE)));
             return;
         }
-        take(
+        handle(
                 request.clusterId(),
                 number -> InboundRequests.snapshot(number, request, store),
-                reply -> responses.fetchSnapshot(reply, origin),
+                result -> responses.fetchSnapshot(result, origin),
                 QuorumRequests::snapshotError,
                 onDone);
     }
@@ -143,11 +143,11 @@ public final class QuorumRequests {
             AddRaftVoterRequest request,
             RequestOrigin origin,
             Consumer<AddRaftVoterResponse> onDone) {
-        take(
+        handle(
                 request.clusterId(),
                 number -> InboundRequests.addVoter(number, request),
                 VoterResponses::added,
-                VoterResponses::notAdded,
+                VoterResponses::addError,
                 onDone);
     }
 
@@ -157,11 +157,11 @@ public final class QuorumRequests {
             RemoveRaftVoterRequest request,
             RequestOrigin origin,
             Consumer<RemoveRaftVoterResponse> onDone) {
-        take(
+        handle(
                 request.clusterId(),
                 number -> InboundRequests.removeVoter(number, request),
                 VoterResponses::removed,
-                VoterResponses::notRemoved,
+                VoterResponses::removeError,
                 onDone);
     }
 
@@ -170,10 +170,10 @@ public final class QuorumRequests {
             UpdateRaftVoterRequest request,
             RequestOrigin origin,
             Consumer<UpdateRaftVoterResponse> onDone) {
-        take(
+        handle(
                 request.clusterId(),
                 number -> InboundRequests.updateVoter(number, request),
-                reply -> VoterResponses.updated(core, reply, origin),
+                result -> VoterResponses.updated(core, result, origin),
                 error -> new UpdateRaftVoterResponse().errorCode(error.code()),
                 onDone);
     }
@@ -186,30 +186,31 @@ public final class QuorumRequests {
     /// @param onDone called on the quorum's queue; with NONE once the upgrade is committed, or
     ///   immediately if there is nothing to do
     public void upgradeKraftVersion(
-            int epoch, short version, boolean validateOnly, Consumer<KraftUpgrade> onDone) {
-        take(
+            int epoch, short version, boolean validateOnly, Consumer<KraftUpgradeResult> onDone) {
+        handle(
                 null,
                 number -> new RaftEvent.KraftUpgradeRequested(number, epoch, version, validateOnly),
-                KraftUpgrade::of,
-                KraftUpgrade::refused,
+                KraftUpgradeResult::of,
+                KraftUpgradeResult::failed,
                 onDone);
     }
 
     private interface ToResponse<R> {
-        R of(Effect.Reply reply) throws IOException;
+        R of(Effect.Response result) throws IOException;
     }
 
-    private <R> void take(
-            @Nullable String sendersCluster,
-            PendingReplies.ToEvent toEvent,
+    private <R> void handle(
+            @Nullable String requestClusterId,
+            PendingResponses.ToEvent toEvent,
             ToResponse<R> toResponse,
             Function<ErrorCode, R> toError,
             Consumer<R> onDone) {
         loop.offer(
                 () -> {
-                    if (sendersCluster != null && !sendersCluster.equals(clusterId)) {
+                    if (requestClusterId != null && !requestClusterId.equals(clusterId)) {
                         onDone.accept(toError.apply(ErrorCode.INCONSISTENT_CLUSTER_ID));
-                    } else if (!loop.take(toEvent, reply -> onDone.accept(toResponse.of(reply)))) {
+                    } else if (!loop.handleRequest(
+                            toEvent, result -> onDone.accept(toResponse.of(result)))) {
                         onDone.accept(toError.apply(ErrorCode.INVALID_REQUEST));
                     }
                 },

@@ -26,7 +26,7 @@ final class SnapshotWrites implements AutoCloseable {
     private final MetadataStore store;
     private final Clock clock;
     private final WorkerPool pool;
-    private long begun;
+    private long snapshotCount;
 
     /// @param pool a pool with one worker; closed with this object
     SnapshotWrites(
@@ -57,7 +57,7 @@ final class SnapshotWrites implements AutoCloseable {
                         onDone,
                         core.voters().kraftVersionBefore(id.offset()),
                         core.voters().before(id.offset()),
-                        Long.toString(++begun));
+                        Long.toString(++snapshotCount));
         pool.execute(() -> write(job));
     }
 
@@ -68,7 +68,7 @@ final class SnapshotWrites implements AutoCloseable {
             Consumer<Boolean> onDone,
             short kraftVersion,
             @Nullable VoterSet voters,
-            String distinction) {}
+            String uniqueSuffix) {}
 
     private void write(Job job) {
         try (var writer =
@@ -77,7 +77,7 @@ final class SnapshotWrites implements AutoCloseable {
                                 job.id(),
                                 job.lastContainedLogTimestampMs(),
                                 clock.wallMs(),
-                                job.distinction(),
+                                job.uniqueSuffix(),
                                 job.kraftVersion(),
                                 job.voters())) {
             for (List<VersionedRecord> batch : job.batches()) {

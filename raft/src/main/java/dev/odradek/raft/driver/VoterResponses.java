@@ -13,28 +13,28 @@ import org.jspecify.annotations.Nullable;
 final class VoterResponses {
     private VoterResponses() {}
 
-    static AddRaftVoterResponse added(Effect.Reply reply) {
+    static AddRaftVoterResponse added(Effect.Response result) {
         return new AddRaftVoterResponse()
-                .errorCode(errorOf(reply).code())
-                .errorMessage(messageOf(reply));
+                .errorCode(errorOf(result).code())
+                .errorMessage(messageOf(result));
     }
 
-    static AddRaftVoterResponse notAdded(ErrorCode error) {
+    static AddRaftVoterResponse addError(ErrorCode error) {
         return new AddRaftVoterResponse().errorCode(error.code()).errorMessage(error.message());
     }
 
-    static RemoveRaftVoterResponse removed(Effect.Reply reply) {
+    static RemoveRaftVoterResponse removed(Effect.Response result) {
         return new RemoveRaftVoterResponse()
-                .errorCode(errorOf(reply).code())
-                .errorMessage(messageOf(reply));
+                .errorCode(errorOf(result).code())
+                .errorMessage(messageOf(result));
     }
 
-    static RemoveRaftVoterResponse notRemoved(ErrorCode error) {
+    static RemoveRaftVoterResponse removeError(ErrorCode error) {
         return new RemoveRaftVoterResponse().errorCode(error.code()).errorMessage(error.message());
     }
 
     static UpdateRaftVoterResponse updated(
-            RaftCore core, Effect.Reply reply, RequestOrigin origin) {
+            RaftCore core, Effect.Response result, RequestOrigin origin) {
         var leader =
                 new UpdateRaftVoterResponse.CurrentLeader()
                         .leaderId(core.leaderId())
@@ -43,21 +43,23 @@ final class VoterResponses {
         if (endpoint != null) {
             leader.host(endpoint.host()).port(endpoint.port());
         }
-        return new UpdateRaftVoterResponse().errorCode(errorOf(reply).code()).currentLeader(leader);
+        return new UpdateRaftVoterResponse()
+                .errorCode(errorOf(result).code())
+                .currentLeader(leader);
     }
 
-    private static ErrorCode errorOf(Effect.Reply reply) {
-        return switch (reply) {
-            case Effect.Reply.Declined r -> r.error();
-            case Effect.Reply.Refused r -> r.error();
+    private static ErrorCode errorOf(Effect.Response result) {
+        return switch (result) {
+            case Effect.Response.VoterChangeRejected r -> r.error();
+            case Effect.Response.Rejected r -> r.error();
             default -> ErrorCode.NONE;
         };
     }
 
-    private static @Nullable String messageOf(Effect.Reply reply) {
-        return switch (reply) {
-            case Effect.Reply.Declined r -> r.why();
-            case Effect.Reply.Refused r -> r.error().message();
+    private static @Nullable String messageOf(Effect.Response result) {
+        return switch (result) {
+            case Effect.Response.VoterChangeRejected r -> r.reason();
+            case Effect.Response.Rejected r -> r.error().message();
             default -> null;
         };
     }

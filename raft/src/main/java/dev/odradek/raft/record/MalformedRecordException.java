@@ -3,11 +3,11 @@ package dev.odradek.raft.record;
 /// Thrown if bytes in the metadata log or a snapshot are not a record that this release can read.
 public sealed class MalformedRecordException extends RuntimeException
         permits UnsupportedRecordException {
-    public MalformedRecordException(String what) {
-        super(what);
+    public MalformedRecordException(String message) {
+        super(message);
     }
 
-    public MalformedRecordException(String what, Throwable cause) {
-        super(what, cause);
+    public MalformedRecordException(String message, Throwable cause) {
+        super(message, cause);
     }
 }

@@ -93,10 +93,11 @@ public final class RecordSerde {
         }
     }
 
-    private static short readShort(MessageReader reader, String what) {
+    private static short readShort(MessageReader reader, String field) {
         int value = reader.readUnsignedVarint();
         if (value < 0 || value > Short.MAX_VALUE) {
-            throw new MalformedRecordException("metadata record has invalid " + what + " " + value);
+            throw new MalformedRecordException(
+                    "metadata record has invalid " + field + " " + value);
         }
         return (short) value;
     }

@@ -32,7 +32,7 @@ final class LogBatches {
             buffer = store.log().read(nextOffset, READ_BYTES);
             scanner.over(buffer);
             if (!nextInBuffer()) {
-                throw store.damagedLog(nextOffset, "no complete batch at this offset", null);
+                throw store.corruptLog(nextOffset, "no complete batch at this offset", null);
             }
         }
         return true;
@@ -59,7 +59,7 @@ final class LogBatches {
         try {
             return BatchCodec.read(buffer, scanner.batch().at(), filter);
         } catch (MalformedRecordException e) {
-            throw store.damagedLog(scanner.batch().baseOffset(), e.getMessage(), e);
+            throw store.corruptLog(scanner.batch().baseOffset(), e.getMessage(), e);
         }
     }
 }

@@ -9,13 +9,13 @@ public final class MetadataFileException extends RuntimeException {
     private final Path file;
 
     /// @param remedy what the operator can do, in the imperative
-    public MetadataFileException(Path file, String what, String remedy) {
-        super(file + ": " + what + "; " + remedy);
+    public MetadataFileException(Path file, String problem, String remedy) {
+        super(file + ": " + problem + "; " + remedy);
         this.file = file;
     }
 
-    public MetadataFileException(Path file, String what, String remedy, Throwable cause) {
-        super(file + ": " + what + "; " + remedy, cause);
+    public MetadataFileException(Path file, String problem, String remedy, Throwable cause) {
+        super(file + ": " + problem + "; " + remedy, cause);
         this.file = file;
     }
 

@@ -47,7 +47,7 @@ public interface MetadataLog extends AutoCloseable {
 
     /// Advances the log start offset to `offset`, and deletes the segments that lie entirely before
     /// it.
-    void startAt(long offset) throws IOException;
+    void advanceStartOffset(long offset) throws IOException;
 
     long sizeBytes();
 

@@ -43,7 +43,7 @@ public final class MetadataStore implements LogView, AutoCloseable {
             throws IOException {
         var store = new MetadataStore(disk, directory, records);
         store.recoverSnapshots();
-        store.giveWayToLatestSnapshot();
+        store.maybeTruncateToLatestSnapshot();
         return store;
     }
 
@@ -53,7 +53,7 @@ public final class MetadataStore implements LogView, AutoCloseable {
             if (snapshot == null) {
                 continue;
             }
-            if (snapshot.kind() == SnapshotName.Kind.WHOLE
+            if (snapshot.kind() == SnapshotName.Kind.COMPLETE
                     && snapshot.id().offset() >= records.startOffset()) {
                 snapshots.add(snapshot.id());
             } else {
@@ -74,7 +74,7 @@ public final class MetadataStore implements LogView, AutoCloseable {
         }
     }
 
-    private void giveWayToLatestSnapshot() throws IOException {
+    private void maybeTruncateToLatestSnapshot() throws IOException {
         OffsetAndEpoch latest = latestSnapshot();
         Integer latestEpoch = records.latestEpoch();
         int logEpoch = latestEpoch == null ? 0 : latestEpoch;
@@ -87,17 +87,17 @@ public final class MetadataStore implements LogView, AutoCloseable {
                     records.endOffset(),
                     latest);
             records.truncateFullyAndStartAt(latest.offset());
-            forgetSnapshotsBefore(latest);
+            deleteSnapshotsBefore(latest);
         }
     }
 
     /// Returns an exception for a corrupt or unsupported batch at `offset` of this log.
-    public MetadataFileException damagedLog(
-            long offset, @Nullable String what, @Nullable Throwable cause) {
+    public MetadataFileException corruptLog(
+            long offset, @Nullable String problem, @Nullable Throwable cause) {
         if (cause instanceof UnsupportedRecordException unsupported) {
             return MetadataFileException.unsupported(directory, "offset " + offset, unsupported);
         }
-        String text = "the log is corrupt at offset " + offset + ": " + what;
+        String text = "the log is corrupt at offset " + offset + ": " + problem;
         String remedy =
                 "restore the directory, or reformat it if other controllers have the metadata";
         return cause == null
@@ -212,10 +212,10 @@ public final class MetadataStore implements LogView, AutoCloseable {
     }
 
     /// Replaces the log with a snapshot that was fetched because the log ended before it.
-    public void replaceLogBy(OffsetAndEpoch id) throws IOException {
+    public void replaceLogWith(OffsetAndEpoch id) throws IOException {
         snapshots.add(id);
         records.truncateFullyAndStartAt(id.offset());
-        forgetSnapshotsBefore(id);
+        deleteSnapshotsBefore(id);
     }
 
     /// Deletes the oldest snapshot, and the log before its successor, while the snapshot is too old
@@ -234,8 +234,8 @@ public final class MetadataStore implements LogView, AutoCloseable {
             if (next == null || next.offset() <= startOffset()) {
                 break;
             }
-            records.startAt(next.offset());
-            forgetSnapshotsBefore(next);
+            records.advanceStartOffset(next.offset());
+            deleteSnapshotsBefore(next);
             cleaned = true;
         }
         return cleaned;
@@ -262,7 +262,7 @@ public final class MetadataStore implements LogView, AutoCloseable {
         }
     }
 
-    private void forgetSnapshotsBefore(OffsetAndEpoch id) throws IOException {
+    private void deleteSnapshotsBefore(OffsetAndEpoch id) throws IOException {
         while (snapshots.first().compareTo(id) < 0) {
             OffsetAndEpoch old = snapshots.removeFirst();
             log.info(

@@ -108,7 +108,7 @@ public final class PartitionMetadataLog implements MetadataLog {
 
     @Override
     public void flush() throws IOException {
-        run(log.upkeep()::flush);
+        run(log.maintenance()::flush);
     }
 
     @Override
@@ -159,7 +159,7 @@ public final class PartitionMetadataLog implements MetadataLog {
     }
 
     @Override
-    public void startAt(long offset) throws IOException {
+    public void advanceStartOffset(long offset) throws IOException {
         run(() -> {
             ErrorCode error = log.deleteRecordsBefore(offset);
             Invariant.check(
@@ -167,7 +167,7 @@ public final class PartitionMetadataLog implements MetadataLog {
                     "log start offset %d is above the high watermark %d",
                     offset,
                     log.highWatermark());
-            log.upkeep().applyRetention();
+            log.maintenance().applyRetention();
         });
     }
 

@@ -41,13 +41,13 @@ public final class QuorumStateFile {
     private final Path path;
     // The parent directory, which must be synced once: the metadata directory may be new, and a
     // voter can vote before its log has flushed anything. Null once it has been synced.
-    private @Nullable Path above;
+    private @Nullable Path unsyncedParent;
 
     /// @param directory `<metadata.log.dir>/__cluster_metadata-0`
     public QuorumStateFile(Disk disk, Path directory) {
         this.disk = disk;
         this.path = directory.resolve(NAME);
-        this.above = directory.toAbsolutePath().getParent();
+        this.unsyncedParent = directory.toAbsolutePath().getParent();
     }
 
     /// @return null if the file does not exist
@@ -134,10 +134,10 @@ public final class QuorumStateFile {
     /// @param kraftVersion determines the version of the file format
     public void write(ElectionState state, short kraftVersion) throws IOException {
         disk.writeAtomically(path, format(state, kraftVersion).getBytes(StandardCharsets.UTF_8));
-        Path parent = above;
+        Path parent = unsyncedParent;
         if (parent != null) {
             disk.syncDirectory(parent);
-            above = null;
+            unsyncedParent = null;
         }
     }
 

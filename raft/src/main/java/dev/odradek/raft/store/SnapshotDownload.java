@@ -46,14 +46,14 @@ public final class SnapshotDownload implements AutoCloseable {
         file.force(true);
         file.close();
         open = false;
-        boolean whole = false;
+        boolean isValid = false;
         try (var reader = SnapshotReader.open(disk, partial)) {
             while (reader.hasNext()) {
                 reader.next();
             }
-            whole = true;
+            isValid = true;
         } finally {
-            if (!whole) {
+            if (!isValid) {
                 disk.delete(partial);
             }
         }

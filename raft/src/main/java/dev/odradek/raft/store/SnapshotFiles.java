@@ -30,21 +30,22 @@ public final class SnapshotFiles {
     /// Creates a snapshot and writes its header.
     ///
     /// @param nowMs the timestamp of the batches, in milliseconds since the epoch
-    /// @param distinction distinguishes the temporary file from other attempts at the same snapshot
+    /// @param uniqueSuffix distinguishes the temporary file from other attempts at the same
+    ///   snapshot
     /// @param kraftVersion the `kraft.version` at the snapshot's end offset
     /// @param voters the voters at the snapshot's end offset, or null if the log has no voter set
     public SnapshotWriter create(
             OffsetAndEpoch id,
             long lastContainedLogTimestampMs,
             long nowMs,
-            String distinction,
+            String uniqueSuffix,
             short kraftVersion,
             @Nullable VoterSet voters)
             throws IOException {
         var writer =
                 new SnapshotWriter(
                         disk,
-                        directory.resolve(SnapshotName.partial(id, distinction)),
+                        directory.resolve(SnapshotName.partial(id, uniqueSuffix)),
                         path(id),
                         id.epoch(),
                         nowMs,

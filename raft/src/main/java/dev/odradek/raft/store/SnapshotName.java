@@ -13,27 +13,27 @@ public record SnapshotName(OffsetAndEpoch id, Kind kind) {
     private static final int OFFSET_DIGITS = 20;
     private static final int EPOCH_DIGITS = 10;
     private static final int ID_CHARS = OFFSET_DIGITS + 1 + EPOCH_DIGITS;
-    private static final String WHOLE_SUFFIX = ".checkpoint";
+    private static final String COMPLETE_SUFFIX = ".checkpoint";
     private static final String PARTIAL_SUFFIX = ".checkpoint.part";
     private static final String DELETED_SUFFIX = ".checkpoint.deleted";
 
     /// The state of a snapshot file.
     public enum Kind {
-        WHOLE,
+        COMPLETE,
         PARTIAL,
         DELETED
     }
 
     /// Returns the name of a complete snapshot.
     public static String of(OffsetAndEpoch id) {
-        return idOf(id) + WHOLE_SUFFIX;
+        return idOf(id) + COMPLETE_SUFFIX;
     }
 
     /// Returns the name of a snapshot that is being written.
     ///
-    /// @param distinction distinguishes the files of different writers
-    public static String partial(OffsetAndEpoch id, String distinction) {
-        return idOf(id) + "-" + distinction + PARTIAL_SUFFIX;
+    /// @param uniqueSuffix distinguishes the files of different writers
+    public static String partial(OffsetAndEpoch id, String uniqueSuffix) {
+        return idOf(id) + "-" + uniqueSuffix + PARTIAL_SUFFIX;
     }
 
     /// @return null if the name is not a snapshot name
@@ -43,8 +43,8 @@ public record SnapshotName(OffsetAndEpoch id, Kind kind) {
             kind = Kind.PARTIAL;
         } else if (fileName.endsWith(DELETED_SUFFIX)) {
             kind = Kind.DELETED;
-        } else if (fileName.endsWith(WHOLE_SUFFIX)) {
-            kind = Kind.WHOLE;
+        } else if (fileName.endsWith(COMPLETE_SUFFIX)) {
+            kind = Kind.COMPLETE;
         } else {
             return null;
         }

@@ -143,10 +143,10 @@ public final class SnapshotReader implements Iterator<MetadataBatch>, AutoClosea
         return batch;
     }
 
-    private MetadataFileException malformed(String what, @Nullable Throwable cause) {
+    private MetadataFileException malformed(String problem, @Nullable Throwable cause) {
         return cause == null
-                ? new MetadataFileException(path, what, REMEDY)
-                : new MetadataFileException(path, what, REMEDY, cause);
+                ? new MetadataFileException(path, problem, REMEDY)
+                : new MetadataFileException(path, problem, REMEDY, cause);
     }
 
     @Override

@@ -30,7 +30,7 @@ class BrokerLifeTest {
     }
 
     private void gone(int id, long sinceMs) {
-        cluster.controller.brokerIsGone(id, cluster.broker(id).epoch(), sinceMs);
+        cluster.controller.onBrokerUnreachable(id, cluster.broker(id).epoch(), sinceMs);
         cluster.settle();
     }
 
@@ -103,7 +103,7 @@ class BrokerLifeTest {
         cluster.restart(1, -1);
         cluster.advance(100);
 
-        cluster.controller.brokerIsGone(1, epoch, cluster.clock.monotonicMs());
+        cluster.controller.onBrokerUnreachable(1, epoch, cluster.clock.monotonicMs());
         cluster.settle();
 
         assertThat(cluster.broker(1).isActive()).isTrue();

@@ -19,7 +19,7 @@ class PartitionIndexTest {
             var records = random.first();
             for (int step = 0; step < 400; step++) {
                 long last = offset + records.size() - 1;
-                history.follow(new CommittedBatch(offset, last, 1, 10, records, 100));
+                history.replayCommitted(new CommittedBatch(offset, last, 1, 10, records, 100));
                 offset = last + 1;
                 records = List.of(random.next(history.newest().image()));
             }

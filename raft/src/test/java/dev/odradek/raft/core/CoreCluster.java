@@ -187,7 +187,7 @@ final class CoreCluster {
                                     .isTrue();
                         }
                     }
-                    case Effect.Answer e -> answer(e);
+                    case Effect.SendResponse e -> answer(e);
                     case Effect.Send e -> send(e);
                     case Effect.AppendVoters _, Effect.AppendKraftVersion _ ->
                             throw new AssertionError("nobody changes the voters: " + effect);
@@ -251,10 +251,10 @@ final class CoreCluster {
                                 r.epoch(),
                                 r.lastOffset(),
                                 r.preVote(),
-                                r.addressee());
+                                r.recipient());
                 case Effect.Request.BeginEpoch r ->
                         new RaftEvent.BeginEpochRequested(
-                                replyTo, from, r.epoch(), voters.endpoints(from), r.addressee());
+                                replyTo, from, r.epoch(), voters.endpoints(from), r.recipient());
                 case Effect.Request.EndEpoch r ->
                         new RaftEvent.EndEpochRequested(
                                 replyTo, from, r.epoch(), voters.endpoints(from), r.preferred());
@@ -285,10 +285,10 @@ final class CoreCluster {
             };
         }
 
-        private void answer(Effect.Answer e) {
+        private void answer(Effect.SendResponse e) {
             InFlightRequest request =
                     java.util.Objects.requireNonNull(requests.remove(e.replyTo()));
-            if (e.reply() instanceof Effect.Reply.Voted voted
+            if (e.response() instanceof Effect.Response.Voted voted
                     && voted.granted()
                     && request.send().request() instanceof Effect.Request.Vote vote
                     && !vote.preVote()) {
@@ -296,7 +296,7 @@ final class CoreCluster {
                 assertThat(onDisk.epoch()).isEqualTo(vote.epoch());
                 assertThat(onDisk.voted()).isEqualTo(Replicas.key(request.from().id));
             }
-            RaftEvent event = event(request.send(), e.reply());
+            RaftEvent event = event(request.send(), e.response());
             network.add(
                     new InFlight(
                             id,
@@ -304,23 +304,24 @@ final class CoreCluster {
                             () -> request.from().deliverIf(request.sender(), event)));
         }
 
-        private RaftEvent event(Effect.Send send, Effect.Reply reply) {
-            ErrorCode error = reply instanceof Effect.Reply.Refused r ? r.error() : ErrorCode.NONE;
+        private RaftEvent event(Effect.Send send, Effect.Response reply) {
+            ErrorCode error =
+                    reply instanceof Effect.Response.Rejected r ? r.error() : ErrorCode.NONE;
             var hint =
                     new RaftEvent.LeaderHint(
                             core().leaderId(), core().epoch(), core().leaderEndpoints());
             return switch (send.request()) {
                 case Effect.Request.Vote _ ->
-                        new RaftEvent.VoteAnswered(
+                        new RaftEvent.VoteResponded(
                                 id,
                                 send.number(),
                                 error,
                                 hint,
-                                reply instanceof Effect.Reply.Voted v && v.granted());
+                                reply instanceof Effect.Response.Voted v && v.granted());
                 case Effect.Request.BeginEpoch _ ->
-                        new RaftEvent.BeginEpochAnswered(id, send.number(), error, hint);
+                        new RaftEvent.BeginEpochResponded(id, send.number(), error, hint);
                 case Effect.Request.EndEpoch _ ->
-                        new RaftEvent.EndEpochAnswered(id, send.number(), error, hint);
+                        new RaftEvent.EndEpochResponded(id, send.number(), error, hint);
                 case Effect.Request.Fetch _ -> fetchAnswered(send, reply, error, hint);
                 case Effect.Request.FetchSnapshot _,
                         Effect.Request.Versions _,
@@ -332,11 +333,14 @@ final class CoreCluster {
         }
 
         private RaftEvent fetchAnswered(
-                Effect.Send send, Effect.Reply reply, ErrorCode error, RaftEvent.LeaderHint hint) {
+                Effect.Send send,
+                Effect.Response reply,
+                ErrorCode error,
+                RaftEvent.LeaderHint hint) {
             RecordBytes records = new EntryLog.Entries(List.of());
             long leaders = -1;
             switch (reply) {
-                case Effect.Reply.Read r -> {
+                case Effect.Response.Read r -> {
                     leaders = r.highWatermark();
                     records =
                             new EntryLog.Entries(
@@ -344,16 +348,16 @@ final class CoreCluster {
                                             log.entries.subList(
                                                     (int) r.offset(), log.entries.size())));
                 }
-                case Effect.Reply.Empty r -> leaders = r.highWatermark();
+                case Effect.Response.Empty r -> leaders = r.highWatermark();
                 default -> {}
             }
-            return new RaftEvent.FetchAnswered(
+            return new RaftEvent.FetchResponded(
                     id,
                     send.number(),
                     error,
                     hint,
                     leaders,
-                    reply instanceof Effect.Reply.Diverging d ? d.end() : null,
+                    reply instanceof Effect.Response.Diverging d ? d.end() : null,
                     null,
                     records);
         }

@@ -86,13 +86,13 @@ class Kip595Test {
         assertThat(fetchInEpoch(leader, 6)).isEqualTo(refused(ErrorCode.NOT_LEADER_OR_FOLLOWER));
     }
 
-    private static Effect.Reply fetchInEpoch(Scripted script, int epoch) {
+    private static Effect.Response fetchInEpoch(Scripted script, int epoch) {
         script.step(new RaftEvent.FetchRequested(1, Replicas.key(2), epoch, 0, 0, -1, 0, 1_000));
         return script.reply();
     }
 
-    private static Effect.Reply refused(ErrorCode error) {
-        return new Effect.Reply.Refused(error);
+    private static Effect.Response refused(ErrorCode error) {
+        return new Effect.Response.Rejected(error);
     }
 
     /// KIP-595, "Fetch": "the leader ... returns the diverging epoch and its end offset".
@@ -102,7 +102,7 @@ class Kip595Test {
 
         script.fetchFrom(2, 3, 2);
 
-        assertThat(script.reply()).isEqualTo(new Effect.Reply.Diverging(at(2, 1), -1));
+        assertThat(script.reply()).isEqualTo(new Effect.Response.Diverging(at(2, 1), -1));
         assertThat(script.core.voterStates().values())
                 .filteredOn(p -> p.key().id() == 2)
                 .allMatch(p -> p.endOffset() == -1);
@@ -114,19 +114,19 @@ class Kip595Test {
         var script = Scripted.leaderOfThree(new EntryLog(), 5);
         script.fetchFrom(2, 1, 5);
         script.step(waitingFetch(7, 3, 1, 1));
-        assertThat(script.all(Effect.Answer.class)).isEmpty();
+        assertThat(script.all(Effect.SendResponse.class)).isEmpty();
 
         script.log.append(5);
         script.step(new RaftEvent.Appended(2));
         assertThat(script.effects)
-                .containsExactly(new Effect.Answer(7, new Effect.Reply.Read(1, 1_000, 1)));
+                .containsExactly(new Effect.SendResponse(7, new Effect.Response.Read(1, 1_000, 1)));
 
         script.step(waitingFetch(8, 3, 2, 1));
-        assertThat(script.all(Effect.Answer.class)).isEmpty();
+        assertThat(script.all(Effect.SendResponse.class)).isEmpty();
         script.step(new RaftEvent.Flushed(2));
         assertThat(script.core.highWatermark()).isEqualTo(2);
-        assertThat(script.all(Effect.Answer.class))
-                .containsExactly(new Effect.Answer(8, new Effect.Reply.Empty(2)));
+        assertThat(script.all(Effect.SendResponse.class))
+                .containsExactly(new Effect.SendResponse(8, new Effect.Response.Empty(2)));
     }
 
     @Test
@@ -136,13 +136,13 @@ class Kip595Test {
         script.step(waitingFetch(7, 2, 1, 1));
         assertThat(script.core.nextTickMs()).isLessThanOrEqualTo(script.nowMs + 500);
         script.elapse(500);
-        assertThat(script.all(Effect.Answer.class))
-                .containsExactly(new Effect.Answer(7, new Effect.Reply.Empty(1)));
+        assertThat(script.all(Effect.SendResponse.class))
+                .containsExactly(new Effect.SendResponse(7, new Effect.Response.Empty(1)));
 
         script.step(waitingFetch(8, 2, 1, 1));
         script.beginEpoch(3, 6);
-        assertThat(script.all(Effect.Answer.class))
-                .contains(new Effect.Answer(8, refused(ErrorCode.NOT_LEADER_OR_FOLLOWER)));
+        assertThat(script.all(Effect.SendResponse.class))
+                .contains(new Effect.SendResponse(8, refused(ErrorCode.NOT_LEADER_OR_FOLLOWER)));
     }
 
     private static RaftEvent waitingFetch(long replyTo, int from, long offset, long highWatermark) {
@@ -255,11 +255,11 @@ class Kip595Test {
         var script = Scripted.leaderOfThree(log, 5);
 
         script.fetchFrom(2, 0, 0);
-        assertThat(script.reply()).isEqualTo(new Effect.Reply.Snapshot(at(3, 2), -1));
+        assertThat(script.reply()).isEqualTo(new Effect.Response.Snapshot(at(3, 2), -1));
         script.fetchFrom(2, 3, 1);
-        assertThat(script.reply()).isEqualTo(new Effect.Reply.Snapshot(at(3, 2), -1));
+        assertThat(script.reply()).isEqualTo(new Effect.Response.Snapshot(at(3, 2), -1));
         script.fetchFrom(2, 3, 2);
-        assertThat(script.reply()).isInstanceOf(Effect.Reply.Read.class);
+        assertThat(script.reply()).isInstanceOf(Effect.Response.Read.class);
     }
 
     /// KIP-630, "FetchSnapshot": SNAPSHOT_NOT_FOUND, POSITION_OUT_OF_RANGE.
@@ -274,10 +274,10 @@ class Kip595Test {
         assertThat(snapshot(script, at(3, 2), 100, 100L))
                 .isEqualTo(refused(ErrorCode.POSITION_OUT_OF_RANGE));
         assertThat(snapshot(script, at(3, 2), 60, 100L))
-                .isEqualTo(new Effect.Reply.SnapshotSlice(at(3, 2), 60, 50));
+                .isEqualTo(new Effect.Response.SnapshotSlice(at(3, 2), 60, 50));
     }
 
-    private static Effect.Reply snapshot(
+    private static Effect.Response snapshot(
             Scripted script,
             OffsetAndEpoch id,
             long position,
@@ -295,7 +295,7 @@ class Kip595Test {
         script.beginEpoch(2, 4);
         var fetch = script.sendTo(2);
         script.step(
-                new RaftEvent.FetchAnswered(
+                new RaftEvent.FetchResponded(
                         2,
                         fetch.number(),
                         ErrorCode.NONE,
@@ -321,7 +321,7 @@ class Kip595Test {
 
     private static void piece(Scripted script, Effect.Send asked, long position, long sizeBytes) {
         script.step(
-                new RaftEvent.SnapshotAnswered(
+                new RaftEvent.SnapshotResponded(
                         2,
                         asked.number(),
                         ErrorCode.NONE,

@@ -28,7 +28,8 @@ class Kip853Test {
                         false,
                         new ReplicaKey(1, new Uuid(98, 98))));
 
-        assertThat(script.reply()).isEqualTo(new Effect.Reply.Refused(ErrorCode.INVALID_VOTER_KEY));
+        assertThat(script.reply())
+                .isEqualTo(new Effect.Response.Rejected(ErrorCode.INVALID_VOTER_KEY));
         assertThat(script.core.state.election().voted()).isNull();
     }
 
@@ -41,7 +42,7 @@ class Kip853Test {
         script.step(
                 new RaftEvent.VoteRequested(1, REFORMATTED, 1, at(0, 0), false, script.core.local));
 
-        assertThat(script.reply()).isEqualTo(new Effect.Reply.Voted(false));
+        assertThat(script.reply()).isEqualTo(new Effect.Response.Voted(false));
     }
 
     /// A replica with a voter's id and another directory is an observer: it does not count.

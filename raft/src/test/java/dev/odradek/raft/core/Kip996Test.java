@@ -98,7 +98,8 @@ class Kip996Test {
 
         script.asksForVote(2, 6, at(1, 6), false);
 
-        assertThat(script.reply()).isEqualTo(new Effect.Reply.Refused(ErrorCode.INVALID_REQUEST));
+        assertThat(script.reply())
+                .isEqualTo(new Effect.Response.Rejected(ErrorCode.INVALID_REQUEST));
     }
 
     /// A lost pre-vote sends a follower back to its leader, with nothing disturbed.
@@ -121,7 +122,7 @@ class Kip996Test {
 
     private static void reject(Scripted script, int from, long number) {
         script.step(
-                new RaftEvent.VoteAnswered(
+                new RaftEvent.VoteResponded(
                         from, number, ErrorCode.NONE, Scripted.noLeader(6), false));
     }
 
@@ -133,7 +134,7 @@ class Kip996Test {
         var asked = script.sendTo(2);
 
         script.step(
-                new RaftEvent.VoteAnswered(
+                new RaftEvent.VoteResponded(
                         2,
                         asked.number(),
                         ErrorCode.UNSUPPORTED_VERSION,

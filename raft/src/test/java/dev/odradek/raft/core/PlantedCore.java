@@ -22,7 +22,7 @@ public final class PlantedCore {
         return new OffsetAndEpoch(log.end().offset(), epoch);
     }
 
-    public static long leadersEnd(Following following, OffsetAndEpoch leaders) {
+    public static long leadersEnd(FollowerFetcher following, OffsetAndEpoch leaders) {
         return leaders.offset();
     }
 
@@ -30,7 +30,7 @@ public final class PlantedCore {
         state.truncate(Math.min(endOffset, Math.max(0, state.highWatermark())));
     }
 
-    public static @Nullable OffsetAndEpoch divergingWithHighWatermark(RaftEvent.FetchAnswered e) {
+    public static @Nullable OffsetAndEpoch divergingWithHighWatermark(RaftEvent.FetchResponded e) {
         toldHighWatermark = e.highWatermark();
         return e.diverging();
     }
@@ -46,8 +46,8 @@ public final class PlantedCore {
 
     public static boolean neverAskedAgain(
             RequestManager requests, int peer, long number, boolean success, long nowMs) {
-        if (requests.answered(peer, number, success, nowMs)) {
-            requests.sent(peer, NEVER_MS);
+        if (requests.onResponse(peer, number, success, nowMs)) {
+            requests.onRequestSent(peer, NEVER_MS);
         }
         return false;
     }

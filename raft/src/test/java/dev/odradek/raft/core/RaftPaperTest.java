@@ -19,7 +19,7 @@ class RaftPaperTest {
         script.asksForVote(2, 4, at(0, 0), false);
 
         assertThat(script.reply())
-                .isEqualTo(new Effect.Reply.Refused(ErrorCode.FENCED_LEADER_EPOCH));
+                .isEqualTo(new Effect.Response.Rejected(ErrorCode.FENCED_LEADER_EPOCH));
     }
 
     /// §5.1: "If one server's current term is smaller than the other's, then it updates its current
@@ -54,7 +54,7 @@ class RaftPaperTest {
         script.asksForVote(2, 6, at(0, 0), false);
 
         List<Effect> effects = script.effects;
-        int answered = effects.indexOf(new Effect.Answer(1, new Effect.Reply.Voted(true)));
+        int answered = effects.indexOf(new Effect.SendResponse(1, new Effect.Response.Voted(true)));
         int persisted = -1;
         for (int i = 0; i < effects.size(); i++) {
             if (effects.get(i) instanceof Effect.PersistElection p
@@ -97,7 +97,7 @@ class RaftPaperTest {
 
     private static void step(Scripted script, Effect.Send asked, boolean granted) {
         script.step(
-                new RaftEvent.VoteAnswered(
+                new RaftEvent.VoteResponded(
                         asked.to(),
                         asked.number(),
                         ErrorCode.NONE,

@@ -99,15 +99,15 @@ final class Scripted {
         throw new AssertionError("nothing sent to " + id + " in " + effects);
     }
 
-    Effect.Reply reply() {
-        return all(Effect.Answer.class).getLast().reply();
+    Effect.Response reply() {
+        return all(Effect.SendResponse.class).getLast().response();
     }
 
     /// The vote of another voter on what this core last asked it.
     void voteFrom(int id, boolean granted) {
         Effect.Send asked = sendTo(id);
         step(
-                new RaftEvent.VoteAnswered(
+                new RaftEvent.VoteResponded(
                         id, asked.number(), ErrorCode.NONE, noLeader(core.epoch()), granted));
     }
 
@@ -115,7 +115,7 @@ final class Scripted {
         step(
                 new RaftEvent.VoteRequested(
                         1, Replicas.key(from), epoch, lastOffset, preVote, core.local));
-        return reply() instanceof Effect.Reply.Voted voted && voted.granted();
+        return reply() instanceof Effect.Response.Voted voted && voted.granted();
     }
 
     void beginEpoch(int leader, int epoch) {
@@ -133,7 +133,7 @@ final class Scripted {
     /// The leader's answer to the fetch that this core last sent.
     void fetched(Effect.Send fetch, long highWatermark, EntryLog.Entry... entries) {
         step(
-                new RaftEvent.FetchAnswered(
+                new RaftEvent.FetchResponded(
                         fetch.to(),
                         fetch.number(),
                         ErrorCode.NONE,
@@ -146,7 +146,7 @@ final class Scripted {
 
     void diverges(Effect.Send fetch, OffsetAndEpoch end) {
         step(
-                new RaftEvent.FetchAnswered(
+                new RaftEvent.FetchResponded(
                         fetch.to(),
                         fetch.number(),
                         ErrorCode.NONE,

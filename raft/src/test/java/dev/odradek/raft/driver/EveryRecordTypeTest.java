@@ -92,7 +92,7 @@ class EveryRecordTypeTest {
             var again = new ImageLoader((_, _) -> {});
             node.start();
             again.replayBatch(0, 0, EPOCH, 0, node.recorder.records);
-            assertThat(again.image().sameFacts(loader.image())).as("seed %d", seed).isTrue();
+            assertThat(again.image().hasSameContent(loader.image())).as("seed %d", seed).isTrue();
             node.stop();
         }
         assertThat(seen).containsExactlyInAnyOrder(MetadataRecordType.values());

@@ -19,7 +19,7 @@ class LeaderlessWarningTest {
             new LeaderlessWarning(tasks.queue("raft", 10), () -> voters, lines::add);
 
     private void heard(int id, boolean answers) {
-        time.heard(
+        time.recordOutcome(
                 id,
                 List.of(QuorumCluster.endpoint(Math.abs(id))),
                 answers

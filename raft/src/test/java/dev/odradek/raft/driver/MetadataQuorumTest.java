@@ -189,7 +189,7 @@ class MetadataQuorumTest {
                 store.snapshotFiles().create(late, 0, 0, "1", (short) 1, TestQuorum.soleVoter())) {
             writer.finish();
         }
-        store.replaceLogBy(newer);
+        store.replaceLogWith(newer);
 
         store.onSnapshotWritten(late);
 

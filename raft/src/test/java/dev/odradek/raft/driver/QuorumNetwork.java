@@ -159,7 +159,7 @@ final class QuorumNetwork {
                                     open.remove(exchange);
                                 } else {
                                     exchange.end(
-                                            new QuorumPeers.Outcome.Answered(
+                                            new QuorumPeers.Outcome.Responded(
                                                     api.readResponse(
                                                             new MessageReader(bytes), version)));
                                 }

@@ -285,7 +285,7 @@ class ReconfigurationTest {
     }
 
     private static ErrorCode upgrade(QuorumCluster cluster, int version, boolean validateOnly) {
-        var answers = new ArrayList<KraftUpgrade>();
+        var answers = new ArrayList<KraftUpgradeResult>();
         MetadataQuorum leader = cluster.awaitLeader(1_000).quorum();
         leader.requests()
                 .upgradeKraftVersion(

@@ -87,7 +87,7 @@ final class TestQuorum {
                     }
 
                     @Override
-                    public void later(long delayMs, Runnable task) {}
+                    public void schedule(long delayMs, Runnable task) {}
                 };
         var environment =
                 new LogEnvironment(

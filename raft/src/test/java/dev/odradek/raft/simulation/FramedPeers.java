@@ -96,13 +96,13 @@ final class FramedPeers implements QuorumPeers {
                 var reader = new MessageReader(frame);
                 ResponseFrames.readHeader(reader, asked.api, asked.version);
                 asked.onDone.accept(
-                        new Outcome.Answered(asked.api.readResponse(reader, asked.version)));
+                        new Outcome.Responded(asked.api.readResponse(reader, asked.version)));
             }
         }
 
         @Override
-        public void onClosed(Ending ending) {
-            end(ending == Ending.REFUSED);
+        public void onClosed(DisconnectCause ending) {
+            end(ending == DisconnectCause.REFUSED);
         }
 
         private void end(boolean refused) {

@@ -46,8 +46,8 @@ final class PlantedQuorumBugs {
                                     "KAFKA-10101: fetched records count before they are durable")
                             .plantedBy(
                                     replaceCall(
-                                            "raft.core.Following",
-                                            "onFetchAnswered",
+                                            "raft.core.FollowerFetcher",
+                                            "onFetchResponse",
                                             "add",
                                             "raft.core.PlantedCore#addAllButFlush"))
                             .foundBy(nameOf(LeaderCompleteness.class), 3, LONG),
@@ -72,9 +72,9 @@ final class PlantedQuorumBugs {
                                     "KIP-279: a truncation trusts the leader's end offset of an unknown epoch")
                             .plantedBy(
                                     replaceCall(
-                                            "raft.core.Following",
-                                            "onFetchAnswered",
-                                            "agreement",
+                                            "raft.core.FollowerFetcher",
+                                            "onFetchResponse",
+                                            "truncationOffset",
                                             "raft.core.PlantedCore#leadersEnd"))
                             .foundBy(QuorumWorld.PROGRESS, 23, SEARCH)
                             .missedByUnitTests(),
@@ -96,8 +96,8 @@ final class PlantedQuorumBugs {
                                     "KIP-101: a diverged voter truncates to its high watermark")
                             .plantedBy(
                                     replaceCall(
-                                            "raft.core.Following",
-                                            "onFetchAnswered",
+                                            "raft.core.FollowerFetcher",
+                                            "onFetchResponse",
                                             "truncate",
                                             "raft.core.PlantedCore#truncateToHighWatermark"))
                             .foundBy(nameOf(LeaderCompleteness.class), 23, SEARCH),
@@ -106,13 +106,13 @@ final class PlantedQuorumBugs {
                                     "KAFKA-14704: a voter takes the leader's high watermark before it has truncated")
                             .plantedBy(
                                     replaceCall(
-                                            "raft.core.Following",
-                                            "onFetchAnswered",
+                                            "raft.core.FollowerFetcher",
+                                            "onFetchResponse",
                                             "diverging",
                                             "raft.core.PlantedCore#divergingWithHighWatermark"),
                                     replaceCall(
-                                            "raft.core.Following",
-                                            "onFetchAnswered",
+                                            "raft.core.FollowerFetcher",
+                                            "onFetchResponse",
                                             "truncate",
                                             "raft.core.PlantedCore#commitThenTruncate"))
                             .foundBy(nameOf(NoTruncationBelowHighWatermark.class), 1, BUILD)
@@ -182,12 +182,14 @@ final class PlantedQuorumBugs {
                                     replaceCall(
                                             "raft.core.RaftCore",
                                             "onRequestFailed",
-                                            "answered",
+                                            "onResponse",
                                             "raft.core.PlantedCore#neverAskedAgain"))
                             .foundBy(QuorumWorld.PROGRESS, 4, LONG),
                     bug(25, "TRUNCATED_BATCHES_REMEMBERED")
                             .describedAs("Redpanda #29849: cached batches outlive a truncation")
-                            .plantedBy(dropCall("raft.driver.QuorumLoop", "changeLeader", "forget"))
+                            .plantedBy(
+                                    dropCall(
+                                            "raft.driver.QuorumLoop", "changeLeader", "clearCache"))
                             .foundBy(Ledger.COMMITTED_PREFIX, 1, LONG)
                             .missedByUnitTests(),
                     bug(17, "QUORUM_DIRECTORY_NAME_NOT_SYNCED")
@@ -212,7 +214,7 @@ final class PlantedQuorumBugs {
                                     dropCall(
                                             "raft.store.MetadataStore",
                                             "open",
-                                            "giveWayToLatestSnapshot"))
+                                            "maybeTruncateToLatestSnapshot"))
                             .foundBy(nameOf(NoTruncationBelowHighWatermark.class), 59, LONG)
                             .missedByUnitTests(),
                     bug(11, "EPOCHS_OUTLIVE_A_FULL_TRUNCATION")
@@ -224,7 +226,7 @@ final class PlantedQuorumBugs {
                     bug(18, "METADATA_TRUNCATION_KEEPS_THE_RECOVERY_POINT")
                             .describedAs(
                                     "Redpanda #9711: records written after a truncation count as flushed")
-                            .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "atMost"))
+                            .plantedBy(dropCall("log.LogTrimmer", "truncateTo", "truncateTo"))
                             .foundBy(nameOf(LeaderCompleteness.class), 132, SEARCH)
                             .missedByUnitTests());
 

@@ -145,7 +145,7 @@ final class Replica {
                             }
 
                             @Override
-                            public void later(long delayMs, Runnable task) {}
+                            public void schedule(long delayMs, Runnable task) {}
                         },
                         random.split(),
                         ProducerSettings.defaults());
@@ -195,7 +195,7 @@ final class Replica {
                 }
 
                 @Override
-                public void onClosed(Ending ending) {}
+                public void onClosed(DisconnectCause ending) {}
             };
         }
 

@@ -42,12 +42,12 @@ public final class EmbeddedHost implements BrokerHost {
     private static final BugLog bugs = new BugLog(log);
 
     /// A queue that stays busy for longer has hit a bug. Its due timers still run later.
-    private static final long ROUSE_MS_MAX = 10_000;
+    private static final long WAKE_TIMEOUT_MS = 10_000;
 
-    private final MovedClock clock = new MovedClock();
+    private final OffsetClock clock = new OffsetClock();
     private final SecureRandom random = new SecureRandom();
     private final String clusterId = new Uuid(random.nextLong(), random.nextLong()).toString();
-    private final List<RousedTasks> tasks = new CopyOnWriteArrayList<>();
+    private final List<WakeableTasks> tasks = new CopyOnWriteArrayList<>();
 
     @Override
     public HostedNode open(Map<String, String> properties) throws IOException {
@@ -58,10 +58,10 @@ public final class EmbeddedHost implements BrokerHost {
                 var quiet =
                         new PrintStream(
                                 OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-                new StorageFormat(disk, clock, quiet).begin(config, clusterId);
+                new StorageFormat(disk, clock, quiet).formatNewCluster(config, clusterId);
             }
-            config.startWarnings().forEach(log::warn);
-            var ownTasks = new RousedTasks(new ThreadTasks(clock, EmbeddedHost::onBug));
+            config.startupWarnings().forEach(log::warn);
+            var ownTasks = new WakeableTasks(new ThreadTasks(clock, EmbeddedHost::onBug));
             var node =
                     EmbeddedNode.open(
                             config,
@@ -78,9 +78,9 @@ public final class EmbeddedHost implements BrokerHost {
         } catch (StorageException e) {
             throw new IOException(e.line(), e);
         } catch (BindFailedException e) {
-            var taken = new BindException(e.getMessage());
-            taken.initCause(e);
-            throw taken;
+            var bindFailure = new BindException(e.getMessage());
+            bindFailure.initCause(e);
+            throw bindFailure;
         }
     }
 
@@ -101,15 +101,17 @@ public final class EmbeddedHost implements BrokerHost {
     }
 
     private static void onStorageLost(Throwable failure) {
-        log.error("The test broker's storage failed, and it can no longer serve clients: {}", failure.getMessage());
+        log.error(
+                "The test broker's storage failed, and it can no longer serve clients: {}",
+                failure.getMessage());
     }
 
     @Override
     public void advance(Duration duration) {
         clock.advance(duration);
         CompletableFuture.allOf(
-                        tasks.stream().map(RousedTasks::rouse).toArray(CompletableFuture[]::new))
-                .completeOnTimeout(null, ROUSE_MS_MAX, TimeUnit.MILLISECONDS)
+                        tasks.stream().map(WakeableTasks::wake).toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, WAKE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .join();
     }
 }

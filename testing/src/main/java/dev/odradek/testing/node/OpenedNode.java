@@ -53,14 +53,20 @@ final class OpenedNode implements HostedNode {
             ErrorCode error = ErrorCode.of(result.errorCode());
             if (error != ErrorCode.NONE) {
                 throw new IllegalArgumentException(
-                        "Failed to create topic " + name + ": " + error + (result.errorMessage() == null ? "" : ", " + result.errorMessage()));
+                        "Failed to create topic "
+                                + name
+                                + ": "
+                                + error
+                                + (result.errorMessage() == null
+                                        ? ""
+                                        : ", " + result.errorMessage()));
             }
         }
     }
 
     @Override
     public CompletableFuture<Void> knows(String topic) {
-        return node.shows(image -> image.topics().topic(topic) != null);
+        return node.awaitImage(image -> image.topics().topic(topic) != null);
     }
 
     @Override
@@ -71,7 +77,7 @@ final class OpenedNode implements HostedNode {
 
     @Override
     public CompletableFuture<Void> leave() {
-        return node.leave();
+        return node.controlledShutdown();
     }
 
     @Override

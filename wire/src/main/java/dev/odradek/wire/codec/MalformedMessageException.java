@@ -7,9 +7,9 @@ public final class MalformedMessageException extends RuntimeException {
     private final long position;
 
     /// @param position the offset of the invalid bytes from the reader's start
-    /// @param what a description of the problem
-    public MalformedMessageException(long position, String what) {
-        super(what + ", at byte " + position);
+    /// @param problem a description of the problem
+    public MalformedMessageException(long position, String problem) {
+        super(problem + ", at byte " + position);
         this.position = position;
     }
 

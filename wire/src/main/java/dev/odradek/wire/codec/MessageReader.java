@@ -138,7 +138,7 @@ public final class MessageReader {
     /// Reads a string. Invalid UTF-8 is replaced with U+FFFD.
     public String readString(boolean flexible) {
         String value = readNullableString(flexible);
-        return value == null ? nullRefused("string") : value;
+        return value == null ? rejectNull("string") : value;
     }
 
     /// Reads a string or null.
@@ -149,7 +149,7 @@ public final class MessageReader {
             return null;
         }
         if (length < 0 || length > STRING_BYTES_MAX || length > remaining()) {
-            throw lie(at, "string", length);
+            throw invalidLength(at, "string", length);
         }
         if (length == 0) {
             return "";
@@ -161,7 +161,7 @@ public final class MessageReader {
     /// Reads a copy of the field's bytes.
     public byte[] readBytes(boolean flexible) {
         byte[] value = readNullableBytes(flexible);
-        return value == null ? nullRefused("bytes") : value;
+        return value == null ? rejectNull("bytes") : value;
     }
 
     /// Reads a copy of the field's bytes, or null.
@@ -173,7 +173,7 @@ public final class MessageReader {
     /// Reads a records field as a view that is valid only as long as the frame.
     public RecordBytes readRecords(boolean flexible) {
         RecordBytes value = readNullableRecords(flexible);
-        return value == null ? nullRefused("records") : value;
+        return value == null ? rejectNull("records") : value;
     }
 
     /// Like [#readRecords], but may return null.
@@ -204,7 +204,7 @@ public final class MessageReader {
     ///   charged when its own fields are read
     public int readListLength(boolean flexible, int elementBytesMin, int elementObjectBytes) {
         int length = readNullableListLength(flexible, elementBytesMin, elementObjectBytes);
-        return length == -1 ? nullRefused("list") : length;
+        return length == -1 ? rejectNull("list") : length;
     }
 
     /// Reads the length of a list, -1 for null. Parameters as for [#readListLength].
@@ -216,7 +216,7 @@ public final class MessageReader {
             return -1;
         }
         if (length < 0 || length > remaining() / elementBytesMin) {
-            throw lie(at, "list", length);
+            throw invalidLength(at, "list", length);
         }
         if (length > LIST_LENGTH_MAX) {
             throw new MalformedMessageException(
@@ -229,7 +229,7 @@ public final class MessageReader {
     /// Reads a list of int8.
     public List<Byte> readByteList(boolean flexible) {
         List<Byte> list = readNullableByteList(flexible);
-        return list == null ? nullRefused("list") : list;
+        return list == null ? rejectNull("list") : list;
     }
 
     /// Reads a list of int8, or null.
@@ -248,7 +248,7 @@ public final class MessageReader {
     /// Reads a list of int16.
     public List<Short> readShortList(boolean flexible) {
         List<Short> list = readNullableShortList(flexible);
-        return list == null ? nullRefused("list") : list;
+        return list == null ? rejectNull("list") : list;
     }
 
     /// Reads a list of int16, or null.
@@ -267,7 +267,7 @@ public final class MessageReader {
     /// Reads a list of int32.
     public List<Integer> readIntList(boolean flexible) {
         List<Integer> list = readNullableIntList(flexible);
-        return list == null ? nullRefused("list") : list;
+        return list == null ? rejectNull("list") : list;
     }
 
     /// Reads a list of int32, or null.
@@ -286,7 +286,7 @@ public final class MessageReader {
     /// Reads a list of int64.
     public List<Long> readLongList(boolean flexible) {
         List<Long> list = readNullableLongList(flexible);
-        return list == null ? nullRefused("list") : list;
+        return list == null ? rejectNull("list") : list;
     }
 
     /// Reads a list of int64, or null.
@@ -305,7 +305,7 @@ public final class MessageReader {
     /// Reads a list of strings.
     public List<String> readStringList(boolean flexible) {
         List<String> list = readNullableStringList(flexible);
-        return list == null ? nullRefused("list") : list;
+        return list == null ? rejectNull("list") : list;
     }
 
     /// Reads a list of strings, or null.
@@ -324,7 +324,7 @@ public final class MessageReader {
     /// Reads a list of uuids.
     public List<Uuid> readUuidList(boolean flexible) {
         List<Uuid> list = readNullableUuidList(flexible);
-        return list == null ? nullRefused("list") : list;
+        return list == null ? rejectNull("list") : list;
     }
 
     /// Reads a list of uuids, or null.
@@ -345,7 +345,7 @@ public final class MessageReader {
         int at = position();
         int count = readUnsignedVarint();
         if (count < 0 || count > remaining() / 2) {
-            throw lie(at, "tag section", count);
+            throw invalidLength(at, "tag section", count);
         }
         return count;
     }
@@ -368,7 +368,7 @@ public final class MessageReader {
         int at = position();
         int size = readUnsignedVarint();
         if (size < 0 || size > remaining()) {
-            throw lie(at, "tagged field", size);
+            throw invalidLength(at, "tagged field", size);
         }
         return position() + size;
     }
@@ -418,11 +418,11 @@ public final class MessageReader {
         return fields;
     }
 
-    private int readLength(boolean flexible, String what) {
+    private int readLength(boolean flexible, String type) {
         int at = position();
         int length = flexible ? readCompactLength() : readInt();
         if (length < -1 || length > remaining()) {
-            throw lie(at, what, length);
+            throw invalidLength(at, type, length);
         }
         return length;
     }
@@ -473,10 +473,10 @@ public final class MessageReader {
         }
     }
 
-    private MalformedMessageException lie(int at, String what, int length) {
+    private MalformedMessageException invalidLength(int at, String type, int length) {
         return new MalformedMessageException(
                 at,
-                what
+                type
                         + " has invalid length "
                         + length
                         + " with "
@@ -484,7 +484,7 @@ public final class MessageReader {
                         + " bytes remaining");
     }
 
-    private <T> T nullRefused(String what) {
-        throw new MalformedMessageException(position(), "non-nullable " + what + " is null");
+    private <T> T rejectNull(String type) {
+        throw new MalformedMessageException(position(), "non-nullable " + type + " is null");
     }
 }

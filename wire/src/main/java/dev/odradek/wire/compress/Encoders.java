@@ -50,8 +50,8 @@ final class Encoders {
         target.writeLong(SnappyDecoder.MAGIC);
         target.writeInt(SnappyDecoder.VERSION);
         target.writeInt(SnappyDecoder.VERSION);
-        byte[] block = ScratchArrays.take(SNAPPY_BLOCK_BYTES);
-        byte[] compressed = ScratchArrays.take(Snappy.maxCompressedLength(SNAPPY_BLOCK_BYTES));
+        byte[] block = ScratchArrays.acquire(SNAPPY_BLOCK_BYTES);
+        byte[] compressed = ScratchArrays.acquire(Snappy.maxCompressedLength(SNAPPY_BLOCK_BYTES));
         for (int next = at, until = at + lengthBytes; next < until; next += SNAPPY_BLOCK_BYTES) {
             int count = Math.min(SNAPPY_BLOCK_BYTES, until - next);
             source.getBytes(next, block, 0, count);
@@ -59,8 +59,8 @@ final class Encoders {
             target.writeInt(size);
             target.writeBytes(compressed, 0, size);
         }
-        ScratchArrays.giveBack(block);
-        ScratchArrays.giveBack(compressed);
+        ScratchArrays.release(block);
+        ScratchArrays.release(compressed);
     }
 
     private static int snappyBlock(byte[] block, int count, byte[] compressed) {
@@ -85,9 +85,9 @@ final class Encoders {
                 level == Compression.LZ4.levelDefault()
                         ? factory.fastCompressor()
                         : factory.highCompressor(level);
-        byte[] block = ScratchArrays.take(Lz4Frame.BLOCK_BYTES);
+        byte[] block = ScratchArrays.acquire(Lz4Frame.BLOCK_BYTES);
         byte[] compressed =
-                ScratchArrays.take(compressor.maxCompressedLength(Lz4Frame.BLOCK_BYTES));
+                ScratchArrays.acquire(compressor.maxCompressedLength(Lz4Frame.BLOCK_BYTES));
         for (int next = at, until = at + lengthBytes; next < until; next += Lz4Frame.BLOCK_BYTES) {
             int count = Math.min(Lz4Frame.BLOCK_BYTES, until - next);
             source.getBytes(next, block, 0, count);
@@ -101,8 +101,8 @@ final class Encoders {
             }
         }
         target.writeIntLE(0);
-        ScratchArrays.giveBack(block);
-        ScratchArrays.giveBack(compressed);
+        ScratchArrays.release(block);
+        ScratchArrays.release(compressed);
     }
 
     static void zstd(int level, ByteBuf source, int at, int lengthBytes, ByteBuf target) {
@@ -122,7 +122,7 @@ final class Encoders {
     private static void zstdDirect(
             int level, ByteBuf source, int at, int lengthBytes, ByteBuf target) {
         int room = Math.toIntExact(Zstd.compressBound(lengthBytes));
-        ZstdCompressCtx context = ZstdContexts.takeCompress();
+        ZstdCompressCtx context = ZstdContexts.acquireCompress();
         ByteBuf compressed = target.alloc().directBuffer(room);
         try {
             context.setLevel(level);
@@ -132,7 +132,7 @@ final class Encoders {
             target.writeBytes(compressed, 0, size);
         } finally {
             compressed.release();
-            ZstdContexts.giveBack(context, lengthBytes);
+            ZstdContexts.release(context, lengthBytes);
         }
     }
 }

@@ -146,8 +146,8 @@ final class Lz4Decoder implements Decoder {
 
     @Override
     public void close() {
-        ScratchArrays.giveBack(compressed);
-        ScratchArrays.giveBack(block);
+        ScratchArrays.release(compressed);
+        ScratchArrays.release(block);
         compressed = NONE;
         block = NONE;
         current = NONE;

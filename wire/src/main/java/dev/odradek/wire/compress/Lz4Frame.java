@@ -26,7 +26,7 @@ final class Lz4Frame {
     static final int BLOCKS_OF_64_KIB = 0x40;
     static final int BLOCK_BYTES = 64 * 1024;
 
-    private static final int REFUSED_FLAGS = 0x03;
+    private static final int UNSUPPORTED_FLAGS = 0x03;
     private static final int CONTENT_CHECKSUM_BIT = 0x04;
     private static final int CONTENT_SIZE_BIT = 0x08;
     private static final int BLOCK_CHECKSUM_BIT = 0x10;
@@ -35,7 +35,7 @@ final class Lz4Frame {
     private Lz4Frame() {}
 
     static void check(int flg, int bd) throws IOException {
-        if ((flg & REFUSED_FLAGS) != 0
+        if ((flg & UNSUPPORTED_FLAGS) != 0
                 || (flg & VERSION_AND_INDEPENDENCE) != VERSION_1_INDEPENDENT) {
             throw new IOException("unsupported frame flags 0x" + Integer.toHexString(flg));
         }

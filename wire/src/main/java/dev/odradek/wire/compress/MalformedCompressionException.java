@@ -6,15 +6,15 @@ public final class MalformedCompressionException extends RuntimeException {
     private final long position;
 
     /// @param position the number of compressed bytes that the codec had consumed
-    public MalformedCompressionException(Compression compression, long position, String what) {
-        super(compression.configName() + " at byte " + position + ": " + what);
+    public MalformedCompressionException(Compression compression, long position, String problem) {
+        super(compression.configName() + " at byte " + position + ": " + problem);
         this.compression = compression;
         this.position = position;
     }
 
     MalformedCompressionException(
-            Compression compression, long position, String what, Throwable cause) {
-        this(compression, position, what);
+            Compression compression, long position, String problem, Throwable cause) {
+        this(compression, position, problem);
         initCause(cause);
     }
 

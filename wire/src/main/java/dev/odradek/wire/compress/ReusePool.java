@@ -28,9 +28,9 @@ final class ReusePool<T> {
         int first = firstSlot();
         for (int i = 0; i < capacity; i++) {
             int index = (first + i) % capacity * STRIDE;
-            T kept = slots.get(index);
-            if (kept != null && slots.compareAndSet(index, kept, null)) {
-                return kept;
+            T pooled = slots.get(index);
+            if (pooled != null && slots.compareAndSet(index, pooled, null)) {
+                return pooled;
             }
         }
         return null;

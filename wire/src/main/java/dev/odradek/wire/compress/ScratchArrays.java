@@ -4,25 +4,25 @@ package dev.odradek.wire.compress;
 /// of an acquired array is undefined. Threads: any; an array belongs to one caller at a time.
 final class ScratchArrays {
     /// Fits a 64 KiB block, even one that lz4 or snappy has expanded instead of shrinking.
-    static final int USUAL_BYTES = 80 * 1024;
+    static final int POOLED_BYTES = 80 * 1024;
 
-    private static final ReusePool<byte[]> KEPT = new ReusePool<>(4);
+    private static final ReusePool<byte[]> POOL = new ReusePool<>(4);
 
     private ScratchArrays() {}
 
-    static byte[] take(int sizeBytes) {
-        if (sizeBytes > USUAL_BYTES) {
+    static byte[] acquire(int sizeBytes) {
+        if (sizeBytes > POOLED_BYTES) {
             return new byte[sizeBytes];
         }
-        byte[] kept = KEPT.poll();
-        return kept == null ? new byte[USUAL_BYTES] : kept;
+        byte[] pooled = POOL.poll();
+        return pooled == null ? new byte[POOLED_BYTES] : pooled;
     }
 
     /// Returns an array to the pool. It is dropped if it has a non-standard size or the pool is
     /// full.
-    static void giveBack(byte[] array) {
-        if (array.length == USUAL_BYTES) {
-            boolean _ = KEPT.offer(array);
+    static void release(byte[] array) {
+        if (array.length == POOLED_BYTES) {
+            boolean _ = POOL.offer(array);
         }
     }
 
@@ -31,7 +31,7 @@ final class ScratchArrays {
         if (array.length >= sizeBytes) {
             return array;
         }
-        giveBack(array);
-        return take(sizeBytes);
+        release(array);
+        return acquire(sizeBytes);
     }
 }

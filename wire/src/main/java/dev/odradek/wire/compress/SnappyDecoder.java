@@ -132,8 +132,8 @@ final class SnappyDecoder implements Decoder {
 
     @Override
     public void close() {
-        ScratchArrays.giveBack(compressed);
-        ScratchArrays.giveBack(block);
+        ScratchArrays.release(compressed);
+        ScratchArrays.release(block);
         compressed = NONE;
         block = NONE;
         blockNext = 0;

@@ -6,25 +6,26 @@ import com.github.luben.zstd.ZstdDecompressCtx;
 /// A small pool of native zstd contexts, because creating one costs more than compressing a small
 /// batch. Threads: any; a context belongs to one caller at a time.
 final class ZstdContexts {
-    private static final int KEPT_PER_PROCESSOR = 2;
+    private static final int POOLED_PER_PROCESSOR = 2;
 
     // A context retains its window's memory, so one that has processed more than this is not
     // pooled.
-    private static final long KEPT_OUTPUT_BYTES_MAX = 1024 * 1024;
+    private static final long POOLED_OUTPUT_BYTES_MAX = 1024 * 1024;
 
     private static final ReusePool<ZstdDecompressCtx> DECOMPRESS =
-            new ReusePool<>(KEPT_PER_PROCESSOR);
-    private static final ReusePool<ZstdCompressCtx> COMPRESS = new ReusePool<>(KEPT_PER_PROCESSOR);
+            new ReusePool<>(POOLED_PER_PROCESSOR);
+    private static final ReusePool<ZstdCompressCtx> COMPRESS =
+            new ReusePool<>(POOLED_PER_PROCESSOR);
 
     private ZstdContexts() {}
 
-    static ZstdDecompressCtx takeDecompress() {
+    static ZstdDecompressCtx acquireDecompress() {
         ZstdDecompressCtx context = DECOMPRESS.poll();
         return context == null ? new ZstdDecompressCtx() : context;
     }
 
-    static void giveBack(ZstdDecompressCtx context, long outputBytes) {
-        if (outputBytes > KEPT_OUTPUT_BYTES_MAX) {
+    static void release(ZstdDecompressCtx context, long outputBytes) {
+        if (outputBytes > POOLED_OUTPUT_BYTES_MAX) {
             context.close();
             return;
         }
@@ -34,13 +35,13 @@ final class ZstdContexts {
         }
     }
 
-    static ZstdCompressCtx takeCompress() {
+    static ZstdCompressCtx acquireCompress() {
         ZstdCompressCtx context = COMPRESS.poll();
         return context == null ? new ZstdCompressCtx() : context;
     }
 
-    static void giveBack(ZstdCompressCtx context, long inputBytes) {
-        if (inputBytes > KEPT_OUTPUT_BYTES_MAX) {
+    static void release(ZstdCompressCtx context, long inputBytes) {
+        if (inputBytes > POOLED_OUTPUT_BYTES_MAX) {
             context.close();
             return;
         }

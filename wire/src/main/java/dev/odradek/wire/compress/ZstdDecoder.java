@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// Decodes one or more concatenated zstd frames.
 final class ZstdDecoder implements Decoder {
     private final ByteBuffer source;
-    private @Nullable ZstdDecompressCtx context = ZstdContexts.takeDecompress();
+    private @Nullable ZstdDecompressCtx context = ZstdContexts.acquireDecompress();
     private long outputBytes;
     private boolean frameEnded = true;
 
@@ -50,7 +50,7 @@ final class ZstdDecoder implements Decoder {
         ZstdDecompressCtx open = context;
         if (open != null) {
             context = null;
-            ZstdContexts.giveBack(open, outputBytes);
+            ZstdContexts.release(open, outputBytes);
         }
     }
 }

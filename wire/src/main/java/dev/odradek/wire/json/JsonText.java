@@ -152,7 +152,7 @@ public final class JsonText {
     }
 
     /// Whether the character could control a terminal or be mistaken for a line break.
-    private static boolean isUnseen(char each) {
+    private static boolean isControlOrLineBreak(char each) {
         return (each >= 0x7F && each < 0xA0) || each == 0x2028 || each == 0x2029;
     }
 
@@ -163,7 +163,7 @@ public final class JsonText {
             int escape = ESCAPED.indexOf(each);
             if (escape >= 0) {
                 text.append('\\').append(ESCAPES.charAt(escape));
-            } else if (each < FIRST_PLAIN || isUnseen(each)) {
+            } else if (each < FIRST_PLAIN || isControlOrLineBreak(each)) {
                 text.append("\\u").append(HEX.toHexDigits(each));
             } else {
                 text.append(each);

@@ -25,7 +25,7 @@ public final class BatchScanner {
         /// The last batch ended exactly at the end of the bytes.
         COMPLETE,
         /// The bytes end within a batch, as after a size-limited fetch or a crash.
-        CUT_OFF,
+        TRUNCATED,
         /// A batch has an unknown magic or an invalid length, so the bytes from [#position()] on
         /// are not batches.
         MALFORMED
@@ -62,7 +62,7 @@ public final class BatchScanner {
         }
         int available = until - next;
         if (available < ANY_MAGIC_BYTES) {
-            end = available == 0 ? End.COMPLETE : End.CUT_OFF;
+            end = available == 0 ? End.COMPLETE : End.TRUNCATED;
             return false;
         }
         int sizeBytesMin = BatchLayout.sizeBytesMin(buffer.getByte(next + MAGIC_AT));
@@ -72,7 +72,7 @@ public final class BatchScanner {
             return false;
         }
         if (length > available - PREFIX_BYTES) {
-            end = End.CUT_OFF;
+            end = End.TRUNCATED;
             return false;
         }
         view.set(buffer, next);

@@ -54,7 +54,7 @@ public final class BatchValidator {
     // Results of the most recent pass over the records.
     private long maxTimestamp;
     private int maxTimestampOffsetDelta;
-    private boolean timestampRefused;
+    private boolean hasInvalidTimestamp;
     private List<RecordError> recordErrors = List.of();
 
     /// @param allocator allocates the buffers for batches that must be recompressed
@@ -66,12 +66,12 @@ public final class BatchValidator {
     /// validation. False if the bytes are not a batch.
     ///
     /// @param records the records as readable bytes; may be null
-    public static boolean saysTransactional(@Nullable ByteBuf records) {
+    public static boolean hasTransactionalFlag(@Nullable ByteBuf records) {
         return hasAttribute(records, BatchLayout.TRANSACTIONAL_BIT);
     }
 
-    /// Like [#saysTransactional], for compression.
-    public static boolean saysCompressed(@Nullable ByteBuf records) {
+    /// Like [#hasTransactionalFlag], for compression.
+    public static boolean hasCompressionFlag(@Nullable ByteBuf records) {
         return hasAttribute(records, BatchLayout.COMPRESSION_MASK);
     }
 
@@ -98,12 +98,12 @@ public final class BatchValidator {
             if (records == null || !records.isReadable()) {
                 return invalid("the request contains no record batch");
             }
-            Rejected refusal = checkFrame(records);
-            if (refusal == null) {
+            Rejected rejection = checkFrame(records);
+            if (rejection == null) {
                 batch.set(records, records.readerIndex());
-                refusal = checkHeader(rules);
+                rejection = checkHeader(rules);
             }
-            return refusal != null ? refusal : checkRecords(records, rules, nowMs);
+            return rejection != null ? rejection : checkRecords(records, rules, nowMs);
         } catch (MalformedBatchException | MalformedCompressionException e) {
             return invalid("the records are malformed: " + e.getMessage());
         } catch (OversizedRecordException e) {
@@ -184,17 +184,17 @@ public final class BatchValidator {
         int count = batch.recordCount();
         int lastOffsetDelta = batch.lastOffsetDelta();
         if (lastOffsetDelta < 0 || count <= 0 || count - 1 != lastOffsetDelta) {
-            return misnumbered(
+            return invalidOffsetOrSequence(
                     "record count "
                             + count
                             + " does not match last offset delta "
                             + lastOffsetDelta);
         }
         if (batch.isControl()) {
-            return misnumbered("clients may not write control batches");
+            return invalidOffsetOrSequence("clients may not write control batches");
         }
         if (batch.hasProducerId() && batch.baseSequence() < 0) {
-            return misnumbered(
+            return invalidOffsetOrSequence(
                     "the batch from producer " + batch.producerId() + " has no sequence number");
         }
         if (batch.hasProducerId() && batch.producerEpoch() <= NO_PRODUCER_EPOCH) {
@@ -218,7 +218,7 @@ public final class BatchValidator {
         Codec target = rules.targetCodec();
         boolean rebuilds = target != null && target.compression() != batch.compression();
         if (rebuilds || needsRecords(rules)) {
-            walk(rules, nowMs);
+            scanRecords(rules, nowMs);
             if (!recordErrors.isEmpty()) {
                 return recordsRejected();
             }
@@ -241,7 +241,7 @@ public final class BatchValidator {
         if (target != null && rebuilds) {
             return rebuild(target, rules, logAppendTime, nowMs);
         }
-        mendHeader(logAppendTime);
+        fixHeader(logAppendTime);
         return accepted(records, false, batch.sizeBytes());
     }
 
@@ -255,7 +255,7 @@ public final class BatchValidator {
                 || (batch.isCompressed() && rules.recordBytesMax() < RecordCursor.RECORD_BYTES_MAX);
     }
 
-    private void mendHeader(boolean logAppendTime) {
+    private void fixHeader(boolean logAppendTime) {
         int attributes = batch.attributes() & ~(LOG_APPEND_TIME_BIT | DELETE_HORIZON_BIT);
         if (logAppendTime) {
             attributes |= LOG_APPEND_TIME_BIT;
@@ -263,14 +263,14 @@ public final class BatchValidator {
         if (attributes != batch.attributes() || maxTimestamp != batch.maxTimestamp()) {
             batch.attributes(attributes);
             batch.maxTimestamp(maxTimestamp);
-            batch.renewCrc();
+            batch.updateCrc();
         }
     }
 
-    private void walk(ValidationRules rules, long nowMs) {
+    private void scanRecords(ValidationRules rules, long nowMs) {
         maxTimestamp = NO_TIMESTAMP;
         maxTimestampOffsetDelta = 0;
-        timestampRefused = false;
+        hasInvalidTimestamp = false;
         recordErrors = List.of();
         boolean createTime = rules.timestampType() == TimestampType.CREATE_TIME;
         long baseTimestamp = batch.baseTimestamp();
@@ -281,17 +281,17 @@ public final class BatchValidator {
                         cursor.position(),
                         "record " + index + " has unexpected offset delta " + cursor.offsetDelta());
             }
-            if (cursor.hasOddNulls()) {
+            if (cursor.hasInvalidNullSize()) {
                 throw new MalformedBatchException(
                         cursor.position(),
                         "record " + index + " encodes a null with a size below -1");
             }
             long timestamp = baseTimestamp + cursor.timestampDelta();
             if (rules.compacted() && !cursor.hasKey()) {
-                refuse(index, "a record for a compacted topic must have a key");
+                addRecordError(index, "a record for a compacted topic must have a key");
             } else if (createTime && isOutOfBounds(timestamp, rules, nowMs)) {
-                timestampRefused = true;
-                refuse(index, "timestamp " + timestamp + " is out of range");
+                hasInvalidTimestamp = true;
+                addRecordError(index, "timestamp " + timestamp + " is out of range");
             }
             if (timestamp > maxTimestamp) {
                 maxTimestamp = timestamp;
@@ -309,7 +309,7 @@ public final class BatchValidator {
         return ageMs > rules.timestampBeforeMaxMs() || -ageMs > rules.timestampAfterMaxMs();
     }
 
-    private void refuse(int index, String message) {
+    private void addRecordError(int index, String message) {
         if (recordErrors.isEmpty()) {
             recordErrors = new ArrayList<>();
         }
@@ -321,7 +321,7 @@ public final class BatchValidator {
     private Rejected recordsRejected() {
         List<RecordError> errors = recordErrors;
         recordErrors = List.of();
-        return timestampRefused
+        return hasInvalidTimestamp
                 ? new Rejected(
                         ErrorCode.INVALID_TIMESTAMP,
                         "one or more records have a timestamp that is out of range",
@@ -386,7 +386,7 @@ public final class BatchValidator {
         return rejected(ErrorCode.INVALID_RECORD, message);
     }
 
-    private static Rejected misnumbered(String message) {
+    private static Rejected invalidOffsetOrSequence(String message) {
         return new Rejected(
                 ErrorCode.INVALID_RECORD, message, List.of(), Fault.WRONG_OFFSET_OR_SEQUENCE);
     }

@@ -6,8 +6,8 @@ public final class MalformedBatchException extends RuntimeException {
 
     /// @param position the offset of the invalid byte: from the start of the buffer for a header,
     ///   or from the start of the decompressed records for record data
-    public MalformedBatchException(long position, String what) {
-        super(what + " at byte " + position);
+    public MalformedBatchException(long position, String problem) {
+        super(problem + " at byte " + position);
         this.position = position;
     }
 

@@ -364,9 +364,9 @@ public final class RecordBatchBuilder implements AutoCloseable {
         }
     }
 
-    private void checkNoRecords(String what) {
+    private void checkNoRecords(String property) {
         if (recordCount > 0) {
-            throw new IllegalStateException(what + " must be set before the first record");
+            throw new IllegalStateException(property + " must be set before the first record");
         }
     }
 }

@@ -299,21 +299,21 @@ public final class RecordBatchView {
     public void logAppendTime(long timestampMs) {
         attributes(attributes() | LOG_APPEND_TIME_BIT);
         maxTimestamp(timestampMs);
-        renewCrc();
+        updateCrc();
     }
 
-    /// Sets all attribute bits in place; the CRC is invalid until [#renewCrc()]. Magic 2 only.
+    /// Sets all attribute bits in place; the CRC is invalid until [#updateCrc()]. Magic 2 only.
     void attributes(int attributes) {
         buffer.setShort(at + ATTRIBUTES_AT, attributes);
     }
 
-    /// Sets the max timestamp in place; the CRC is invalid until [#renewCrc()]. Magic 2 only.
+    /// Sets the max timestamp in place; the CRC is invalid until [#updateCrc()]. Magic 2 only.
     void maxTimestamp(long timestampMs) {
         buffer.setLong(at + MAX_TIMESTAMP_AT, timestampMs);
     }
 
     /// Recomputes and stores the CRC. Magic 2 only.
-    void renewCrc() {
+    void updateCrc() {
         buffer.setInt(at + CRC_AT, computeCrc());
     }
 

@@ -459,7 +459,7 @@ public final class RecordCursor implements AutoCloseable {
             return false;
         }
         // next() has already validated these sizes.
-        int keptNext = next;
+        int savedNext = next;
         next = nextHeaderAt;
         headerKeySizeBytes = varint();
         headerKeyAt = next;
@@ -468,7 +468,7 @@ public final class RecordCursor implements AutoCloseable {
         headerValueAt = next;
         next += Math.max(0, headerValueSizeBytes);
         nextHeaderAt = next;
-        next = keptNext;
+        next = savedNext;
         headerIndex++;
         return true;
     }
@@ -505,7 +505,7 @@ public final class RecordCursor implements AutoCloseable {
 
     /// Whether the current record encodes a null with a size other than -1, which no correct client
     /// does.
-    boolean hasOddNulls() {
+    boolean hasInvalidNullSize() {
         return lowestSizeBytes < -1;
     }
 

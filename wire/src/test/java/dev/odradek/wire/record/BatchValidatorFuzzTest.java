@@ -142,9 +142,9 @@ class BatchValidatorFuzzTest {
                 batch.getInt(BatchLayout.LENGTH_AT)
                         == batch.writerIndex() - BatchLayout.PREFIX_BYTES;
         if (sizesRight && random.nextInt(10) != 0) {
-            new RecordBatchView().set(batch, 0).renewCrc();
+            new RecordBatchView().set(batch, 0).updateCrc();
             batch.setByte(BatchLayout.MAGIC_AT, 2);
-            new RecordBatchView().set(batch, 0).renewCrc();
+            new RecordBatchView().set(batch, 0).updateCrc();
         }
         return batch;
     }

@@ -496,10 +496,10 @@ class BatchValidatorTest {
 
     @Test
     void transactionalBatchesAreKnownBeforeTheyAreValidated() {
-        assertThat(BatchValidator.saysTransactional(null)).isFalse();
-        assertThat(BatchValidator.saysTransactional(Unpooled.EMPTY_BUFFER)).isFalse();
-        assertThat(BatchValidator.saysTransactional(batch(Compression.NONE))).isFalse();
-        assertThat(BatchValidator.saysTransactional(withAttributes(0x10))).isTrue();
+        assertThat(BatchValidator.hasTransactionalFlag(null)).isFalse();
+        assertThat(BatchValidator.hasTransactionalFlag(Unpooled.EMPTY_BUFFER)).isFalse();
+        assertThat(BatchValidator.hasTransactionalFlag(batch(Compression.NONE))).isFalse();
+        assertThat(BatchValidator.hasTransactionalFlag(withAttributes(0x10))).isTrue();
     }
 
     // Helpers
@@ -565,7 +565,7 @@ class BatchValidatorTest {
     }
 
     private static void renewCrc(ByteBuf batch) {
-        new RecordBatchView().set(batch, 0).renewCrc();
+        new RecordBatchView().set(batch, 0).updateCrc();
     }
 
     /// A valid header around any bytes.

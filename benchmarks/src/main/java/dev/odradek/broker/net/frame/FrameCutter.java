@@ -32,7 +32,7 @@ public final class FrameCutter implements AutoCloseable {
                     }
 
                     @Override
-                    public void onBroken(CloseReason reason, String detail) {
+                    public void onFatalError(CloseReason reason, String detail) {
                         throw new IllegalStateException(detail);
                     }
                 };
@@ -43,7 +43,7 @@ public final class FrameCutter implements AutoCloseable {
                         gate,
                         sink,
                         FRAME_BYTES_MAX,
-                        FrameAssembler.PROVEN_BYTES_MAX);
+                        FrameAssembler.MAX_PREALLOCATED_BYTES);
         channel.config().setAllocator(PooledByteBufAllocator.DEFAULT);
         channel.pipeline().addLast(assembler);
         context = channel.pipeline().context(assembler);
@@ -55,7 +55,7 @@ public final class FrameCutter implements AutoCloseable {
     ///
     /// @param stream its reader index moves behind what was taken
     public void read(ByteBuf stream) {
-        ByteBuf wanting = assembler.wanting();
+        ByteBuf wanting = assembler.partialBuffer();
         ByteBuf into =
                 wanting == null ? context.alloc().directBuffer(FRESH_BYTES) : wanting.retain();
         into.writeBytes(stream, Math.min(into.writableBytes(), stream.readableBytes()));

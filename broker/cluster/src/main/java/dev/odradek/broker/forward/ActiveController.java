@@ -51,24 +51,24 @@ public final class ActiveController implements ControllerChannel {
 
     @Override
     public <Q extends Message, R extends Message> void send(
-            Api<Q, R> api, ControllerContext context, Q request, Consumer<R> reply) {
-        begin(new ControllerRequest.OfBroker<>(api, context, request), reply);
+            Api<Q, R> api, ControllerContext context, Q request, Consumer<R> onResponse) {
+        begin(new ControllerRequest.FromBroker<>(api, context, request), onResponse);
     }
 
     @Override
     public <Q extends Message, R extends Message> void forward(
-            Api<Q, R> api, RequestContext origin, Q request, Consumer<R> reply) {
+            Api<Q, R> api, RequestContext origin, Q request, Consumer<R> onResponse) {
         if (origin.role() == ListenerRole.CONTROLLER) {
-            local.forward(api, origin, request, reply);
+            local.forward(api, origin, request, onResponse);
         } else {
-            begin(new ControllerRequest.OfClient<>(api, origin, request), reply);
+            begin(new ControllerRequest.FromClient<>(api, origin, request), onResponse);
         }
     }
 
     private <Q extends Message, R extends Message> void begin(
-            ControllerRequest<Q, R> request, Consumer<R> reply) {
+            ControllerRequest<Q, R> request, Consumer<R> onResponse) {
         ChannelPurpose purpose = ChannelPurpose.of(request.api().key(), sessionTimeoutMs);
-        new ControllerCall<>(leader, local, channels, queue, clock, purpose, request, reply)
+        new ControllerCall<>(leader, local, channels, queue, clock, purpose, request, onResponse)
                 .begin();
     }
 }

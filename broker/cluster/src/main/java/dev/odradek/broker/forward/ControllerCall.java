@@ -26,15 +26,15 @@ final class ControllerCall<Q extends Message, R extends Message> {
     private static final long NANOS_PER_MS = 1_000_000;
 
     // Bounds of the backoff after a failed attempt.
-    private static final long RETRY_FIRST_MS = 10;
-    private static final long RETRY_LAST_MS = 100;
+    private static final long BACKOFF_MS = 10;
+    private static final long BACKOFF_MS_MAX = 100;
 
     /// How often a pending request checks that its controller is still the leader. A hung process
     /// keeps its connections open.
-    private static final long LOOK_MS = 200;
+    private static final long LEADER_CHECK_MS = 200;
 
     /// The timeout of a single attempt. Source: `controller.socket.timeout.ms` and its default.
-    private static final long ASK_MS_MAX = 30_000;
+    private static final long ATTEMPT_TIMEOUT_MS_MAX = 30_000;
 
     private final LeaderView leader;
     private final ControllerChannel local;
@@ -43,15 +43,14 @@ final class ControllerCall<Q extends Message, R extends Message> {
     private final Clock clock;
     private final ChannelPurpose purpose;
     private final ControllerRequest<Q, R> request;
-    private final Consumer<R> onAnswer;
+    private final Consumer<R> onResponse;
     private final long deadlineNanos;
 
     /// Shared with the local controller, which responds on its own queue.
-    private final AtomicBoolean answered = new AtomicBoolean();
+    private final AtomicBoolean completed = new AtomicBoolean();
 
-    private final ExponentialBackoff backoff =
-            new ExponentialBackoff(RETRY_FIRST_MS, RETRY_LAST_MS);
-    private int tries;
+    private final ExponentialBackoff backoff = new ExponentialBackoff(BACKOFF_MS, BACKOFF_MS_MAX);
+    private int attempts;
 
     ControllerCall(
             LeaderView leader,
@@ -61,7 +60,7 @@ final class ControllerCall<Q extends Message, R extends Message> {
             Clock clock,
             ChannelPurpose purpose,
             ControllerRequest<Q, R> request,
-            Consumer<R> onAnswer) {
+            Consumer<R> onResponse) {
         this.leader = leader;
         this.local = local;
         this.channels = channels;
@@ -69,111 +68,113 @@ final class ControllerCall<Q extends Message, R extends Message> {
         this.clock = clock;
         this.purpose = purpose;
         this.request = request;
-        this.onAnswer = onAnswer;
+        this.onResponse = onResponse;
         this.deadlineNanos = clock.nanoTime() + purpose.timeoutMs() * NANOS_PER_MS;
     }
 
     /// Starts the call. May be called on any thread.
     void begin() {
-        if (leader.isHere()) {
-            askLocal();
+        if (leader.isLocal()) {
+            sendLocally();
         } else {
-            onQueue(this::look);
+            onQueue(this::attempt);
         }
     }
 
     private void onQueue(Runnable task) {
         if (!queue.tryExecute(task)) {
             // The node is shutting down, and the queue runs no more tasks.
-            refuse(ErrorCode.REQUEST_TIMED_OUT);
+            fail(ErrorCode.REQUEST_TIMED_OUT);
         }
     }
 
-    private void look() {
+    private void attempt() {
         long leftMs = (deadlineNanos - clock.nanoTime()) / NANOS_PER_MS;
         if (leftMs <= 0) {
-            refuse(ErrorCode.REQUEST_TIMED_OUT);
+            fail(ErrorCode.REQUEST_TIMED_OUT);
             return;
         }
-        if (leader.isHere()) {
-            askLocal();
+        if (leader.isLocal()) {
+            sendLocally();
             return;
         }
-        PeerAddress address = leader.elsewhere();
+        PeerAddress address = leader.remoteAddress();
         if (address == null) {
-            again("no active controller is known");
+            retry("no active controller is known");
             return;
         }
-        int number = ++tries;
-        request.ask(
+        int number = ++attempts;
+        request.sendTo(
                 channels.channel(purpose.name(), address),
-                (int) Math.min(leftMs, ASK_MS_MAX),
-                reply -> onQueue(() -> onReply(number, reply)));
-        watch(number, address);
+                (int) Math.min(leftMs, ATTEMPT_TIMEOUT_MS_MAX),
+                outcome -> onQueue(() -> onOutcome(number, outcome)));
+        scheduleLeaderCheck(number, address);
     }
 
     /// Sends the request to the local controller, which responds exactly once even if it loses
     /// leadership.
-    private void askLocal() {
-        request.askHere(
+    private void sendLocally() {
+        request.sendLocally(
                 local,
                 response -> {
-                    if (NotController.isSaidBy(response)) {
-                        onQueue(() -> again("this node is not the active controller"));
+                    if (NotControllerErrors.isPresentIn(response)) {
+                        onQueue(() -> retry("this node is not the active controller"));
                     } else {
-                        answer(response);
+                        complete(response);
                     }
                 });
     }
 
-    private void onReply(int number, ControllerReply<R> reply) {
-        switch (reply) {
-            case ControllerReply.Answer<R>(R response) -> answer(response);
-            case ControllerReply.Refused<R>(ErrorCode error) -> refuse(error);
-            case ControllerReply.Retry<R>(String reason) -> {
-                if (number == tries) {
-                    again(reason);
+    private void onOutcome(int number, ControllerOutcome<R> outcome) {
+        switch (outcome) {
+            case ControllerOutcome.Responded<R>(R response) -> complete(response);
+            case ControllerOutcome.Failed<R>(ErrorCode error) -> fail(error);
+            case ControllerOutcome.Retry<R>(String reason) -> {
+                if (number == attempts) {
+                    retry(reason);
                 }
             }
         }
     }
 
     /// Resends the request if another controller has become the leader since it was sent.
-    private void watch(int number, PeerAddress asked) {
+    private void scheduleLeaderCheck(int number, PeerAddress target) {
         queue.schedule(
-                LOOK_MS,
+                LEADER_CHECK_MS,
                 () -> {
-                    if (answered.get() || number != tries) {
+                    if (completed.get() || number != attempts) {
                         return;
                     }
-                    PeerAddress now = leader.elsewhere();
-                    if (leader.isHere() || (now != null && !now.equals(asked))) {
-                        log.debug("Resending {} request because the active controller changed", request.api());
-                        tries++;
-                        look();
+                    PeerAddress now = leader.remoteAddress();
+                    if (leader.isLocal() || (now != null && !now.equals(target))) {
+                        log.debug(
+                                "Resending {} request because the active controller changed",
+                                request.api());
+                        attempts++;
+                        attempt();
                     } else {
-                        watch(number, asked);
+                        scheduleLeaderCheck(number, target);
                     }
                 });
     }
 
-    private void again(String reason) {
-        if (answered.get()) {
+    private void retry(String reason) {
+        if (completed.get()) {
             return;
         }
         log.debug("Retrying {} request to the controller: {}", request.api(), reason);
-        queue.schedule(backoff.onFailure(), this::look);
+        queue.schedule(backoff.onFailure(), this::attempt);
     }
 
-    private void refuse(ErrorCode error) {
-        answer(request.api().errorReply(request.message(), request.apiVersion(), error));
+    private void fail(ErrorCode error) {
+        complete(request.api().errorReply(request.message(), request.apiVersion(), error));
     }
 
     /// Only the first response counts, because a former controller may respond after the request
     /// was resent.
-    private void answer(R response) {
-        if (answered.compareAndSet(false, true)) {
-            onAnswer.accept(response);
+    private void complete(R response) {
+        if (completed.compareAndSet(false, true)) {
+            onResponse.accept(response);
         }
     }
 }

@@ -19,12 +19,12 @@ public interface ControllerChannel {
 
     /// Sends a request from any thread. The callback receives exactly one response, on any thread.
     <Q extends Message, R extends Message> void send(
-            Api<Q, R> api, ControllerContext context, Q request, Consumer<R> reply);
+            Api<Q, R> api, ControllerContext context, Q request, Consumer<R> onResponse);
 
     /// Forwards a request received on a listener, on behalf of its sender. Otherwise like [#send].
     default <Q extends Message, R extends Message> void forward(
-            Api<Q, R> api, RequestContext origin, Q request, Consumer<R> reply) {
-        send(api, ForwardedHandler.controllerContext(origin), request, reply);
+            Api<Q, R> api, RequestContext origin, Q request, Consumer<R> onResponse) {
+        send(api, ForwardedHandler.controllerContext(origin), request, onResponse);
     }
 
     /// The local channel of a node without a controller. Always responds with NOT_CONTROLLER.
@@ -32,8 +32,11 @@ public interface ControllerChannel {
             new ControllerChannel() {
                 @Override
                 public <Q extends Message, R extends Message> void send(
-                        Api<Q, R> api, ControllerContext context, Q request, Consumer<R> reply) {
-                    reply.accept(
+                        Api<Q, R> api,
+                        ControllerContext context,
+                        Q request,
+                        Consumer<R> onResponse) {
+                    onResponse.accept(
                             api.errorReply(
                                     request, context.apiVersion(), ErrorCode.NOT_CONTROLLER));
                 }
@@ -47,41 +50,42 @@ public interface ControllerChannel {
     /// @param applied completes when this broker has applied everything that the controller has
     ///   committed so far
     /// @param timers runs the timeout
-    /// @param patienceMs the maximum delay of a response
-    static ControllerChannel settled(
+    /// @param maxWaitMs the maximum delay of a response
+    static ControllerChannel awaitingApplied(
             ControllerChannel channel,
             Supplier<CompletableFuture<Void>> applied,
             TaskQueue timers,
-            long patienceMs) {
+            long maxWaitMs) {
         return new ControllerChannel() {
             @Override
             public <Q extends Message, R extends Message> void send(
-                    Api<Q, R> api, ControllerContext context, Q request, Consumer<R> reply) {
-                channel.send(api, context, request, settling(api, reply));
+                    Api<Q, R> api, ControllerContext context, Q request, Consumer<R> onResponse) {
+                channel.send(api, context, request, afterApplied(api, onResponse));
             }
 
             @Override
             public <Q extends Message, R extends Message> void forward(
-                    Api<Q, R> api, RequestContext origin, Q request, Consumer<R> reply) {
-                channel.forward(api, origin, request, settling(api, reply));
+                    Api<Q, R> api, RequestContext origin, Q request, Consumer<R> onResponse) {
+                channel.forward(api, origin, request, afterApplied(api, onResponse));
             }
 
-            private <R extends Message> Consumer<R> settling(Api<?, R> api, Consumer<R> reply) {
+            private <R extends Message> Consumer<R> afterApplied(
+                    Api<?, R> api, Consumer<R> onResponse) {
                 return response -> {
-                    CompletableFuture<Void> settled = applied.get();
-                    if (settled.isDone()) {
-                        reply.accept(response);
+                    CompletableFuture<Void> awaitingApplied = applied.get();
+                    if (awaitingApplied.isDone()) {
+                        onResponse.accept(response);
                         return;
                     }
-                    ScheduledTask patience =
-                            timers.schedule(patienceMs, () -> settled.complete(null));
+                    ScheduledTask timeout =
+                            timers.schedule(maxWaitMs, () -> awaitingApplied.complete(null));
                     var unused =
-                            settled.handle(
-                                            (_, _) -> {
-                                                patience.cancel();
-                                                reply.accept(response);
-                                                return response;
-                                            })
+                            awaitingApplied
+                                    .handle((_, _) -> {
+                                        timeout.cancel();
+                                        onResponse.accept(response);
+                                        return response;
+                                    })
                                     .exceptionally(bug -> {
                                         bugs.report("sending the response to " + api.key(), bug);
                                         return response;

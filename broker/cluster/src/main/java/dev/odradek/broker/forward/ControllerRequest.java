@@ -28,15 +28,15 @@ sealed interface ControllerRequest<Q extends Message, R extends Message> {
     short apiVersion();
 
     /// Sends the request to the controller in this process.
-    void askHere(ControllerChannel controller, Consumer<R> onResponse);
+    void sendLocally(ControllerChannel controller, Consumer<R> onResponse);
 
     /// Sends the request to another node.
     ///
-    /// @param onReply called once, on the channel's event loop
-    void ask(PeerChannel channel, int timeoutMs, Consumer<ControllerReply<R>> onReply);
+    /// @param onOutcome called once, on the channel's event loop
+    void sendTo(PeerChannel channel, int timeoutMs, Consumer<ControllerOutcome<R>> onOutcome);
 
     /// A request from this broker itself, sent directly.
-    record OfBroker<Q extends Message, R extends Message>(
+    record FromBroker<Q extends Message, R extends Message>(
             Api<Q, R> api, ControllerContext context, Q message)
             implements ControllerRequest<Q, R> {
         @Override
@@ -45,38 +45,39 @@ sealed interface ControllerRequest<Q extends Message, R extends Message> {
         }
 
         @Override
-        public void askHere(ControllerChannel controller, Consumer<R> onResponse) {
+        public void sendLocally(ControllerChannel controller, Consumer<R> onResponse) {
             controller.send(api, context, message, onResponse);
         }
 
         @Override
-        public void ask(PeerChannel channel, int timeoutMs, Consumer<ControllerReply<R>> onReply) {
+        public void sendTo(
+                PeerChannel channel, int timeoutMs, Consumer<ControllerOutcome<R>> onOutcome) {
             channel.send(
                     api,
                     _ -> message,
                     timeoutMs,
                     outcome ->
-                            onReply.accept(
+                            onOutcome.accept(
                                     switch (outcome) {
-                                        case PeerOutcome.Answered<R> answered ->
-                                                read(answered.response());
+                                        case PeerOutcome.Responded<R> responded ->
+                                                read(responded.response());
                                         case PeerOutcome.Unsupported<R> _ ->
-                                                new ControllerReply.Refused<>(
+                                                new ControllerOutcome.Failed<>(
                                                         ErrorCode.UNSUPPORTED_VERSION);
                                         case PeerOutcome.Failed<R> failed ->
-                                                new ControllerReply.Retry<>(failed.reason());
+                                                new ControllerOutcome.Retry<>(failed.reason());
                                     }));
         }
 
-        private ControllerReply<R> read(R response) {
-            return NotController.isSaidBy(response)
-                    ? new ControllerReply.Retry<>("not the active controller")
-                    : new ControllerReply.Answer<>(response);
+        private ControllerOutcome<R> read(R response) {
+            return NotControllerErrors.isPresentIn(response)
+                    ? new ControllerOutcome.Retry<>("not the active controller")
+                    : new ControllerOutcome.Responded<>(response);
         }
     }
 
     /// A request from a client of this broker, sent in an envelope.
-    record OfClient<Q extends Message, R extends Message>(
+    record FromClient<Q extends Message, R extends Message>(
             Api<Q, R> api, RequestContext origin, Q message) implements ControllerRequest<Q, R> {
         @Override
         public short apiVersion() {
@@ -84,57 +85,64 @@ sealed interface ControllerRequest<Q extends Message, R extends Message> {
         }
 
         @Override
-        public void askHere(ControllerChannel controller, Consumer<R> onResponse) {
+        public void sendLocally(ControllerChannel controller, Consumer<R> onResponse) {
             controller.forward(api, origin, message, onResponse);
         }
 
         @Override
-        public void ask(PeerChannel channel, int timeoutMs, Consumer<ControllerReply<R>> onReply) {
+        public void sendTo(
+                PeerChannel channel, int timeoutMs, Consumer<ControllerOutcome<R>> onOutcome) {
             var forwarded = new ForwardedRequest<>(api, origin, message);
             channel.send(
                     Apis.ENVELOPE,
                     forwarded,
                     timeoutMs,
                     outcome ->
-                            onReply.accept(
+                            onOutcome.accept(
                                     switch (outcome) {
-                                        case PeerOutcome.Answered<EnvelopeResponse> answered ->
-                                                read(forwarded, answered.response());
+                                        case PeerOutcome.Responded<EnvelopeResponse> responded ->
+                                                read(forwarded, responded.response());
                                         case PeerOutcome.Unsupported<EnvelopeResponse> _ ->
-                                                new ControllerReply.Refused<>(
+                                                new ControllerOutcome.Failed<>(
                                                         forwarded.isDowngraded()
                                                                 ? ErrorCode.UNSUPPORTED_VERSION
                                                                 : ErrorCode.UNKNOWN_SERVER_ERROR);
                                         case PeerOutcome.Failed<EnvelopeResponse> failed ->
-                                                new ControllerReply.Retry<>(failed.reason());
+                                                new ControllerOutcome.Retry<>(failed.reason());
                                     }));
         }
 
         /// An envelope-level error concerns the two nodes; the client cannot act on it.
-        private ControllerReply<R> read(
+        private ControllerOutcome<R> read(
                 ForwardedRequest<Q, R> forwarded, EnvelopeResponse envelope) {
             ErrorCode error = ErrorCode.of(envelope.errorCode());
             byte[] response = envelope.responseData();
             return switch (error) {
-                case NOT_CONTROLLER -> new ControllerReply.Retry<>("not the active controller");
-                case UNSUPPORTED_VERSION -> new ControllerReply.Refused<>(error);
+                case NOT_CONTROLLER -> new ControllerOutcome.Retry<>("not the active controller");
+                case UNSUPPORTED_VERSION -> new ControllerOutcome.Failed<>(error);
                 case NONE ->
-                        response == null ? broken("the envelope response contains no data") : unwrap(forwarded, response);
-                default -> broken(error.toString());
+                        response == null
+                                ? envelopeFailure("the envelope response contains no data")
+                                : unwrap(forwarded, response);
+                default -> envelopeFailure(error.toString());
             };
         }
 
-        private ControllerReply<R> unwrap(ForwardedRequest<Q, R> forwarded, byte[] response) {
+        private ControllerOutcome<R> unwrap(ForwardedRequest<Q, R> forwarded, byte[] response) {
             try {
-                return new ControllerReply.Answer<>(forwarded.response(response));
+                return new ControllerOutcome.Responded<>(forwarded.response(response));
             } catch (MalformedMessageException e) {
-                return broken(String.valueOf(e.getMessage()));
+                return envelopeFailure(String.valueOf(e.getMessage()));
             }
         }
 
-        private ControllerReply<R> broken(String why) {
-            log.warn("Failed to forward {} request to the controller, returning" + " UNKNOWN_SERVER_ERROR: {}", api, why);
-            return new ControllerReply.Refused<>(ErrorCode.UNKNOWN_SERVER_ERROR);
+        private ControllerOutcome<R> envelopeFailure(String reason) {
+            log.warn(
+                    "Failed to forward {} request to the controller, returning"
+                            + " UNKNOWN_SERVER_ERROR: {}",
+                    api,
+                    reason);
+            return new ControllerOutcome.Failed<>(ErrorCode.UNKNOWN_SERVER_ERROR);
         }
     }
 }

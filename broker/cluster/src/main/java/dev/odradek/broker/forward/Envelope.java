@@ -33,13 +33,13 @@ final class Envelope {
                 .clientId(origin.clientId())
                 .write(writer, api.requestHeaderVersion(version));
         request.write(writer, version);
-        PrincipalBuilder.Built built = origin.connection().built();
+        PrincipalBuilder.CustomPrincipal built = origin.connection().customPrincipal();
         return new EnvelopeRequest()
                 .requestData(ByteBufUtil.getBytes(writer.buffer()))
                 .requestPrincipal(
                         built == null
                                 ? ForwardedPrincipal.write(origin.principal())
-                                : built.forwarded())
+                                : built.serialized())
                 .clientHostAddress(origin.clientAddress().getAddress());
     }
 
@@ -49,10 +49,14 @@ final class Envelope {
     static <R extends Message> R unwrap(
             Api<?, R> api, short version, RequestContext origin, byte[] response) {
         var reader = new MessageReader(Unpooled.wrappedBuffer(response));
-        int answered = ResponseFrames.readHeader(reader, api, version).correlationId();
-        if (answered != origin.correlationId()) {
+        int receivedId = ResponseFrames.readHeader(reader, api, version).correlationId();
+        if (receivedId != origin.correlationId()) {
             throw new MalformedMessageException(
-                    0, "response has correlation ID " + answered + " instead of " + origin.correlationId());
+                    0,
+                    "response has correlation ID "
+                            + receivedId
+                            + " instead of "
+                            + origin.correlationId());
         }
         return api.readResponse(reader, version);
     }

@@ -1,15 +1,15 @@
 package dev.odradek.broker.forward;
 
 import dev.odradek.base.logging.BugLog;
-import dev.odradek.broker.dispatch.Answer;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.dispatch.NamedClients;
-import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.OutgoingResponse;
+import dev.odradek.broker.dispatch.PrincipalBuilderAuthenticators;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.dispatch.ResponseSlot;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
@@ -40,19 +40,20 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequest, En
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(EnvelopeHandler.class));
 
     private final RequestDispatcher dispatcher;
-    private final Function<String, @Nullable NamedClients> named;
+    private final Function<String, @Nullable PrincipalBuilderAuthenticators> principalBuilders;
 
     /// @param dispatcher the dispatcher in which this handler is installed
     public EnvelopeHandler(RequestDispatcher dispatcher) {
         this(dispatcher, _ -> null);
     }
 
-    /// @param named returns the custom principal builder of a listener, or null if it has none; the
-    ///   same builder serialized the principals in envelopes
+    /// @param principalBuilders returns the custom principal builder of a listener, or null if it
+    ///   has none; the same builder serialized the principals in envelopes
     public EnvelopeHandler(
-            RequestDispatcher dispatcher, Function<String, @Nullable NamedClients> named) {
+            RequestDispatcher dispatcher,
+            Function<String, @Nullable PrincipalBuilderAuthenticators> principalBuilders) {
         this.dispatcher = dispatcher;
-        this.named = named;
+        this.principalBuilders = principalBuilders;
     }
 
     @Override
@@ -67,33 +68,35 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequest, En
 
     @Override
     public void handle(
-            RequestContext context, EnvelopeRequest envelope, Reply<EnvelopeResponse> reply) {
+            RequestContext context,
+            EnvelopeRequest envelope,
+            Responder<EnvelopeResponse> responder) {
         byte[] principal = envelope.requestPrincipal();
         InetAddress address;
         try {
             address = InetAddress.getByAddress(envelope.clientHostAddress());
         } catch (UnknownHostException _) {
-            refuse(reply, ErrorCode.INVALID_REQUEST);
+            reject(responder, ErrorCode.INVALID_REQUEST);
             return;
         }
         if (principal == null) {
-            refuse(reply, ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE);
+            reject(responder, ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE);
             return;
         }
-        NamedClients own = named.apply(context.listener());
-        if (own != null) {
-            own.read(
+        PrincipalBuilderAuthenticators builder = principalBuilders.apply(context.listener());
+        if (builder != null) {
+            builder.deserialize(
                     context.connection(),
                     principal,
                     built -> {
                         if (built == null) {
-                            refuse(reply, ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE);
+                            reject(responder, ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE);
                             return;
                         }
                         ConnectionState client =
                                 context.connection().onBehalfOf(built.principal(), address);
-                        client.builtAs(built);
-                        open(context, client, envelope, reply);
+                        client.setCustomPrincipal(built);
+                        dispatchEmbedded(context, client, envelope, responder);
                     });
             return;
         }
@@ -101,39 +104,41 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequest, En
         try {
             client = context.connection().onBehalfOf(ForwardedPrincipal.read(principal), address);
         } catch (MalformedMessageException _) {
-            refuse(reply, ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE);
+            reject(responder, ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE);
             return;
         }
-        open(context, client, envelope, reply);
+        dispatchEmbedded(context, client, envelope, responder);
     }
 
-    private void open(
+    private void dispatchEmbedded(
             RequestContext context,
             ConnectionState client,
             EnvelopeRequest envelope,
-            Reply<EnvelopeResponse> reply) {
+            Responder<EnvelopeResponse> responder) {
         ByteBuf request = Unpooled.wrappedBuffer(envelope.requestData());
         ApiKey key = request.readableBytes() < Short.BYTES ? null : ApiKey.of(request.getShort(0));
         RequestHandler<?, ?> handler =
                 key == null ? null : dispatcher.handler(ListenerRole.CONTROLLER, key);
         if (handler == null) {
-            refuse(reply, ErrorCode.UNSUPPORTED_VERSION);
+            reject(responder, ErrorCode.UNSUPPORTED_VERSION);
         } else if (!handler.isForwardable()) {
-            refuse(reply, ErrorCode.INVALID_REQUEST);
+            reject(responder, ErrorCode.INVALID_REQUEST);
         } else {
-            dispatcher.dispatch(client, request, context.receivedNanos(), new Within(reply));
+            dispatcher.dispatch(
+                    client, request, context.receivedNanos(), new EmbeddedResponseSlot(responder));
         }
     }
 
-    private static void refuse(Reply<EnvelopeResponse> reply, ErrorCode error) {
-        reply.send(new EnvelopeResponse().errorCode(error.code()));
+    private static void reject(Responder<EnvelopeResponse> responder, ErrorCode error) {
+        responder.send(new EnvelopeResponse().errorCode(error.code()));
     }
 
     /// Wraps the response to the embedded request in the envelope response.
-    private record Within(Reply<EnvelopeResponse> reply) implements ResponseSlot {
+    private record EmbeddedResponseSlot(Responder<EnvelopeResponse> responder)
+            implements ResponseSlot {
         @Override
-        public void begins(RequestContext context, Message request) {
-            reply.carries(context, request);
+        public void onRequestStart(RequestContext context, Message request) {
+            responder.reportInnerRequest(context, request);
         }
 
         @Override
@@ -142,31 +147,31 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequest, En
         }
 
         @Override
-        public void answer(Answer answer) {
-            if (NotController.isSaidBy(answer.body())) {
-                refuse(reply, ErrorCode.NOT_CONTROLLER);
+        public void respond(OutgoingResponse response) {
+            if (NotControllerErrors.isPresentIn(response.body())) {
+                reject(responder, ErrorCode.NOT_CONTROLLER);
                 return;
             }
             byte[] payload;
             try {
-                payload = answer.payload();
+                payload = response.payload();
             } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
                 bugs.report("serializing the response to a forwarded request", bug);
-                refuse(reply, ErrorCode.UNKNOWN_SERVER_ERROR);
+                reject(responder, ErrorCode.UNKNOWN_SERVER_ERROR);
                 return;
             }
-            reply.sendAround(new EnvelopeResponse().responseData(payload), answer);
+            responder.sendEnvelope(new EnvelopeResponse().responseData(payload), response);
         }
 
         @Override
-        public void nothing() {
-            refuse(reply, ErrorCode.UNKNOWN_SERVER_ERROR);
+        public void completeWithoutResponse() {
+            reject(responder, ErrorCode.UNKNOWN_SERVER_ERROR);
         }
 
         @Override
         public void close(CloseReason reason, String detail) {
-            refuse(
-                    reply,
+            reject(
+                    responder,
                     switch (reason) {
                         case FRAME_SIZE, MALFORMED, UNSUPPORTED_API ->
                                 ErrorCode.UNSUPPORTED_VERSION;

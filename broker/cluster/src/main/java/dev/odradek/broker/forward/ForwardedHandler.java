@@ -1,9 +1,9 @@
 package dev.odradek.broker.forward;
 
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.controller.spi.ControllerContext;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.Message;
@@ -43,8 +43,8 @@ public final class ForwardedHandler<Q extends Message, R extends Message>
     }
 
     @Override
-    public void handle(RequestContext context, Q request, Reply<R> reply) {
-        controller.forward(api, context, request, reply::send);
+    public void handle(RequestContext context, Q request, Responder<R> responder) {
+        controller.forward(api, context, request, responder::send);
     }
 
     /// Returns the origin of a request as the controller sees it. A request counts as forwarded if

@@ -17,7 +17,7 @@ import dev.odradek.wire.message.UpdateFeaturesResponse;
 /// release. The request is then forwarded at the controller's highest version.
 @OwnedBy("the channel's event loop")
 final class ForwardedRequest<Q extends Message, R extends Message>
-        implements PeerChannel.RequestForm<EnvelopeRequest> {
+        implements PeerChannel.RequestBuilder<EnvelopeRequest> {
     private static final short FEATURE_RESULTS_UNTIL = 1;
 
     private final Api<Q, R> api;
@@ -33,16 +33,16 @@ final class ForwardedRequest<Q extends Message, R extends Message>
     }
 
     @Override
-    public EnvelopeRequest at(short envelopeVersion, NodeApiVersions controller) {
+    public EnvelopeRequest build(short envelopeVersion, NodeApiVersions controller) {
         short common = controller.highest(api, origin.apiVersion());
         if (common != NodeApiVersions.NONE) {
             version = common;
         }
-        return at(envelopeVersion);
+        return build(envelopeVersion);
     }
 
     @Override
-    public EnvelopeRequest at(short envelopeVersion) {
+    public EnvelopeRequest build(short envelopeVersion) {
         return Envelope.wrap(api, version, origin, request);
     }
 

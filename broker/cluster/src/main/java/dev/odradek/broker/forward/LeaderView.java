@@ -20,19 +20,19 @@ public record LeaderView(
         Supplier<List<QuorumEndpoint>> endpoints) {
 
     /// Whether this node is the leader.
-    boolean isHere() {
+    boolean isLocal() {
         return leader.get().isLeader(nodeId);
     }
 
     /// Returns the leader's address, or null if the leader or its address is unknown or this node
     /// is the leader.
-    @Nullable PeerAddress elsewhere() {
+    @Nullable PeerAddress remoteAddress() {
         LeaderAndEpoch known = leader.get();
-        List<QuorumEndpoint> listens = endpoints.get();
-        if (!known.isKnown() || known.isLeader(nodeId) || listens.isEmpty()) {
+        List<QuorumEndpoint> leaderEndpoints = endpoints.get();
+        if (!known.isKnown() || known.isLeader(nodeId) || leaderEndpoints.isEmpty()) {
             return null;
         }
-        QuorumEndpoint endpoint = QuorumChannels.choose(listens, listener);
+        QuorumEndpoint endpoint = QuorumChannels.choose(leaderEndpoints, listener);
         return new PeerAddress(endpoint.host(), endpoint.port());
     }
 }

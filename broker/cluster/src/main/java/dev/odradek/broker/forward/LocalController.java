@@ -14,10 +14,10 @@ import java.util.function.Consumer;
 /// A channel to the controller in this process. Quorum APIs, such as voter changes, go to the local
 /// metadata quorum replica instead.
 public final class LocalController implements ControllerChannel {
-    private static final Map<ApiKey, QuorumApi<?, ?>> OF_QUORUM = new EnumMap<>(ApiKey.class);
+    private static final Map<ApiKey, QuorumApi<?, ?>> QUORUM_APIS = new EnumMap<>(ApiKey.class);
 
     static {
-        QuorumApi.ALL.forEach(row -> OF_QUORUM.put(row.api().key(), row));
+        QuorumApi.ALL.forEach(row -> QUORUM_APIS.put(row.api().key(), row));
     }
 
     private final Controller controller;
@@ -33,14 +33,19 @@ public final class LocalController implements ControllerChannel {
 
     @Override
     public <Q extends Message, R extends Message> void send(
-            Api<Q, R> api, ControllerContext context, Q request, Consumer<R> reply) {
-        @SuppressWarnings("unchecked") // The entry for an API key has that API's request and response types.
-        var row = (QuorumApi<Q, R>) OF_QUORUM.get(api.key());
+            Api<Q, R> api, ControllerContext context, Q request, Consumer<R> onResponse) {
+        @SuppressWarnings(
+                "unchecked") // The entry for an API key has that API's request and response types.
+        var row = (QuorumApi<Q, R>) QUORUM_APIS.get(api.key());
         if (row == null) {
-            controller.submit(api, context, request, reply);
+            controller.submit(api, context, request, onResponse);
         } else {
             row.call()
-                    .ask(quorum, request, new RequestOrigin(context.apiVersion(), listener), reply);
+                    .invoke(
+                            quorum,
+                            request,
+                            new RequestOrigin(context.apiVersion(), listener),
+                            onResponse);
         }
     }
 }

@@ -20,7 +20,7 @@ record QuorumApi<Q extends Message, R extends Message>(
 
     /// Invokes the quorum. The response may arrive on any thread.
     interface Call<Q, R> {
-        void ask(QuorumRequests quorum, Q request, RequestOrigin origin, Consumer<R> onDone);
+        void invoke(QuorumRequests quorum, Q request, RequestOrigin origin, Consumer<R> onDone);
     }
 
     /// All quorum APIs.

@@ -1,10 +1,10 @@
 package dev.odradek.broker.forward;
 
 import dev.odradek.base.net.PeerAddress;
+import dev.odradek.broker.peer.ChannelNames;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.peer.PeerOutcome;
-import dev.odradek.broker.peer.Purposes;
 import dev.odradek.raft.core.QuorumEndpoint;
 import dev.odradek.raft.driver.QuorumPeers;
 import dev.odradek.wire.Api;
@@ -45,7 +45,8 @@ public final class QuorumChannels implements QuorumPeers {
         }
         QuorumEndpoint endpoint = choose(endpoints, listener);
         PeerChannel channel =
-                channels.channel(Purposes.RAFT, new PeerAddress(endpoint.host(), endpoint.port()));
+                channels.channel(
+                        ChannelNames.RAFT, new PeerAddress(endpoint.host(), endpoint.port()));
         send(channel, Apis.of(key), request, onDone);
     }
 
@@ -71,8 +72,8 @@ public final class QuorumChannels implements QuorumPeers {
                 outcome ->
                         onDone.accept(
                                 switch (outcome) {
-                                    case PeerOutcome.Answered<R> answered ->
-                                            new Outcome.Answered(kept(answered.response()));
+                                    case PeerOutcome.Responded<R> responded ->
+                                            new Outcome.Responded(detached(responded.response()));
                                     case PeerOutcome.Unsupported<R> _ -> new Outcome.Unsupported();
                                     case PeerOutcome.Failed<R> failed ->
                                             new Outcome.Failed(failed.refused());
@@ -81,7 +82,7 @@ public final class QuorumChannels implements QuorumPeers {
 
     /// Replaces the records in the response with copies, because the quorum reads them on its own
     /// queue after the frame is released.
-    private static Message kept(Message response) {
+    private static Message detached(Message response) {
         switch (response) {
             case FetchResponse fetched ->
                     fetched.responses().stream()

@@ -1,9 +1,9 @@
 package dev.odradek.broker.forward;
 
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.raft.driver.QuorumRequests;
 import dev.odradek.raft.driver.RequestOrigin;
 import dev.odradek.wire.Api;
@@ -29,8 +29,8 @@ record QuorumHandler<Q extends Message, R extends Message>(
     }
 
     @Override
-    public void handle(RequestContext context, Q request, Reply<R> reply) {
+    public void handle(RequestContext context, Q request, Responder<R> responder) {
         var origin = new RequestOrigin(context.apiVersion(), context.listener());
-        row.call().ask(quorum, request, origin, reply::send);
+        row.call().invoke(quorum, request, origin, responder::send);
     }
 }

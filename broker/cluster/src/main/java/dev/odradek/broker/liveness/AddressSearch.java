@@ -65,7 +65,7 @@ final class AddressSearch implements PeerEvents {
     }
 
     @Override
-    public void onClosed(Ending ending) {
+    public void onClosed(DisconnectCause ending) {
         tried++;
         int rounds = tried / addresses.size();
         if (tried % addresses.size() != 0) {

@@ -59,7 +59,7 @@ final class ListenerProbe implements PeerEvents {
     }
 
     @Override
-    public void onClosed(Ending ending) {
+    public void onClosed(DisconnectCause ending) {
         switch (ending) {
             case REFUSED -> onRefused.run();
             case RESET -> {

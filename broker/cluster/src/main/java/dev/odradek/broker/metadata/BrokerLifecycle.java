@@ -37,16 +37,16 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
 
     // Backoff after a failed registration. It starts short, because during startup the usual cause
     // is that the node's own controller has not been elected yet.
-    private static final long RETRY_FIRST_MS = 5;
-    private static final long RETRY_LAST_MS = 100;
+    private static final long REGISTRATION_BACKOFF_MS = 5;
+    private static final long REGISTRATION_BACKOFF_MS_MAX = 100;
 
     /// The heartbeat interval while waiting to be unfenced or to shut down, so that neither takes a
     /// full regular interval.
-    private static final long IMPATIENT_MS = 20;
+    private static final long FAST_HEARTBEAT_MS = 20;
 
     /// How long a broker rejected for its features waits for the metadata that explains the
     /// rejection.
-    private static final long EXPLAIN_MS_MAX = 5_000;
+    private static final long FEATURES_WAIT_MS_MAX = 5_000;
 
     /// The lifecycle state, with the value of Kafka's BrokerState metric.
     private enum State {
@@ -66,9 +66,9 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     /// Sends requests to the active controller. Responses may arrive on any thread.
     public interface Controller {
         void register(
-                BrokerRegistrationRequest request, Consumer<BrokerRegistrationResponse> answer);
+                BrokerRegistrationRequest request, Consumer<BrokerRegistrationResponse> response);
 
-        void heartbeat(BrokerHeartbeatRequest request, Consumer<BrokerHeartbeatResponse> answer);
+        void heartbeat(BrokerHeartbeatRequest request, Consumer<BrokerHeartbeatResponse> response);
     }
 
     private final int brokerId;
@@ -85,16 +85,16 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     private volatile long brokerEpoch = -1;
     private volatile ClusterImage cluster = ClusterImage.EMPTY;
     private long amendedEpoch = -1;
-    private final ExponentialBackoff unregistered =
-            new ExponentialBackoff(RETRY_FIRST_MS, RETRY_LAST_MS);
-    private final ExponentialBackoff refused;
+    private final ExponentialBackoff registrationBackoff =
+            new ExponentialBackoff(REGISTRATION_BACKOFF_MS, REGISTRATION_BACKOFF_MS_MAX);
+    private final ExponentialBackoff heartbeatBackoff;
     private boolean ready;
     private boolean wantsFence;
     private final RateLimitedLog warnOnce = RateLimitedLog.once(log);
     private long heartbeats;
     private ErrorCode lastHeartbeatError = ErrorCode.NONE;
     private final Set<Uuid> offlineDirectories = new LinkedHashSet<>();
-    private final Set<Uuid> toldOffline = new HashSet<>();
+    private final Set<Uuid> acknowledgedOffline = new HashSet<>();
     private List<Uuid> cordonedDirectories = List.of();
 
     /// @param registration builds the request for each registration attempt
@@ -107,7 +107,7 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
             MetadataPublisher metadata) {
         this.brokerId = brokerId;
         this.heartbeatMs = heartbeatMs;
-        this.refused = new ExponentialBackoff(IMPATIENT_MS, heartbeatMs);
+        this.heartbeatBackoff = new ExponentialBackoff(FAST_HEARTBEAT_MS, heartbeatMs);
         this.queue = queue;
         this.controller = controller;
         this.registration = registration;
@@ -135,7 +135,7 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     public CompletableFuture<Void> becomeReady() {
         queue.execute(() -> {
             ready = true;
-            beat();
+            sendHeartbeat();
         });
         return running;
     }
@@ -146,7 +146,7 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
         queue.execute(() -> {
             if (state == State.RUNNING) {
                 state = State.CONTROLLED_SHUTDOWN;
-                beat();
+                sendHeartbeat();
             } else {
                 state = State.DOWN;
                 down.complete(null);
@@ -159,20 +159,20 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     /// heartbeat (KIP-858). Below `metadata.version` 3.7-IV2 it cannot be reported, so `onTimeout`
     /// runs. May be called on any thread.
     ///
-    /// @param patienceMs the time allowed for the controller to acknowledge the report
+    /// @param timeoutMs the time allowed for the controller to acknowledge the report
     /// @param onTimeout runs if that time is exceeded, because clients would otherwise wait
     ///   indefinitely for this broker to lead the directory's partitions
-    public void directoryOffline(Uuid directory, long patienceMs, Runnable onTimeout) {
+    public void directoryOffline(Uuid directory, long timeoutMs, Runnable onTimeout) {
         queue.execute(() -> {
             if (offlineDirectories.add(directory)) {
                 queue.schedule(
-                        patienceMs,
+                        timeoutMs,
                         () -> {
-                            if (state != State.DOWN && !toldOffline.contains(directory)) {
+                            if (state != State.DOWN && !acknowledgedOffline.contains(directory)) {
                                 onTimeout.run();
                             }
                         });
-                beat();
+                sendHeartbeat();
             }
         });
     }
@@ -183,10 +183,12 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
         boolean isAccepted =
                 queue.tryExecute(() -> {
                     wantsFence = wanted;
-                    beat();
+                    sendHeartbeat();
                 });
         if (!isAccepted) {
-            log.debug("Ignoring a fencing change because the broker has stopped sending" + " heartbeats");
+            log.debug(
+                    "Ignoring a fencing change because the broker has stopped sending"
+                            + " heartbeats");
         }
     }
 
@@ -196,7 +198,7 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
         queue.execute(() -> {
             if (!cordonedDirectories.equals(directories)) {
                 cordonedDirectories = List.copyOf(directories);
-                beat();
+                sendHeartbeat();
             }
         });
     }
@@ -207,20 +209,20 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     @Override
     public void onImage(ImageDelta delta, ClusterImage image) {
         cluster = image;
-        boolean anotherLeaves =
+        boolean anotherIsShuttingDown =
                 delta.brokers().values().stream()
                         .flatMap(Optional::stream)
                         .anyMatch(other -> other.inControlledShutdown() && other.id() != brokerId);
-        if (anotherLeaves) {
+        if (anotherIsShuttingDown) {
             var _ =
-                    metadata.reached(image.provenance().offset())
-                            .thenRun(() -> queue.execute(this::beatIfRunning));
+                    metadata.whenApplied(image.provenance().offset())
+                            .thenRun(() -> queue.execute(this::sendHeartbeatIfRunning));
         }
     }
 
-    private void beatIfRunning() {
+    private void sendHeartbeatIfRunning() {
         if (state == State.RUNNING) {
-            beat();
+            sendHeartbeat();
         }
     }
 
@@ -230,55 +232,59 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
         }
         BrokerRegistrationRequest request = registration.get();
         controller.register(
-                request, answer -> queue.execute(() -> onRegistration(request, answer)));
+                request, response -> queue.execute(() -> onRegistration(request, response)));
     }
 
     private void onRegistration(
-            BrokerRegistrationRequest request, BrokerRegistrationResponse answer) {
+            BrokerRegistrationRequest request, BrokerRegistrationResponse response) {
         if (state != State.STARTING) {
             // Shutdown was requested in the meantime.
             return;
         }
-        ErrorCode error = ErrorCode.of(answer.errorCode());
+        ErrorCode error = ErrorCode.of(response.errorCode());
         switch (error) {
             case NONE -> {
-                brokerEpoch = answer.brokerEpoch();
-                unregistered.onSuccess();
+                brokerEpoch = response.brokerEpoch();
+                registrationBackoff.onSuccess();
                 state = State.RECOVERY;
                 registered.complete(brokerEpoch);
-                beat();
+                sendHeartbeat();
             }
             case INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION ->
                     registered.completeExceptionally(
-                            RegistrationRefusedException.of(request, error));
-            case UNSUPPORTED_VERSION -> explainFeatures(request);
+                            RegistrationRejectedException.of(request, error));
+            case UNSUPPORTED_VERSION -> failForUnsupportedFeatures(request);
             default -> {
                 if (error == ErrorCode.DUPLICATE_BROKER_REGISTRATION) {
                     warnOnce.warn(
-                            "Failed to register broker " + brokerId + ": DUPLICATE_BROKER_REGISTRATION. Another process with" + " this broker ID is running or has just exited. Retrying" + " until its session expires");
+                            "Failed to register broker "
+                                    + brokerId
+                                    + ": DUPLICATE_BROKER_REGISTRATION. Another process with"
+                                    + " this broker ID is running or has just exited. Retrying"
+                                    + " until its session expires");
                 }
-                queue.schedule(unregistered.onFailure(), this::tryRegister);
+                queue.schedule(registrationBackoff.onFailure(), this::tryRegister);
             }
         }
     }
 
     /// Fails the registration with a message based on the cluster's finalized features, if the
     /// metadata can be read in time.
-    private void explainFeatures(BrokerRegistrationRequest request) {
+    private void failForUnsupportedFeatures(BrokerRegistrationRequest request) {
         var _ =
                 metadata.first()
                         .thenAccept(image ->
                                 registered.completeExceptionally(
-                                        RegistrationRefusedException.ofFeatures(request, image)));
+                                        RegistrationRejectedException.ofFeatures(request, image)));
         queue.schedule(
-                EXPLAIN_MS_MAX,
+                FEATURES_WAIT_MS_MAX,
                 () ->
                         registered.completeExceptionally(
-                                RegistrationRefusedException.ofFeatures(
+                                RegistrationRejectedException.ofFeatures(
                                         request, ClusterImage.EMPTY)));
     }
 
-    private void beat() {
+    private void sendHeartbeat() {
         if (state == State.STARTING || state == State.DOWN) {
             return;
         }
@@ -301,22 +307,22 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
             request.cordonedLogDirs(cordonedDirectories);
         }
         controller.heartbeat(
-                request, answer -> queue.execute(() -> onHeartbeat(number, offline, answer)));
+                request, response -> queue.execute(() -> onHeartbeat(number, offline, response)));
     }
 
-    private void onHeartbeat(long number, List<Uuid> offline, BrokerHeartbeatResponse answer) {
-        if (answer.errorCode() == ErrorCode.NONE.code()) {
-            toldOffline.addAll(offline);
+    private void onHeartbeat(long number, List<Uuid> offline, BrokerHeartbeatResponse response) {
+        if (response.errorCode() == ErrorCode.NONE.code()) {
+            acknowledgedOffline.addAll(offline);
         }
         if (number != heartbeats) {
             // A later heartbeat is in flight, and its response schedules the next one.
             return;
         }
-        ErrorCode error = ErrorCode.of(answer.errorCode());
+        ErrorCode error = ErrorCode.of(response.errorCode());
         if (error == ErrorCode.NONE) {
             switch (state) {
                 case RECOVERY -> {
-                    if (ready && !answer.isFenced()) {
+                    if (ready && !response.isFenced()) {
                         state = State.RUNNING;
                         log.info(
                                 "The broker has been unfenced. Transitioning from RECOVERY to RUNNING.");
@@ -324,7 +330,7 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
                     }
                 }
                 case CONTROLLED_SHUTDOWN -> {
-                    if (answer.shouldShutDown()) {
+                    if (response.shouldShutDown()) {
                         state = State.DOWN;
                         down.complete(null);
                         return;
@@ -342,19 +348,22 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
             return;
         } else if (error == ErrorCode.REQUEST_TIMED_OUT && state == State.CONTROLLED_SHUTDOWN) {
             // This happens when all nodes of a cluster are stopped together.
-            log.warn("Controlled shutdown timed out because no controller is available. Shutting" + " down without handing over leaderships");
+            log.warn(
+                    "Controlled shutdown timed out because no controller is available. Shutting"
+                            + " down without handing over leaderships");
             state = State.DOWN;
             down.complete(null);
             return;
         } else if (error == ErrorCode.STALE_BROKER_EPOCH) {
             log.warn(
-                    "Heartbeat failed with STALE_BROKER_EPOCH: the controller no longer has" + " this broker's registration. Registering again");
+                    "Heartbeat failed with STALE_BROKER_EPOCH: the controller no longer has"
+                            + " this broker's registration. Registering again");
             state = State.STARTING;
             tryRegister();
             return;
         }
         logIfRejected(error);
-        queue.schedule(pauseMs(error), () -> beatIfLatest(number));
+        queue.schedule(nextHeartbeatDelayMs(error), () -> sendHeartbeatIfLatest(number));
     }
 
     /// A registration from before `metadata.version` 3.7-IV2 lists no log directories, so the
@@ -382,7 +391,7 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
         } else if (response.brokerEpoch() > brokerEpoch) {
             // A controller of Kafka 3.7.0 assigns a new epoch instead of amending.
             brokerEpoch = response.brokerEpoch();
-            beat();
+            sendHeartbeat();
         }
     }
 
@@ -401,20 +410,20 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
         lastHeartbeatError = error;
     }
 
-    private long pauseMs(ErrorCode error) {
+    private long nextHeartbeatDelayMs(ErrorCode error) {
         if (error == ErrorCode.NONE) {
-            refused.onSuccess();
+            heartbeatBackoff.onSuccess();
         }
         boolean waits = (state == State.RECOVERY && ready) || state == State.CONTROLLED_SHUTDOWN;
         if (!waits) {
             return heartbeatMs;
         }
-        return error == ErrorCode.NONE ? IMPATIENT_MS : refused.onFailure();
+        return error == ErrorCode.NONE ? FAST_HEARTBEAT_MS : heartbeatBackoff.onFailure();
     }
 
-    private void beatIfLatest(long number) {
+    private void sendHeartbeatIfLatest(long number) {
         if (number == heartbeats) {
-            beat();
+            sendHeartbeat();
         }
     }
 }

@@ -79,7 +79,7 @@ public final class ClusterMetadata implements AutoCloseable {
             throws IOException {
         Path directory = config.metadataLogDir();
         DirectoryLock lock =
-                LockFile.take(
+                LockFile.acquire(
                         environment.disk(),
                         directory,
                         config.logDirs().contains(directory) ? "log.dirs" : "metadata.log.dir");
@@ -133,7 +133,7 @@ public final class ClusterMetadata implements AutoCloseable {
 
     /// Attaches this node's controller, which also follows the log. Must be called before
     /// [#start()].
-    public void host(Controller own) {
+    public void attachController(Controller own) {
         controller = own;
     }
 
@@ -176,7 +176,7 @@ public final class ClusterMetadata implements AutoCloseable {
     public CompletableFuture<Void> appliedAllCommitted() {
         Controller own = controller;
         long known = quorum.highWatermark() - 1;
-        return publisher.reached(
+        return publisher.whenApplied(
                 own != null && own.isActive() ? own.committedImage().provenance().offset() : known);
     }
 

@@ -28,10 +28,10 @@ public final class ControllerRegistrar {
     public interface Channel {
         void register(
                 ControllerRegistrationRequest request,
-                Consumer<ControllerRegistrationResponse> answer);
+                Consumer<ControllerRegistrationResponse> response);
     }
 
-    private final ExponentialBackoff refused = new ExponentialBackoff(RETRY_MS, RETRY_MS_MAX);
+    private final ExponentialBackoff backoff = new ExponentialBackoff(RETRY_MS, RETRY_MS_MAX);
     private final int nodeId;
     private final Uuid incarnation;
     private final TaskQueue queue;
@@ -78,13 +78,13 @@ public final class ControllerRegistrar {
         }
         channel.register(
                 request.get().controllerId(nodeId).incarnationId(incarnation),
-                answer -> queue.execute(() -> onAnswer(ErrorCode.of(answer.errorCode()))));
+                response -> queue.execute(() -> onResponse(ErrorCode.of(response.errorCode()))));
     }
 
-    private void onAnswer(ErrorCode error) {
+    private void onResponse(ErrorCode error) {
         if (error != ErrorCode.NONE) {
             log.debug("Registration of controller {} failed with {}, retrying", nodeId, error);
-            queue.schedule(refused.onFailure(), this::attempt);
+            queue.schedule(backoff.onFailure(), this::attempt);
         }
     }
 }

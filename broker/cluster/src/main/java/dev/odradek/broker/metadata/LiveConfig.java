@@ -45,7 +45,13 @@ public final class LiveConfig implements MetadataPublisher.Subscriber {
         TopicConfig config = TopicConfig.of(current, image.configs().ofTopic(topic));
         for (String problem : config.problems()) {
             // Many topics may share the same problem from an older release, so it is logged once.
-            warnOnce.warn(problem, () -> "Config problem in topic " + topic + " (other topics may have it too): " + problem);
+            warnOnce.warn(
+                    problem,
+                    () ->
+                            "Config problem in topic "
+                                    + topic
+                                    + " (other topics may have it too): "
+                                    + problem);
         }
         return config;
     }
@@ -59,7 +65,7 @@ public final class LiveConfig implements MetadataPublisher.Subscriber {
         Map<String, String> forAll = image.configs().of(ConfigResource.ALL_BROKERS);
         Map<String, String> forThis = image.configs().of(own);
         BrokerConfig next = current.withDynamic(forAll, forThis);
-        for (String warning : next.runTimeWarnings()) {
+        for (String warning : next.dynamicWarnings()) {
             warnOnce.warn("Problem with a dynamic broker config: " + warning);
         }
         current = next;

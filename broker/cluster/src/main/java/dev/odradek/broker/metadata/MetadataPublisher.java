@@ -32,19 +32,19 @@ public final class MetadataPublisher implements QuorumListener {
     private static final BugLog bugs = new BugLog(log);
 
     private final TaskQueue queue;
-    private final MetadataCache view;
+    private final MetadataCache cache;
     private final List<Subscriber> subscribers = new ArrayList<>();
     private final List<Consumer<LeaderAndEpoch>> leaderListeners = new ArrayList<>();
     private final CompletableFuture<ClusterImage> first = new CompletableFuture<>();
     private final LongSupplier highWatermark;
     private final ImageLoader loader = new ImageLoader(this::onImage);
-    private final List<Awaited> awaited = new ArrayList<>();
+    private final List<Waiter> waiters = new ArrayList<>();
     private final AtomicInteger failures = new AtomicInteger();
     private final AtomicLong snapshotsRead = new AtomicLong();
     private volatile long appliedOffset = -1;
     private @Nullable ObserverSnapshots snapshots;
 
-    private record Awaited(Predicate<ClusterImage> condition, CompletableFuture<Void> future) {
+    private record Waiter(Predicate<ClusterImage> condition, CompletableFuture<Void> future) {
         /// @return whether the future is now complete
         boolean completeAt(ClusterImage applied) {
             if (!future.isDone() && condition.test(applied)) {
@@ -62,9 +62,9 @@ public final class MetadataPublisher implements QuorumListener {
 
     /// @param highWatermark the high watermark of the metadata log as known to the quorum; negative
     ///   if unknown
-    public MetadataPublisher(TaskQueue queue, MetadataCache view, LongSupplier highWatermark) {
+    public MetadataPublisher(TaskQueue queue, MetadataCache cache, LongSupplier highWatermark) {
         this.queue = queue;
-        this.view = view;
+        this.cache = cache;
         this.highWatermark = highWatermark;
         loader.hold();
     }
@@ -110,22 +110,22 @@ public final class MetadataPublisher implements QuorumListener {
     /// Returns a future that completes when the record at `offset` has been applied, or
     /// exceptionally if the node stops first. The caller may complete it to stop waiting. May be
     /// called on any thread.
-    public CompletableFuture<Void> reached(long offset) {
+    public CompletableFuture<Void> whenApplied(long offset) {
         if (appliedOffset >= offset) {
             return CompletableFuture.completedFuture(null);
         }
-        return shows(image -> image.provenance().offset() >= offset);
+        return whenImageMatches(image -> image.provenance().offset() >= offset);
     }
 
     /// Returns a future that completes when an image that satisfies `condition` has been applied
-    /// and published. Otherwise like [#reached].
-    public CompletableFuture<Void> shows(Predicate<ClusterImage> condition) {
+    /// and published. Otherwise like [#whenApplied].
+    public CompletableFuture<Void> whenImageMatches(Predicate<ClusterImage> condition) {
         var future = new CompletableFuture<Void>();
         try {
             queue.execute(() -> {
-                var waits = new Awaited(condition, future);
-                if (!waits.completeAt(view.image())) {
-                    awaited.add(waits);
+                var waiter = new Waiter(condition, future);
+                if (!waiter.completeAt(cache.image())) {
+                    waiters.add(waiter);
                 }
             });
         } catch (QueueClosedException e) {
@@ -135,8 +135,8 @@ public final class MetadataPublisher implements QuorumListener {
     }
 
     /// The number of pending waiters. For tests; called on the queue.
-    int awaitedCount() {
-        return awaited.size();
+    int waiterCount() {
+        return waiters.size();
     }
 
     @Override
@@ -185,7 +185,9 @@ public final class MetadataPublisher implements QuorumListener {
     private void onImage(ImageDelta delta, ClusterImage image) {
         if (!queue.tryExecute(() -> apply(delta, image))) {
             // During shutdown the controller outlives the broker.
-            log.debug("Ignoring metadata up to {} because the node is shutting down", image.provenance());
+            log.debug(
+                    "Ignoring metadata up to {} because the node is shutting down",
+                    image.provenance());
         }
     }
 
@@ -203,9 +205,9 @@ public final class MetadataPublisher implements QuorumListener {
                         bug);
             }
         }
-        view.publish(image);
+        cache.publish(image);
         appliedOffset = image.provenance().offset();
         first.complete(image);
-        awaited.removeIf(each -> each.completeAt(image));
+        waiters.removeIf(each -> each.completeAt(image));
     }
 }

@@ -42,7 +42,10 @@ public final class ObserverSnapshots {
             try {
                 writer.accept(image);
             } catch (QueueClosedException e) {
-                log.debug("Skipping snapshot {} because the node is shutting down", image.provenance(), e);
+                log.debug(
+                        "Skipping snapshot {} because the node is shutting down",
+                        image.provenance(),
+                        e);
             }
         }
     }

@@ -127,7 +127,7 @@ public final class QuorumSetup {
             }
 
             @Override
-            public void later(long delayMs, Runnable task) {
+            public void schedule(long delayMs, Runnable task) {
                 queue.schedule(delayMs, () -> workers.execute(task));
             }
         };

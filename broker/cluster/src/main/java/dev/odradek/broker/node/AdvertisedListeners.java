@@ -34,7 +34,9 @@ public final class AdvertisedListeners {
             return InetAddress.getLocalHost().getCanonicalHostName();
         } catch (UnknownHostException e) {
             log.warn(
-                    "Could not resolve the local host name; advertising localhost for listener" + " {}", listener.name());
+                    "Could not resolve the local host name; advertising localhost for listener"
+                            + " {}",
+                    listener.name());
             return "localhost";
         }
     }

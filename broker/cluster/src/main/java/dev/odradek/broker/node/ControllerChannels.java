@@ -12,10 +12,11 @@ import dev.odradek.raft.driver.MetadataQuorum;
 /// The channels to the active controller, on this node or on another.
 ///
 /// @param active returns each response as soon as it arrives
-/// @param settled for client requests: delays each response until this node has applied the change
-public record ControllerChannels(ControllerChannel active, ControllerChannel settled) {
+/// @param awaitingApplied for client requests: delays each response until this node has applied the
+///   change
+public record ControllerChannels(ControllerChannel active, ControllerChannel awaitingApplied) {
     /// The longest time that a response waits for this node to apply the change.
-    private static final long SETTLE_MS_MAX = 1_000;
+    private static final long APPLY_WAIT_MS_MAX = 1_000;
 
     /// @param local the controller in this process, or [ControllerChannel#NONE]
     /// @param remote channels to the controllers on other nodes
@@ -40,10 +41,10 @@ public record ControllerChannels(ControllerChannel active, ControllerChannel set
                         config.get(NodeSettings.BROKER_SESSION_TIMEOUT_MS));
         return new ControllerChannels(
                 active,
-                ControllerChannel.settled(
+                ControllerChannel.awaitingApplied(
                         active,
                         node.metadata()::appliedAllCommitted,
                         node.lifecycleQueue(),
-                        SETTLE_MS_MAX));
+                        APPLY_WAIT_MS_MAX));
     }
 }

@@ -38,51 +38,53 @@ public final class ControllerClient implements BrokerLifecycle.Controller {
 
     @Override
     public void register(
-            BrokerRegistrationRequest request, Consumer<BrokerRegistrationResponse> answer) {
-        send(Apis.BROKER_REGISTRATION, request, answer);
+            BrokerRegistrationRequest request, Consumer<BrokerRegistrationResponse> onResponse) {
+        send(Apis.BROKER_REGISTRATION, request, onResponse);
     }
 
     @Override
     public void heartbeat(
-            BrokerHeartbeatRequest request, Consumer<BrokerHeartbeatResponse> answer) {
-        send(Apis.BROKER_HEARTBEAT, request, answer);
+            BrokerHeartbeatRequest request, Consumer<BrokerHeartbeatResponse> onResponse) {
+        send(Apis.BROKER_HEARTBEAT, request, onResponse);
     }
 
     public void registerController(
             ControllerRegistrationRequest request,
-            Consumer<ControllerRegistrationResponse> answer) {
-        send(Apis.CONTROLLER_REGISTRATION, request, answer);
+            Consumer<ControllerRegistrationResponse> onResponse) {
+        send(Apis.CONTROLLER_REGISTRATION, request, onResponse);
     }
 
     public void assignReplicas(
-            AssignReplicasToDirsRequest request, Consumer<AssignReplicasToDirsResponse> answer) {
-        send(Apis.ASSIGN_REPLICAS_TO_DIRS, request, answer);
+            AssignReplicasToDirsRequest request,
+            Consumer<AssignReplicasToDirsResponse> onResponse) {
+        send(Apis.ASSIGN_REPLICAS_TO_DIRS, request, onResponse);
     }
 
     public void alterPartitions(
-            AlterPartitionRequest request, Consumer<AlterPartitionResponse> answer) {
-        send(Apis.ALTER_PARTITION, request, answer);
+            AlterPartitionRequest request, Consumer<AlterPartitionResponse> onResponse) {
+        send(Apis.ALTER_PARTITION, request, onResponse);
     }
 
-    public void createTopics(CreateTopicsRequest request, Consumer<CreateTopicsResponse> answer) {
-        send(Apis.CREATE_TOPICS, request, answer);
+    public void createTopics(
+            CreateTopicsRequest request, Consumer<CreateTopicsResponse> onResponse) {
+        send(Apis.CREATE_TOPICS, request, onResponse);
     }
 
     public void allocateProducerIds(
-            int brokerId, long brokerEpoch, Consumer<AllocateProducerIdsResponse> answer) {
+            int brokerId, long brokerEpoch, Consumer<AllocateProducerIdsResponse> onResponse) {
         var request = new AllocateProducerIdsRequest().brokerId(brokerId).brokerEpoch(brokerEpoch);
-        send(Apis.ALLOCATE_PRODUCER_IDS, request, answer);
+        send(Apis.ALLOCATE_PRODUCER_IDS, request, onResponse);
     }
 
     private <Q extends Message, R extends Message> void send(
-            Api<Q, R> api, Q request, Consumer<R> answer) {
+            Api<Q, R> api, Q request, Consumer<R> onResponse) {
         channel.send(
                 api,
                 ControllerContext.local(api.highestStableVersion()),
                 request,
                 response -> {
                     try {
-                        answer.accept(response);
+                        onResponse.accept(response);
                     } catch (QueueClosedException e) {
                         log.debug("Dropping {} response because the node is shutting down", api, e);
                     }

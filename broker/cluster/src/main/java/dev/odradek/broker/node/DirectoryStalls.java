@@ -108,9 +108,11 @@ public final class DirectoryStalls {
     public CompletableFuture<Void> unlessMetadataStalls(CompletableFuture<Void> step) {
         CompletableFuture<Void> bounded = step.copy();
         subscribe(_ -> {
-            if (metadata.stalledMs() >= ShutdownSteps.PATIENCE_MS && bounded.complete(null)) {
+            if (metadata.stalledMs() >= ShutdownSteps.STALL_TIMEOUT_MS && bounded.complete(null)) {
                 log.warn(
-                        "Skipping controlled shutdown because the metadata directory {} is" + " stalled", metadata.directory());
+                        "Skipping controlled shutdown because the metadata directory {} is"
+                                + " stalled",
+                        metadata.directory());
             }
         });
         return bounded;
@@ -127,7 +129,9 @@ public final class DirectoryStalls {
         if (stall == null) {
             if (before != null) {
                 log.info(
-                        "Log directory {} is responding again after a stall of about {} ms", path, before.sampledMs());
+                        "Log directory {} is responding again after a stall of about {} ms",
+                        path,
+                        before.sampledMs());
             }
             return;
         }
@@ -142,12 +146,12 @@ public final class DirectoryStalls {
                     path,
                     before == null ? "" : "still ",
                     stall,
-                    outlook(directory, ms));
+                    consequences(directory, ms));
         }
         reported.put(path, new Reported(isDue || before == null ? ms : before.loggedMs(), ms));
     }
 
-    private String outlook(DiskActivity directory, long stalledMs) {
+    private String consequences(DiskActivity directory, long stalledMs) {
         if (!isBroker) {
             return "This controller cannot participate in the quorum until the disk responds";
         }
@@ -156,8 +160,14 @@ public final class DirectoryStalls {
                         ? "Requests that need it are blocked, and so are metadata" + " updates. "
                         : "Requests that need it are blocked. ";
         return stalledMs < timeoutMs
-                ? waiting + "After " + timeoutMs + " ms (log.dir.failure.timeout.ms) other ISR members will take" + " over"
-                : "Other ISR members are taking over; partitions without another ISR" + " member keep waiting for the disk. Check the device and the" + " kernel log";
+                ? waiting
+                        + "After "
+                        + timeoutMs
+                        + " ms (log.dir.failure.timeout.ms) other ISR members will take"
+                        + " over"
+                : "Other ISR members are taking over; partitions without another ISR"
+                        + " member keep waiting for the disk. Check the device and the"
+                        + " kernel log";
     }
 
     /// Must be the last shutdown step, because the other steps rely on the watchdog.

@@ -16,7 +16,7 @@ public final class StorageLostException extends RuntimeException {
 
     public static StorageLostException ofMetadata(Path directory, String reason) {
         return new StorageLostException(
-                "the metadata directory " + directory + " has failed (" + reason + "); " + TO_DO,
+                "the metadata directory " + directory + " has failed (" + reason + "); " + REMEDY,
                 null);
     }
 
@@ -28,25 +28,40 @@ public final class StorageLostException extends RuntimeException {
             // The disk is healthy: another release wrote metadata that this release does not
             // support.
             return new StorageLostException(
-                    "failed to replay the cluster metadata (" + cause.getMessage() + "); start a release that supports it, or downgrade the cluster's" + " features with kafka-features.sh",
+                    "failed to replay the cluster metadata ("
+                            + cause.getMessage()
+                            + "); start a release that supports it, or downgrade the cluster's"
+                            + " features with kafka-features.sh",
                     cause);
         }
         return new StorageLostException(
-                "the metadata directory " + directory + " has failed (" + cause + "); " + TO_DO,
+                "the metadata directory " + directory + " has failed (" + cause + "); " + REMEDY,
                 cause);
     }
 
-    public static StorageLostException ofLast(Path directory, String reason) {
+    public static StorageLostException ofLastLogDirectory(Path directory, String reason) {
         return new StorageLostException(
-                "all log directories have failed, the last being " + directory + " (" + reason + "); " + TO_DO,
+                "all log directories have failed, the last being "
+                        + directory
+                        + " ("
+                        + reason
+                        + "); "
+                        + REMEDY,
                 null);
     }
 
-    public static StorageLostException untold(Path directory, long timeoutMs) {
+    public static StorageLostException ofUnreportedFailure(Path directory, long timeoutMs) {
         return new StorageLostException(
-                "timed out after " + timeoutMs + " ms (log.dir.failure.timeout.ms) notifying the controller that log" + " directory " + directory + " has failed; " + TO_DO,
+                "timed out after "
+                        + timeoutMs
+                        + " ms (log.dir.failure.timeout.ms) notifying the controller that log"
+                        + " directory "
+                        + directory
+                        + " has failed; "
+                        + REMEDY,
                 null);
     }
 
-    private static final String TO_DO = "repair the disk or free up space on it, then restart the node";
+    private static final String REMEDY =
+            "repair the disk or free up space on it, then restart the node";
 }

@@ -3,7 +3,7 @@ package dev.odradek.broker.forward;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.net.PeerAddress;
-import dev.odradek.base.net.PeerEvents.Ending;
+import dev.odradek.base.net.PeerEvents.DisconnectCause;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.ListenerRole;
@@ -164,7 +164,7 @@ class ActiveControllerTest {
     void anotherLeaderIsAskedWhenTheFirstIsGone() {
         lead(2);
         heartbeat();
-        peers.last().end(Ending.REFUSED);
+        peers.last().end(DisconnectCause.REFUSED);
         tasks.runDue();
         lead(1);
         tasks.runForMs(10);

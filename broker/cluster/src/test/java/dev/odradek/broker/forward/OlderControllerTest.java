@@ -43,7 +43,7 @@ class OlderControllerTest {
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
     private final TaskQueue loop = tasks.queue("loop", 1000);
     private final FakePeers peers = new FakePeers(loop);
-    private final List<ControllerReply<?>> replies = new ArrayList<>();
+    private final List<ControllerOutcome<?>> replies = new ArrayList<>();
 
     @Test
     void forwardsReassignmentAtTheControllersVersion() {
@@ -63,7 +63,7 @@ class OlderControllerTest {
 
         assertThat(peers.last().waiting()).isZero();
         assertThat(replies)
-                .containsExactly(new ControllerReply.Refused<>(ErrorCode.UNSUPPORTED_VERSION));
+                .containsExactly(new ControllerOutcome.Failed<>(ErrorCode.UNSUPPORTED_VERSION));
     }
 
     @Test
@@ -108,7 +108,8 @@ class OlderControllerTest {
         var channel =
                 new PeerChannels(peers, clock, 1)
                         .channel("forwarding", new PeerAddress("127.0.0.1", 9093));
-        new ControllerRequest.OfClient<>(api, origin, request).ask(channel, 1000, replies::add);
+        new ControllerRequest.FromClient<>(api, origin, request)
+                .sendTo(channel, 1000, replies::add);
         tasks.runDue();
         peers.last().agree(controllerVersion, Apis.ENVELOPE, api);
         tasks.runDue();
@@ -130,6 +131,6 @@ class OlderControllerTest {
 
     private Message response() {
         assertThat(replies).hasSize(1);
-        return ((ControllerReply.Answer<?>) replies.getFirst()).response();
+        return ((ControllerOutcome.Responded<?>) replies.getFirst()).response();
     }
 }

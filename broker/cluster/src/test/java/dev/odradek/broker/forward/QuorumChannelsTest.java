@@ -3,7 +3,7 @@ package dev.odradek.broker.forward;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.net.PeerAddress;
-import dev.odradek.base.net.PeerEvents.Ending;
+import dev.odradek.base.net.PeerEvents.DisconnectCause;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.peer.FakePeers;
 import dev.odradek.broker.peer.PeerChannels;
@@ -62,16 +62,16 @@ class QuorumChannelsTest {
         var response = new VoteResponse().errorCode((short) 3);
         link.answer(link.next(), response);
         tasks.runDue();
-        link.end(Ending.RESET);
+        link.end(DisconnectCause.RESET);
         tasks.runDue();
         quorum.send(2, endpoints, new VoteRequest(), outcomes::add);
         tasks.runDue();
-        peers.last().end(Ending.REFUSED);
+        peers.last().end(DisconnectCause.REFUSED);
         tasks.runDue();
 
         assertThat(outcomes)
                 .containsExactlyInAnyOrder(
-                        new Outcome.Answered(response),
+                        new Outcome.Responded(response),
                         new Outcome.Unsupported(),
                         new Outcome.Failed(true));
     }
@@ -106,7 +106,7 @@ class QuorumChannelsTest {
         frame.setZero(0, frame.capacity());
 
         var records =
-                ((FetchResponse) ((Outcome.Answered) outcomes.getFirst()).response())
+                ((FetchResponse) ((Outcome.Responded) outcomes.getFirst()).response())
                         .responses()
                         .getFirst()
                         .partitions()

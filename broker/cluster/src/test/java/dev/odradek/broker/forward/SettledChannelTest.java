@@ -34,7 +34,7 @@ class SettledChannelTest {
     private CompletableFuture<Void> applied = new CompletableFuture<>();
     private final List<Message> answers = new ArrayList<>();
     private final ControllerChannel settled =
-            ControllerChannel.settled(
+            ControllerChannel.awaitingApplied(
                     answersAtOnce, () -> applied, tasks.queue("timers", 10), PATIENCE_MS);
 
     private void send() {

@@ -3,14 +3,14 @@ package dev.odradek.broker.liveness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.net.PeerAddress;
-import dev.odradek.base.net.PeerEvents.Ending;
+import dev.odradek.base.net.PeerEvents.DisconnectCause;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.dispatch.ClientSoftware;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.forward.ControllerChannel;
 import dev.odradek.broker.forward.ControllerHandlers;
 import dev.odradek.broker.peer.FakePeers;
@@ -50,8 +50,8 @@ class GoneBrokersTest {
     private final FakePeers peers = new FakePeers(loop);
     private final List<String> gone = new ArrayList<>();
     private ClusterImage image = ClusterImage.EMPTY;
-    private final GoneBrokers brokers =
-            new GoneBrokers(
+    private final BrokerExitDetector brokers =
+            new BrokerExitDetector(
                     peers,
                     clock,
                     () -> image,
@@ -111,7 +111,7 @@ class GoneBrokersTest {
     void aNodeThatStopsWatchesNobody() {
         loop.close();
 
-        brokers.lookAtAll();
+        brokers.probeAll();
 
         assertThat(gone).isEmpty();
     }
@@ -153,12 +153,12 @@ class GoneBrokersTest {
                 handler.handle(
                         new RequestContext((short) 0, 1, "4", 0, connection),
                         request,
-                        new Reply<>() {
+                        new Responder<>() {
                             @Override
                             public void send(R response) {}
 
                             @Override
-                            public void none() {}
+                            public void sendNothing() {}
 
                             @Override
                             public void closeConnection(String reason) {}
@@ -171,7 +171,7 @@ class GoneBrokersTest {
         tasks.runDue();
     }
 
-    private void end(Ending ending) {
+    private void end(DisconnectCause ending) {
         peers.last().end(ending);
         tasks.runDue();
     }
@@ -184,7 +184,7 @@ class GoneBrokersTest {
 
         endConnection();
         assertThat(peers.last().address()).isEqualTo(new PeerAddress("broker4", 9092));
-        end(Ending.REFUSED);
+        end(DisconnectCause.REFUSED);
 
         assertThat(gone).containsExactly("4 of epoch 70");
         assertThat(looks()).isEqualTo(1);
@@ -194,7 +194,7 @@ class GoneBrokersTest {
     void aRegistrationIsEnoughToBeWatched() {
         ask(Apis.BROKER_REGISTRATION, new BrokerRegistrationRequest().brokerId(4));
         endConnection();
-        end(Ending.REFUSED);
+        end(DisconnectCause.REFUSED);
 
         assertThat(gone).containsExactly("4 of epoch 70");
     }
@@ -204,10 +204,10 @@ class GoneBrokersTest {
         heartbeat(70);
         endConnection();
         peers.last().open();
-        end(Ending.RESET);
+        end(DisconnectCause.RESET);
         tasks.runForMs(20);
         assertThat(looks()).isEqualTo(2);
-        end(Ending.REFUSED);
+        end(DisconnectCause.REFUSED);
 
         assertThat(gone).containsExactly("4 of epoch 70");
     }
@@ -221,9 +221,9 @@ class GoneBrokersTest {
         tasks.runForMs(500);
         assertThat(probe.isClosed()).isTrue();
 
-        brokers.lookAtAll();
+        brokers.probeAll();
         tasks.runDue();
-        end(Ending.UNREACHABLE);
+        end(DisconnectCause.UNREACHABLE);
         tasks.runForMs(10_000);
 
         assertThat(gone).isEmpty();
@@ -246,13 +246,13 @@ class GoneBrokersTest {
 
     @Test
     void aNewControllerLooksAtAllThatAreNotFenced() {
-        brokers.lookAtAll();
+        brokers.probeAll();
         tasks.runDue();
         assertThat(looks()).isEqualTo(1);
         assertThat(peers.last().address().host()).isEqualTo("broker4");
 
         change(new FenceBrokerRecord().id(4).epoch(70));
-        brokers.lookAtAll();
+        brokers.probeAll();
         tasks.runDue();
         assertThat(looks()).isEqualTo(1);
     }
@@ -261,14 +261,14 @@ class GoneBrokersTest {
     @Test
     void anAddressThatIsMeantForOthersSaysNothing() {
         register(4, 71, Map.of("HOST", "localhost"));
-        end(Ending.REFUSED);
+        end(DisconnectCause.REFUSED);
         tasks.runForMs(10 * 60_000);
         assertThat(looks()).as("searches").isBetween(2, 20);
         searches = peers.tries();
 
         heartbeat(71);
         endConnection();
-        brokers.lookAtAll();
+        brokers.probeAll();
         tasks.runDue();
 
         assertThat(looks()).isZero();
@@ -283,16 +283,16 @@ class GoneBrokersTest {
         hosts.put("OUTSIDE", "outer");
         register(4, 71, hosts);
         assertThat(peers.last().address().host()).as("brokers' own").isEqualTo("away");
-        end(Ending.UNREACHABLE);
+        end(DisconnectCause.UNREACHABLE);
         assertThat(peers.last().address().host()).isEqualTo("localhost");
-        end(Ending.REFUSED);
+        end(DisconnectCause.REFUSED);
         peers.last().open();
         tasks.runDue();
 
         heartbeat(71);
         endConnection();
         assertThat(peers.last().address().host()).isEqualTo("outer");
-        end(Ending.REFUSED);
+        end(DisconnectCause.REFUSED);
 
         assertThat(gone).containsExactly("4 of epoch 71");
     }

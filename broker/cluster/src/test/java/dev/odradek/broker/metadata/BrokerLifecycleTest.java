@@ -252,7 +252,7 @@ class BrokerLifecycleTest {
         assertThat(epoch)
                 .failsWithin(java.time.Duration.ZERO)
                 .withThrowableThat()
-                .withCauseInstanceOf(RegistrationRefusedException.class);
+                .withCauseInstanceOf(RegistrationRejectedException.class);
         tasks.runForMs(10_000);
         assertThat(registrations).isEmpty();
     }

@@ -37,8 +37,8 @@ class ClusterChangesTest {
                                 throw new AssertionError(bug);
                             })
                     .queue("test", 10);
-    private final ClusterChanges changes =
-            new ClusterChanges(
+    private final MetadataChangeLogger changes =
+            new MetadataChangeLogger(
                     THIS,
                     queue,
                     new SubstituteLogger("log", lines, false),

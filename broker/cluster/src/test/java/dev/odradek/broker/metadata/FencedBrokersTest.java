@@ -73,7 +73,7 @@ class FencedBrokersTest {
 
     @Test
     void nobodyWaitsForTheAnswerOfABrokerThatIsFenced() {
-        publisher.subscribe(new FencedBrokers(LISTENER, publisher, channels));
+        publisher.subscribe(new FencedBrokerDisconnector(LISTENER, publisher, channels));
         commit(0, broker(2));
         commit(1, broker(3));
         ask(2);

@@ -114,22 +114,22 @@ class MetadataPublisherTest {
     @Test
     void whoAwaitsAnOffsetIsToldWhenItIsApplied() {
         var publisher = publisher();
-        var second = publisher.reached(1);
+        var second = publisher.whenApplied(1);
         publisher.onCommitted(topic(0, "a"));
         tasks.runDue();
-        assertThat(publisher.reached(0)).isCompleted();
+        assertThat(publisher.whenApplied(0)).isCompleted();
         assertThat(second).isNotCompleted();
 
         publisher.onCommitted(topic(1, "b"));
         tasks.runDue();
         assertThat(second).isCompleted();
-        assertThat(publisher.awaitedCount()).isZero();
+        assertThat(publisher.waiterCount()).isZero();
     }
 
     @Test
     void whoAwaitsWhatTheMetadataShowsIsToldWhenEverybodySeesIt() {
         var publisher = publisher();
-        var shown = publisher.shows(image -> image.topics().topic("b") != null);
+        var shown = publisher.whenImageMatches(image -> image.topics().topic("b") != null);
         publisher.onCommitted(topic(0, "a"));
         tasks.runDue();
         assertThat(shown).isNotCompleted();
@@ -139,22 +139,23 @@ class MetadataPublisherTest {
         tasks.runDue();
 
         assertThat(seen).isCompletedWithValueMatching(topic -> topic != null);
-        assertThat(publisher.shows(image -> image.topics().topic("a") != null)).isNotCompleted();
+        assertThat(publisher.whenImageMatches(image -> image.topics().topic("a") != null))
+                .isNotCompleted();
         tasks.runDue();
-        assertThat(publisher.awaitedCount()).isZero();
+        assertThat(publisher.waiterCount()).isZero();
     }
 
     @Test
     void whoGaveUpIsForgotten() {
         var publisher = publisher();
-        var givenUp = publisher.reached(5);
+        var givenUp = publisher.whenApplied(5);
         tasks.runDue();
-        assertThat(publisher.awaitedCount()).isEqualTo(1);
+        assertThat(publisher.waiterCount()).isEqualTo(1);
         givenUp.complete(null);
 
         publisher.onCommitted(topic(0, "a"));
         tasks.runDue();
-        assertThat(publisher.awaitedCount()).isZero();
+        assertThat(publisher.waiterCount()).isZero();
     }
 
     @Test
@@ -164,10 +165,10 @@ class MetadataPublisherTest {
 
         publisher.onCommitted(topic(0, "a"));
 
-        assertThat(publisher.reached(0))
+        assertThat(publisher.whenApplied(0))
                 .failsWithin(java.time.Duration.ZERO)
                 .withThrowableThat()
                 .withCauseInstanceOf(QueueClosedException.class);
-        assertThat(publisher.reached(0).isCompletedExceptionally()).isTrue();
+        assertThat(publisher.whenApplied(0).isCompletedExceptionally()).isTrue();
     }
 }

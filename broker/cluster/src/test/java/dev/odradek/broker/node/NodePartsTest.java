@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
@@ -82,7 +82,7 @@ class NodePartsTest {
         }
 
         @Override
-        public void handle(RequestContext context, Q request, Reply<R> reply) {
+        public void handle(RequestContext context, Q request, Responder<R> reply) {
             reply.send(api.errorReply(request, context.apiVersion(), ErrorCode.NONE));
         }
     }

@@ -32,7 +32,7 @@ public record AuthorizerSettings(Set<Principal> superUsers, boolean allowsWithou
     }
 
     /// Returns whether a custom authorizer is configured.
-    static boolean isOwnClass(BrokerConfig config) {
+    static boolean isCustomClass(BrokerConfig config) {
         String name = config.get(SecuritySettings.AUTHORIZER_CLASS_NAME);
         return !name.isEmpty() && !name.equals(STANDARD);
     }

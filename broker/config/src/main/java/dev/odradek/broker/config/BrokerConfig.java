@@ -36,33 +36,33 @@ import org.jspecify.annotations.Nullable;
 public final class BrokerConfig {
     private final Map<String, String> file;
     private final Map<String, String> clusterDefaults;
-    private final Map<String, String> ownOverrides;
+    private final Map<String, String> brokerOverrides;
     private final Map<String, String> effective;
     private final Map<String, Object> values;
     private final List<Voter> voters;
     private final ListenerPlan listeners;
-    private final Consumer<BrokerConfig> judge;
+    private final Consumer<BrokerConfig> validator;
     private final List<String> problems;
     private final DynamicVariables variables;
 
     private BrokerConfig(
             Map<String, String> file,
             Map<String, String> clusterDefaults,
-            Map<String, String> ownOverrides,
+            Map<String, String> brokerOverrides,
             List<String> problems,
-            Consumer<BrokerConfig> judge,
+            Consumer<BrokerConfig> validator,
             DynamicVariables variables) {
         this.variables = variables;
         this.file = file;
         this.clusterDefaults = Map.copyOf(clusterDefaults);
-        this.ownOverrides = Map.copyOf(ownOverrides);
+        this.brokerOverrides = Map.copyOf(brokerOverrides);
         this.effective =
-                layered(file, variables.apply(clusterDefaults), variables.apply(ownOverrides));
+                layered(file, variables.apply(clusterDefaults), variables.apply(brokerOverrides));
         this.values = parsed(effective);
         this.voters = Voter.parseAll(get(QuorumSettings.CONTROLLER_QUORUM_VOTERS));
         this.listeners = ListenerPlan.of(this);
         this.problems = List.copyOf(problems);
-        this.judge = judge;
+        this.validator = validator;
     }
 
     /// Parses and validates the properties from a node's file and command line.
@@ -72,12 +72,12 @@ public final class BrokerConfig {
     ///   message names the setting, its value and the valid values
     public static BrokerConfig of(Map<String, String> properties) {
         BrokerConfig config = ofTool(properties);
-        Protection.check(config);
+        UnsupportedSettings.check(config);
         return config;
     }
 
     /// Parses and validates properties for an offline tool, without rejecting the unsupported
-    /// settings that [Protection] checks.
+    /// settings that [UnsupportedSettings] checks.
     ///
     /// @throws InvalidSettingException as [#of] does
     public static BrokerConfig ofTool(Map<String, String> properties) {
@@ -97,9 +97,10 @@ public final class BrokerConfig {
     /// Returns a copy with a validator that checks whether the running node can apply an update.
     /// Derived instances inherit it.
     ///
-    /// @param asked throws [InvalidSettingException] for settings that the node cannot apply
-    public BrokerConfig judgedBy(Consumer<BrokerConfig> asked) {
-        return new BrokerConfig(file, clusterDefaults, ownOverrides, problems, asked, variables);
+    /// @param validator throws [InvalidSettingException] for settings that the node cannot apply
+    public BrokerConfig withUpdateValidator(Consumer<BrokerConfig> validator) {
+        return new BrokerConfig(
+                file, clusterDefaults, brokerOverrides, problems, validator, variables);
     }
 
     /// Returns a copy that can resolve variables in dynamic settings, as can the instances derived
@@ -113,9 +114,9 @@ public final class BrokerConfig {
         return new BrokerConfig(
                 file,
                 clusterDefaults,
-                ownOverrides,
+                brokerOverrides,
                 problems,
-                judge,
+                validator,
                 DynamicVariables.of(environment, plugins));
     }
 
@@ -125,16 +126,16 @@ public final class BrokerConfig {
         return variables.redact(message);
     }
 
-    /// The values of the variables in [#clusterDefaults] and [#ownOverrides].
+    /// The values of the variables in [#clusterDefaults] and [#brokerOverrides].
     public DynamicVariables variables() {
         return variables;
     }
 
-    /// Checks that the running node can apply `wanted`.
+    /// Checks that the running node can apply `updated`.
     ///
     /// @throws InvalidSettingException if it cannot
-    public void judge(BrokerConfig wanted) {
-        judge.accept(wanted);
+    public void validateUpdate(BrokerConfig updated) {
+        validator.accept(updated);
     }
 
     /// Returns a copy with the dynamic settings from the cluster metadata. Entries that cannot be
@@ -142,17 +143,17 @@ public final class BrokerConfig {
     /// [#problems]. Variables are resolved again, which may block.
     ///
     /// @param clusterDefaults the dynamic settings for all brokers
-    /// @param ownOverrides the dynamic settings for this broker
+    /// @param brokerOverrides the dynamic settings for this broker
     public BrokerConfig withDynamic(
-            Map<String, String> clusterDefaults, Map<String, String> ownOverrides) {
+            Map<String, String> clusterDefaults, Map<String, String> brokerOverrides) {
         List<String> found = new ArrayList<>();
         DynamicVariables resolved =
                 variables.resolve(
                         file,
                         clusterDefaults,
-                        ownOverrides,
+                        brokerOverrides,
                         (name, reason) -> found.add(DynamicVariables.failure(name, reason)));
-        return withDynamic(clusterDefaults, ownOverrides, resolved, found);
+        return withDynamic(clusterDefaults, brokerOverrides, resolved, found);
     }
 
     /// Returns a copy with the given dynamic settings, whose variables are already resolved.
@@ -160,52 +161,53 @@ public final class BrokerConfig {
     /// @param found receives the problems
     public BrokerConfig withDynamic(
             Map<String, String> clusterDefaults,
-            Map<String, String> ownOverrides,
+            Map<String, String> brokerOverrides,
             DynamicVariables resolved,
             List<String> found) {
         Map<String, String> forAll = DynamicRules.usable(clusterDefaults, false, resolved, found);
-        Map<String, String> forThis = DynamicRules.usable(ownOverrides, true, resolved, found);
+        Map<String, String> forThis = DynamicRules.usable(brokerOverrides, true, resolved, found);
         try {
             return checkedWith(forAll, forThis, resolved, found);
         } catch (InvalidSettingException _) {
-            return fitting(forAll, forThis, resolved, found);
+            return withoutConflicts(forAll, forThis, resolved, found);
         }
     }
 
     /// Applies the dynamic settings, skipping only the conflicting entries. One bad entry must not
     /// disable the others: losing a cluster-wide retention setting, for example, could delete
     /// records.
-    private BrokerConfig fitting(
+    private BrokerConfig withoutConflicts(
             Map<String, String> forAll,
             Map<String, String> forThis,
             DynamicVariables resolved,
             List<String> found) {
         record Entry(Map<String, String> layer, String name, String value) {}
-        Map<String, String> fittingAll = new TreeMap<>();
-        Map<String, String> fittingThis = new TreeMap<>();
-        List<Entry> left = new ArrayList<>();
-        forAll.forEach((name, value) -> left.add(new Entry(fittingAll, name, value)));
-        forThis.forEach((name, value) -> left.add(new Entry(fittingThis, name, value)));
-        List<String> misfits = new ArrayList<>();
+        Map<String, String> acceptedDefaults = new TreeMap<>();
+        Map<String, String> acceptedOverrides = new TreeMap<>();
+        List<Entry> remaining = new ArrayList<>();
+        forAll.forEach((name, value) -> remaining.add(new Entry(acceptedDefaults, name, value)));
+        forThis.forEach((name, value) -> remaining.add(new Entry(acceptedOverrides, name, value)));
+        List<String> conflicts = new ArrayList<>();
         boolean progress = true;
         // Several passes are needed because some entries are valid only together with another.
         while (progress) {
-            misfits.clear();
+            conflicts.clear();
             progress =
-                    left.removeIf(entry -> {
+                    remaining.removeIf(entry -> {
                         entry.layer().put(entry.name(), entry.value());
                         try {
-                            checkedWith(fittingAll, fittingThis, resolved);
+                            checkedWith(acceptedDefaults, acceptedOverrides, resolved);
                             return true;
                         } catch (InvalidSettingException e) {
                             entry.layer().remove(entry.name());
-                            misfits.add(entry.name() + " is ignored: " + resolved.redact(e.line()));
+                            conflicts.add(
+                                    entry.name() + " is ignored: " + resolved.redact(e.line()));
                             return false;
                         }
                     });
         }
-        found.addAll(misfits);
-        return checkedWith(fittingAll, fittingThis, resolved, found);
+        found.addAll(conflicts);
+        return checkedWith(acceptedDefaults, acceptedOverrides, resolved, found);
     }
 
     /// Returns a copy with all of the given dynamic settings applied.
@@ -213,18 +215,19 @@ public final class BrokerConfig {
     /// @throws InvalidSettingException if the values conflict
     public BrokerConfig checkedWith(
             Map<String, String> clusterDefaults,
-            Map<String, String> ownOverrides,
+            Map<String, String> brokerOverrides,
             DynamicVariables resolved) {
-        return checkedWith(clusterDefaults, ownOverrides, resolved, List.of());
+        return checkedWith(clusterDefaults, brokerOverrides, resolved, List.of());
     }
 
     private BrokerConfig checkedWith(
             Map<String, String> clusterDefaults,
-            Map<String, String> ownOverrides,
+            Map<String, String> brokerOverrides,
             DynamicVariables resolved,
             List<String> problems) {
         var config =
-                new BrokerConfig(file, clusterDefaults, ownOverrides, problems, judge, resolved);
+                new BrokerConfig(
+                        file, clusterDefaults, brokerOverrides, problems, validator, resolved);
         CrossChecks.check(config);
         GroupChecks.check(config);
         return config;
@@ -250,7 +253,7 @@ public final class BrokerConfig {
     }
 
     /// Returns whether the listener uses a custom `principal.builder.class`.
-    public boolean hasOwnPrincipals(String listener) {
+    public boolean hasCustomPrincipalBuilder(String listener) {
         return !getForListener(listener, SecuritySettings.PRINCIPAL_BUILDER_CLASS)
                 .equals(SecuritySettings.PRINCIPAL_BUILDER_CLASS.defaultValue());
     }
@@ -382,8 +385,8 @@ public final class BrokerConfig {
     /// Returns the warnings to log at startup, one line each: unknown settings with suggestions,
     /// settings that are not implemented yet, settings that do not apply to the node's roles, and
     /// values with surprising effects.
-    public List<String> startWarnings() {
-        return Stream.concat(StartWarnings.of(this).stream(), ValueWarnings.of(this).stream())
+    public List<String> startupWarnings() {
+        return Stream.concat(StartupWarnings.of(this).stream(), ValueWarnings.of(this).stream())
                 .toList();
     }
 
@@ -404,8 +407,8 @@ public final class BrokerConfig {
     }
 
     /// The raw dynamic settings for this broker, with variables unresolved.
-    public Map<String, String> ownOverrides() {
-        return ownOverrides;
+    public Map<String, String> brokerOverrides() {
+        return brokerOverrides;
     }
 
     /// One-line descriptions of the stored dynamic settings that are not applied as written;
@@ -416,8 +419,8 @@ public final class BrokerConfig {
 
     /// Returns the warnings about dynamic settings, one line each: the [#problems], and updates
     /// that have no effect on this node.
-    public List<String> runTimeWarnings() {
-        return Stream.concat(problems.stream(), IdleChanges.of(this).stream()).toList();
+    public List<String> dynamicWarnings() {
+        return Stream.concat(problems.stream(), IneffectiveChanges.of(this).stream()).toList();
     }
 
     /// The raw values after applying precedence, including unknown names and excluding built-in
@@ -441,16 +444,16 @@ public final class BrokerConfig {
     private static Map<String, String> layered(
             Map<String, String> file,
             Map<String, String> clusterDefaults,
-            Map<String, String> ownOverrides) {
+            Map<String, String> brokerOverrides) {
         Map<String, String> result = new TreeMap<>(file);
-        for (Map<String, String> layer : List.of(clusterDefaults, ownOverrides)) {
+        for (Map<String, String> layer : List.of(clusterDefaults, brokerOverrides)) {
             // log.roll.hours in a layer of higher precedence overrides log.roll.ms in a lower one.
             layer.forEach((name, value) -> {
                 BrokerSynonyms.of(name).forEach(result::remove);
                 result.put(name, value);
             });
         }
-        if (!clusterDefaults.isEmpty() || !ownOverrides.isEmpty()) {
+        if (!clusterDefaults.isEmpty() || !brokerOverrides.isEmpty()) {
             GroupChecks.clamp(result);
         }
         return Collections.unmodifiableMap(result);
@@ -469,7 +472,7 @@ public final class BrokerConfig {
                         "Missing configuration "
                                 + setting
                                 + ": must be "
-                                + setting.allowed()
+                                + setting.validValues()
                                 + " ("
                                 + setting.doc()
                                 + ")");
@@ -481,7 +484,7 @@ public final class BrokerConfig {
     private static Object requireValue(Setting<?> setting, String text) {
         Object value = setting.parse(text);
         if (value == null) {
-            throw new InvalidSettingException(setting.refusal(text));
+            throw new InvalidSettingException(setting.invalidValueMessage(text));
         }
         return value;
     }

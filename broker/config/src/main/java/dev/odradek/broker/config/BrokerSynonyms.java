@@ -17,9 +17,9 @@ public final class BrokerSynonyms {
     // also a setting of its own.
     private static final List<String> FLUSH =
             List.of("log.flush.interval.ms", "log.flush.scheduler.interval.ms");
-    private static final Pattern FOR_ONE_LISTENER =
+    private static final Pattern LISTENER_PREFIXED =
             Pattern.compile("listener\\.name\\.[^.]*\\.(.*)");
-    private static final List<String> FOR_ONE_MECHANISM =
+    private static final List<String> PER_MECHANISM =
             List.of(
                     "sasl.jaas.config",
                     "sasl.login.callback.handler.class",
@@ -49,20 +49,20 @@ public final class BrokerSynonyms {
 
     /// Returns the name without its `listener.name.X.` prefix and SASL mechanism prefix, if any.
     public static String baseName(String name) {
-        Matcher matcher = FOR_ONE_LISTENER.matcher(name);
+        Matcher matcher = LISTENER_PREFIXED.matcher(name);
         if (!matcher.matches()) {
             return name;
         }
-        String behind = matcher.group(1);
-        Matcher oauth = OAUTH.matcher(behind);
-        return FOR_ONE_MECHANISM.stream()
-                .filter(behind::endsWith)
+        String suffix = matcher.group(1);
+        Matcher oauth = OAUTH.matcher(suffix);
+        return PER_MECHANISM.stream()
+                .filter(suffix::endsWith)
                 .findFirst()
-                .orElseGet(() -> oauth.matches() ? oauth.group(1) : behind);
+                .orElseGet(() -> oauth.matches() ? oauth.group(1) : suffix);
     }
 
     /// Returns whether the name has a listener prefix.
-    static boolean isForOneListener(String name) {
-        return FOR_ONE_LISTENER.matcher(name).matches();
+    static boolean hasListenerPrefix(String name) {
+        return LISTENER_PREFIXED.matcher(name).matches();
     }
 }

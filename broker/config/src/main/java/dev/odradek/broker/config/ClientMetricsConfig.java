@@ -57,7 +57,7 @@ public record ClientMetricsConfig(
 
     private static <T> T value(Setting<T> setting, Map<String, String> stored) {
         String text = stored.get(setting.name());
-        return text == null || setting.admitted(text) == null
+        return text == null || setting.tryParse(text) == null
                 ? setting.defaultValue()
                 : setting.parse(text);
     }

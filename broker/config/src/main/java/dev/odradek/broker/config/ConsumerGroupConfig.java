@@ -10,23 +10,23 @@ import java.util.Map;
 /// broker's bounds, with the broker's values as defaults. Source: Kafka 4.3.1 GroupConfig.evaluate.
 public record ConsumerGroupConfig(
         int sessionTimeoutMs, int heartbeatIntervalMs, int assignmentIntervalMs) {
-    /// @param own the group's overrides, by name
-    public static ConsumerGroupConfig of(BrokerConfig broker, Map<String, String> own) {
+    /// @param overrides the group's overrides, by name
+    public static ConsumerGroupConfig of(BrokerConfig broker, Map<String, String> overrides) {
         return new ConsumerGroupConfig(
                 value(
-                        own,
+                        overrides,
                         GroupOverrideSettings.CONSUMER_SESSION_TIMEOUT_MS,
                         broker.get(GroupSettings.GROUP_CONSUMER_SESSION_TIMEOUT_MS),
                         broker.get(GroupSettings.GROUP_CONSUMER_MIN_SESSION_TIMEOUT_MS),
                         broker.get(GroupSettings.GROUP_CONSUMER_MAX_SESSION_TIMEOUT_MS)),
                 value(
-                        own,
+                        overrides,
                         GroupOverrideSettings.CONSUMER_HEARTBEAT_INTERVAL_MS,
                         broker.get(GroupSettings.GROUP_CONSUMER_HEARTBEAT_INTERVAL_MS),
                         broker.get(GroupSettings.GROUP_CONSUMER_MIN_HEARTBEAT_INTERVAL_MS),
                         broker.get(GroupSettings.GROUP_CONSUMER_MAX_HEARTBEAT_INTERVAL_MS)),
                 value(
-                        own,
+                        overrides,
                         GroupOverrideSettings.CONSUMER_ASSIGNMENT_INTERVAL_MS,
                         broker.get(GroupSettings.GROUP_CONSUMER_ASSIGNMENT_INTERVAL_MS),
                         broker.get(GroupSettings.GROUP_CONSUMER_MIN_ASSIGNMENT_INTERVAL_MS),
@@ -34,22 +34,23 @@ public record ConsumerGroupConfig(
     }
 
     /// Returns the effective settings of a share group.
-    public static ConsumerGroupConfig ofShareGroup(BrokerConfig broker, Map<String, String> own) {
+    public static ConsumerGroupConfig ofShareGroup(
+            BrokerConfig broker, Map<String, String> overrides) {
         return new ConsumerGroupConfig(
                 value(
-                        own,
+                        overrides,
                         GroupOverrideSettings.SHARE_SESSION_TIMEOUT_MS,
                         broker.get(ShareGroupSettings.GROUP_SHARE_SESSION_TIMEOUT_MS),
                         broker.get(ShareGroupSettings.GROUP_SHARE_MIN_SESSION_TIMEOUT_MS),
                         broker.get(ShareGroupSettings.GROUP_SHARE_MAX_SESSION_TIMEOUT_MS)),
                 value(
-                        own,
+                        overrides,
                         GroupOverrideSettings.SHARE_HEARTBEAT_INTERVAL_MS,
                         broker.get(ShareGroupSettings.GROUP_SHARE_HEARTBEAT_INTERVAL_MS),
                         broker.get(ShareGroupSettings.GROUP_SHARE_MIN_HEARTBEAT_INTERVAL_MS),
                         broker.get(ShareGroupSettings.GROUP_SHARE_MAX_HEARTBEAT_INTERVAL_MS)),
                 value(
-                        own,
+                        overrides,
                         GroupOverrideSettings.SHARE_ASSIGNMENT_INTERVAL_MS,
                         broker.get(ShareGroupSettings.GROUP_SHARE_ASSIGNMENT_INTERVAL_MS),
                         broker.get(ShareGroupSettings.GROUP_SHARE_MIN_ASSIGNMENT_INTERVAL_MS),
@@ -59,10 +60,14 @@ public record ConsumerGroupConfig(
     /// Returns the group's override clamped to the broker's bounds, or the broker's value if there
     /// is none.
     static int value(
-            Map<String, String> own, Setting<Integer> setting, int inherited, int least, int most) {
-        String text = own.get(setting.name());
+            Map<String, String> overrides,
+            Setting<Integer> setting,
+            int inherited,
+            int min,
+            int max) {
+        String text = overrides.get(setting.name());
         return text != null && StoredValue.of(setting, text).value() instanceof Integer value
-                ? Math.clamp(value, least, Math.max(least, most))
+                ? Math.clamp(value, min, Math.max(min, max))
                 : inherited;
     }
 }

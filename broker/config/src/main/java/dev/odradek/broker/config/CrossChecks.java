@@ -223,8 +223,9 @@ final class CrossChecks {
         } else {
             controllerListenersOnly();
         }
-        for (List<Listener> told : List.of(plan.advertisedBroker(), plan.advertisedController())) {
-            for (Listener listener : told) {
+        for (List<Listener> advertised :
+                List.of(plan.advertisedBroker(), plan.advertisedController())) {
+            for (Listener listener : advertised) {
                 require(
                         !ListenerPlan.WILDCARD.equals(listener.host()),
                         NetworkSettings.ADVERTISED_LISTENERS,
@@ -235,22 +236,22 @@ final class CrossChecks {
     }
 
     private void brokerListeners(Set<String> boundNames) {
-        Set<String> told = new HashSet<>();
-        plan.advertisedBroker().forEach(listener -> told.add(listener.name()));
+        Set<String> advertised = new HashSet<>();
+        plan.advertisedBroker().forEach(listener -> advertised.add(listener.name()));
         require(
-                !told.isEmpty(),
+                !advertised.isEmpty(),
                 NetworkSettings.ADVERTISED_LISTENERS,
                 plan.bound(),
                 "must contain a listener that is not in controller.listener.names");
         require(
-                told.contains(plan.interBroker()),
+                advertised.contains(plan.interBroker()),
                 ReplicationSettings.INTER_BROKER_LISTENER_NAME,
                 plan.interBroker(),
-                "must be one of " + String.join(", ", told));
+                "must be one of " + String.join(", ", advertised));
         require(
-                boundNames.containsAll(told),
+                boundNames.containsAll(advertised),
                 NetworkSettings.ADVERTISED_LISTENERS,
-                String.join(",", told),
+                String.join(",", advertised),
                 "each name must be defined in listeners: " + String.join(", ", boundNames));
     }
 
@@ -292,8 +293,8 @@ final class CrossChecks {
                 "must be less than connections.max.idle.ms=" + idleMs);
     }
 
-    private static void require(boolean holds, Setting<?> setting, Object value, String rule) {
-        if (!holds) {
+    private static void require(boolean condition, Setting<?> setting, Object value, String rule) {
+        if (!condition) {
             String shown =
                     value instanceof List<?> list ? SettingType.render(list) : value.toString();
             throw new InvalidSettingException(

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// DynamicBrokerConfig.
 public final class DynamicRules {
     /// Key store and trust store settings, which can be updated only with a listener prefix.
-    static final Set<String> STORES =
+    static final Set<String> SSL_STORE_SETTINGS =
             Set.of(
                     "ssl.keystore.type",
                     "ssl.keystore.location",
@@ -63,7 +63,7 @@ public final class DynamicRules {
         kept.keySet()
                 .removeIf(name ->
                         isStatic(name)
-                                || STORES.contains(name)
+                                || SSL_STORE_SETTINGS.contains(name)
                                 || (!forOneBroker && isPerBroker(name)));
         Map<String, String> read = new TreeMap<>();
         kept.forEach((name, text) -> {
@@ -72,15 +72,16 @@ public final class DynamicRules {
                 read.put(name, text);
                 return;
             }
-            StoredValue counted = StoredValue.of(setting, variables.apply(text), text);
-            Object value = counted.value();
-            String refusal = value == null ? null : RunningChecks.refusal(name, setting, value);
-            if (refusal != null) {
-                problems.add(name + " is ignored: " + refusal);
-            } else if (counted.problem() == null) {
+            StoredValue interpreted = StoredValue.of(setting, variables.apply(text), text);
+            Object value = interpreted.value();
+            String error =
+                    value == null ? null : DynamicUpdateChecks.valueError(name, setting, value);
+            if (error != null) {
+                problems.add(name + " is ignored: " + error);
+            } else if (interpreted.problem() == null) {
                 read.put(name, text);
             } else {
-                problems.add(counted.problem());
+                problems.add(interpreted.problem());
                 if (value != null) {
                     read.put(name, SettingType.render(value));
                 }
@@ -96,41 +97,43 @@ public final class DynamicRules {
     /// @throws InvalidSettingException if a setting cannot be updated dynamically or a value is
     ///   invalid
     public static void check(
-            Map<String, String> wanted,
+            Map<String, String> proposed,
             boolean forOneBroker,
             @Nullable DynamicVariables variables) {
-        refuse(wanted, DynamicRules::isStatic, "Cannot update these configs dynamically: ");
-        refuse(
-                wanted,
-                STORES::contains,
+        rejectMatching(
+                proposed, DynamicRules::isStatic, "Cannot update these configs dynamically: ");
+        rejectMatching(
+                proposed,
+                SSL_STORE_SETTINGS::contains,
                 "These security configs can be dynamically updated only per-listener using the"
                         + " listener prefix: ");
-        wanted.forEach((name, text) -> {
+        proposed.forEach((name, text) -> {
             Setting<?> setting = dynamic(name);
             if (setting == null || (variables == null && DynamicVariables.occurIn(text))) {
                 return;
             }
-            Object value = setting.admitted(variables == null ? text : variables.apply(text));
-            String refusal =
+            Object value = setting.tryParse(variables == null ? text : variables.apply(text));
+            String error =
                     value == null
-                            ? setting.refusal(text)
-                            : RunningChecks.refusal(name, setting, value);
-            if (refusal != null) {
-                throw new InvalidSettingException(refusal);
+                            ? setting.invalidValueMessage(text)
+                            : DynamicUpdateChecks.valueError(name, setting, value);
+            if (error != null) {
+                throw new InvalidSettingException(error);
             }
         });
         if (!forOneBroker) {
-            refuse(
-                    wanted,
+            rejectMatching(
+                    proposed,
                     DynamicRules::isPerBroker,
                     "Cannot update these configs at default cluster level, broker id must be"
                             + " specified: ");
         }
     }
 
-    private static void refuse(Map<String, String> wanted, Predicate<String> wrong, String line) {
-        Set<String> found = new TreeSet<>(wanted.keySet());
-        found.removeIf(wrong.negate());
+    private static void rejectMatching(
+            Map<String, String> proposed, Predicate<String> isInvalid, String line) {
+        Set<String> found = new TreeSet<>(proposed.keySet());
+        found.removeIf(isInvalid.negate());
         if (!found.isEmpty()) {
             throw new InvalidSettingException(line + "[" + String.join(", ", found) + "]");
         }
@@ -141,7 +144,7 @@ public final class DynamicRules {
     }
 
     private static boolean isPerBroker(String name) {
-        if (BrokerSynonyms.isForOneListener(name)) {
+        if (BrokerSynonyms.hasListenerPrefix(name)) {
             return !LISTENER_LIMITS.contains(BrokerSynonyms.baseName(name));
         }
         Setting<?> setting = find(name);

@@ -135,7 +135,7 @@ public final class DynamicVariables {
                         .distinct()
                         .collect(Collectors.joining(",")));
         values.put(VALUE, text);
-        return ConfigProviders.fillIn(
+        return ConfigProviders.resolve(
                         values,
                         environment,
                         plugins == null ? DynamicVariables::noPlugins : plugins)
@@ -154,7 +154,7 @@ public final class DynamicVariables {
         Setting<?> setting = DynamicRules.find(BrokerSynonyms.baseName(name));
         return setting == null
                 || !(setting.isSensitive()
-                        || (setting.type().isScalar() && setting.admitted(value) != null));
+                        || (setting.type().isScalar() && setting.tryParse(value) != null));
     }
 
     /// Returns the resolved value of a stored text, or the text itself if no provider resolves a

@@ -12,7 +12,7 @@ import java.util.Map;
 /// GroupCoordinatorConfig, ShareGroupConfig.
 final class GroupChecks {
     /// A setting and the two settings that define its minimum and maximum.
-    private record Bounded(Setting<Integer> least, Setting<Integer> value, Setting<Integer> most) {}
+    private record Bounded(Setting<Integer> min, Setting<Integer> value, Setting<Integer> max) {}
 
     private static final List<Bounded> BOUNDED =
             List.of(
@@ -77,21 +77,21 @@ final class GroupChecks {
     /// @throws InvalidSettingException with a one-line message for the first violated constraint
     static void check(BrokerConfig config) {
         for (Bounded bounded : BOUNDED) {
-            int least = config.get(bounded.least());
+            int min = config.get(bounded.min());
             int value = config.get(bounded.value());
-            int most = config.get(bounded.most());
+            int max = config.get(bounded.max());
             require(
-                    value >= least && value <= most,
+                    value >= min && value <= max,
                     bounded.value(),
                     value,
                     "must be between "
-                            + bounded.least()
+                            + bounded.min()
                             + "="
-                            + least
+                            + min
                             + " and "
-                            + bounded.most()
+                            + bounded.max()
                             + "="
-                            + most);
+                            + max);
         }
         longerThanHeartbeat(
                 config,
@@ -106,12 +106,12 @@ final class GroupChecks {
                 StreamsGroupSettings.GROUP_STREAMS_SESSION_TIMEOUT_MS,
                 StreamsGroupSettings.GROUP_STREAMS_HEARTBEAT_INTERVAL_MS);
         int standbys = config.get(StreamsGroupSettings.GROUP_STREAMS_NUM_STANDBY_REPLICAS);
-        int mostStandbys = config.get(StreamsGroupSettings.GROUP_STREAMS_MAX_STANDBY_REPLICAS);
+        int maxStandbys = config.get(StreamsGroupSettings.GROUP_STREAMS_MAX_STANDBY_REPLICAS);
         require(
-                standbys <= mostStandbys,
+                standbys <= maxStandbys,
                 StreamsGroupSettings.GROUP_STREAMS_NUM_STANDBY_REPLICAS,
                 standbys,
-                "must be at most group.streams.max.standby.replicas=" + mostStandbys);
+                "must be at most group.streams.max.standby.replicas=" + maxStandbys);
         int sessions = config.get(ShareGroupSettings.GROUP_SHARE_MAX_SHARE_SESSIONS);
         int shareSize = config.get(ShareGroupSettings.GROUP_SHARE_MAX_SIZE);
         require(
@@ -139,12 +139,12 @@ final class GroupChecks {
         for (Bounded bounded : BOUNDED) {
             String text = raw.get(bounded.value().name());
             if (text != null && CLAMPED.contains(bounded.value().name())) {
-                int least = read(raw, bounded.least());
-                int most = read(raw, bounded.most());
+                int min = read(raw, bounded.min());
+                int max = read(raw, bounded.max());
                 int value = bounded.value().parse(text);
                 raw.put(
                         bounded.value().name(),
-                        Integer.toString(Math.max(least, Math.min(most, value))));
+                        Integer.toString(Math.max(min, Math.min(max, value))));
             }
         }
     }
@@ -165,8 +165,8 @@ final class GroupChecks {
                 "must be greater than " + heartbeat + "=" + heartbeatMs);
     }
 
-    private static void require(boolean holds, Setting<?> setting, Object value, String rule) {
-        if (!holds) {
+    private static void require(boolean condition, Setting<?> setting, Object value, String rule) {
+        if (!condition) {
             throw new InvalidSettingException(
                     "Invalid value " + value + " for configuration " + setting + ": " + rule);
         }

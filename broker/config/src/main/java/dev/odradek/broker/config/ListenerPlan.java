@@ -160,7 +160,7 @@ public record ListenerPlan(
         Set<String> names = new HashSet<>();
         for (Listener listener : listeners) {
             if (!names.add(listener.name())) {
-                throw refused(setting, entries, "each listener must have a different name");
+                throw invalidValue(setting, entries, "each listener must have a different name");
             }
         }
         if (portsDiffer) {
@@ -173,7 +173,7 @@ public record ListenerPlan(
             Setting<?> setting, String entry, Map<String, SecurityProtocol> protocols) {
         Matcher matcher = ENTRY.matcher(entry);
         if (!matcher.matches()) {
-            throw refused(
+            throw invalidValue(
                     setting,
                     entry,
                     "must have the form NAME://host:port, with an IPv6 address in brackets");
@@ -181,7 +181,7 @@ public record ListenerPlan(
         String name = upper(matcher.group(1));
         SecurityProtocol protocol = protocols.get(name);
         if (protocol == null) {
-            throw refused(
+            throw invalidValue(
                     setting,
                     entry,
                     NetworkSettings.LISTENER_SECURITY_PROTOCOL_MAP
@@ -190,7 +190,7 @@ public record ListenerPlan(
         }
         int port = port(matcher.group(3));
         if (port < 0) {
-            throw refused(setting, entry, "the port must be between 0 and 65535");
+            throw invalidValue(setting, entry, "the port must be between 0 and 65535");
         }
         String host = matcher.group(2);
         return new Listener(name, protocol, host.isEmpty() ? null : host, port);
@@ -220,7 +220,7 @@ public record ListenerPlan(
                             && sharing.stream().filter(ListenerPlan::isIpv4).count() == 1
                             && sharing.stream().filter(ListenerPlan::isIpv6).count() == 1;
             if (sharing.size() > 1 && !oneOfEachKind) {
-                throw refused(
+                throw invalidValue(
                         setting,
                         entries,
                         "each listener must have a different port, unless one has an IPv4 and the"
@@ -262,8 +262,8 @@ public record ListenerPlan(
     /// `advertised.listeners`. If it binds all interfaces, the first controller listener uses this
     /// node's voter address, and otherwise the machine's host name is used.
     private static Listener reachable(BrokerConfig config, Listener listener, boolean first) {
-        boolean anywhere = listener.host() == null || listener.host().equals(WILDCARD);
-        if (!anywhere) {
+        boolean wildcard = listener.host() == null || listener.host().equals(WILDCARD);
+        if (!wildcard) {
             return listener;
         }
         if (first) {
@@ -302,7 +302,7 @@ public record ListenerPlan(
                             + " may be set: remove one of them");
         }
         if (!protocols.containsKey(upper(name))) {
-            throw refused(
+            throw invalidValue(
                     ReplicationSettings.INTER_BROKER_LISTENER_NAME,
                     name,
                     "must be a name in " + NetworkSettings.LISTENER_SECURITY_PROTOCOL_MAP);
@@ -310,7 +310,8 @@ public record ListenerPlan(
         return upper(name);
     }
 
-    private static InvalidSettingException refused(Setting<?> setting, Object value, String rule) {
+    private static InvalidSettingException invalidValue(
+            Setting<?> setting, Object value, String rule) {
         String shown = value instanceof List<?> list ? SettingType.render(list) : value.toString();
         return new InvalidSettingException(
                 "Invalid value " + shown + " for configuration " + setting + ": " + rule);

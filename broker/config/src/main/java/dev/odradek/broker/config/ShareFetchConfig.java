@@ -22,35 +22,36 @@ public record ShareFetchConfig(
         String offsetReset,
         boolean readCommitted,
         boolean renewsLocks) {
-    /// @param own the group's overrides, by name
-    public static ShareFetchConfig of(BrokerConfig broker, Map<String, String> own) {
+    /// @param overrides the group's overrides, by name
+    public static ShareFetchConfig of(BrokerConfig broker, Map<String, String> overrides) {
         return new ShareFetchConfig(
                 ConsumerGroupConfig.value(
-                        own,
+                        overrides,
                         GroupOverrideSettings.SHARE_RECORD_LOCK_DURATION_MS,
                         broker.get(ShareGroupSettings.GROUP_SHARE_RECORD_LOCK_DURATION_MS),
                         broker.get(ShareGroupSettings.GROUP_SHARE_MIN_RECORD_LOCK_DURATION_MS),
                         broker.get(ShareGroupSettings.GROUP_SHARE_MAX_RECORD_LOCK_DURATION_MS)),
                 ConsumerGroupConfig.value(
-                        own,
+                        overrides,
                         GroupOverrideSettings.SHARE_DELIVERY_COUNT_LIMIT,
                         broker.get(ShareGroupSettings.GROUP_SHARE_DELIVERY_COUNT_LIMIT),
                         broker.get(ShareGroupSettings.GROUP_SHARE_MIN_DELIVERY_COUNT_LIMIT),
                         broker.get(ShareGroupSettings.GROUP_SHARE_MAX_DELIVERY_COUNT_LIMIT)),
                 ConsumerGroupConfig.value(
-                        own,
+                        overrides,
                         GroupOverrideSettings.SHARE_PARTITION_MAX_RECORD_LOCKS,
                         broker.get(ShareGroupSettings.GROUP_SHARE_PARTITION_MAX_RECORD_LOCKS),
                         broker.get(ShareGroupSettings.GROUP_SHARE_MIN_PARTITION_MAX_RECORD_LOCKS),
                         broker.get(ShareGroupSettings.GROUP_SHARE_MAX_PARTITION_MAX_RECORD_LOCKS)),
-                value(own, GroupOverrideSettings.SHARE_AUTO_OFFSET_RESET),
-                value(own, GroupOverrideSettings.SHARE_ISOLATION_LEVEL).equals("read_committed"),
-                value(own, GroupOverrideSettings.SHARE_RENEW_ACKNOWLEDGE_ENABLE));
+                value(overrides, GroupOverrideSettings.SHARE_AUTO_OFFSET_RESET),
+                value(overrides, GroupOverrideSettings.SHARE_ISOLATION_LEVEL)
+                        .equals("read_committed"),
+                value(overrides, GroupOverrideSettings.SHARE_RENEW_ACKNOWLEDGE_ENABLE));
     }
 
     @SuppressWarnings("unchecked") // same cast as in Setting.parse
-    private static <T> T value(Map<String, String> own, Setting<T> setting) {
-        String text = own.get(setting.name());
+    private static <T> T value(Map<String, String> overrides, Setting<T> setting) {
+        String text = overrides.get(setting.name());
         Object stored = text == null ? null : StoredValue.of(setting, text).value();
         return stored == null ? setting.defaultValue() : (T) stored;
     }

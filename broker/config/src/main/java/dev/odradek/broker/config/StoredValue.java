@@ -17,16 +17,16 @@ public record StoredValue(@Nullable Object value, @Nullable String problem) {
 
     /// @param stored the text before its variables were resolved; a problem quotes this text
     public static StoredValue of(Setting<?> setting, String text, String stored) {
-        Object value = setting.admitted(text);
+        Object value = setting.tryParse(text);
         if (value != null) {
             return new StoredValue(value, null);
         }
-        Object standIn = setting.standIn(text);
+        Object fallback = setting.fallbackFor(text);
         String instead =
-                standIn == null
+                fallback == null
                         ? "; it is ignored until it is changed"
-                        : "; using " + shown(standIn) + " until it is changed";
-        return new StoredValue(standIn, setting.refusal(stored) + instead);
+                        : "; using " + shown(fallback) + " until it is changed";
+        return new StoredValue(fallback, setting.invalidValueMessage(stored) + instead);
     }
 
     private static String shown(Object value) {

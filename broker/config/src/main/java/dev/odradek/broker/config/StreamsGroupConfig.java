@@ -12,35 +12,35 @@ public record StreamsGroupConfig(
         int assignmentIntervalMs,
         int initialRebalanceDelayMs,
         int standbyReplicas) {
-    /// @param own the group's overrides, by name
-    public static StreamsGroupConfig of(BrokerConfig broker, Map<String, String> own) {
+    /// @param overrides the group's overrides, by name
+    public static StreamsGroupConfig of(BrokerConfig broker, Map<String, String> overrides) {
         return new StreamsGroupConfig(
                 ConsumerGroupConfig.value(
-                        own,
+                        overrides,
                         GroupOverrideSettings.STREAMS_SESSION_TIMEOUT_MS,
                         broker.get(StreamsGroupSettings.GROUP_STREAMS_SESSION_TIMEOUT_MS),
                         broker.get(StreamsGroupSettings.GROUP_STREAMS_MIN_SESSION_TIMEOUT_MS),
                         broker.get(StreamsGroupSettings.GROUP_STREAMS_MAX_SESSION_TIMEOUT_MS)),
                 ConsumerGroupConfig.value(
-                        own,
+                        overrides,
                         GroupOverrideSettings.STREAMS_HEARTBEAT_INTERVAL_MS,
                         broker.get(StreamsGroupSettings.GROUP_STREAMS_HEARTBEAT_INTERVAL_MS),
                         broker.get(StreamsGroupSettings.GROUP_STREAMS_MIN_HEARTBEAT_INTERVAL_MS),
                         broker.get(StreamsGroupSettings.GROUP_STREAMS_MAX_HEARTBEAT_INTERVAL_MS)),
                 ConsumerGroupConfig.value(
-                        own,
+                        overrides,
                         GroupOverrideSettings.STREAMS_ASSIGNMENT_INTERVAL_MS,
                         broker.get(StreamsGroupSettings.GROUP_STREAMS_ASSIGNMENT_INTERVAL_MS),
                         broker.get(StreamsGroupSettings.GROUP_STREAMS_MIN_ASSIGNMENT_INTERVAL_MS),
                         broker.get(StreamsGroupSettings.GROUP_STREAMS_MAX_ASSIGNMENT_INTERVAL_MS)),
                 ConsumerGroupConfig.value(
-                        own,
+                        overrides,
                         GroupOverrideSettings.STREAMS_INITIAL_REBALANCE_DELAY_MS,
                         broker.get(StreamsGroupSettings.GROUP_STREAMS_INITIAL_REBALANCE_DELAY_MS),
                         0,
                         Integer.MAX_VALUE),
                 ConsumerGroupConfig.value(
-                        own,
+                        overrides,
                         GroupOverrideSettings.STREAMS_NUM_STANDBY_REPLICAS,
                         broker.get(StreamsGroupSettings.GROUP_STREAMS_NUM_STANDBY_REPLICAS),
                         0,

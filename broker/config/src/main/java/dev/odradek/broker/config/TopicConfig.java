@@ -2,7 +2,7 @@ package dev.odradek.broker.config;
 
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
-import dev.odradek.broker.config.setting.Standing;
+import dev.odradek.broker.config.setting.SupportLevel;
 import dev.odradek.broker.config.setting.Synonym;
 import dev.odradek.broker.config.table.Settings;
 import dev.odradek.broker.config.table.TopicSettings;
@@ -45,7 +45,7 @@ public final class TopicConfig {
             put(values, setting, stored.value());
             if (stored.problem() != null) {
                 problems.add(stored.problem());
-            } else if (setting.standing() == Standing.PROTECTS
+            } else if (setting.supportLevel() == SupportLevel.UNSUPPORTED
                     && !Objects.equals(stored.value(), setting.defaultValue())) {
                 problems.add(
                         name
@@ -72,7 +72,7 @@ public final class TopicConfig {
     /// Returns the topic's override or the built-in default. Use it for settings that have no
     /// broker-level default.
     @SuppressWarnings("unchecked") // StoredValue holds a value of type T
-    public static <T> T own(Map<String, String> overrides, Setting<T> setting) {
+    public static <T> T overrideOrDefault(Map<String, String> overrides, Setting<T> setting) {
         String text = overrides.get(setting.name());
         Object value = text == null ? null : StoredValue.of(setting, text).value();
         return value == null ? setting.defaultValue() : (T) value;
@@ -80,8 +80,8 @@ public final class TopicConfig {
 
     private static @Nullable Object fromBroker(BrokerConfig broker, Setting<?> setting) {
         for (Synonym synonym : setting.synonyms()) {
-            Setting<?> stand = Settings.find(Scope.BROKER, synonym.name());
-            Object value = stand == null ? null : broker.get(stand);
+            Setting<?> brokerSetting = Settings.find(Scope.BROKER, synonym.name());
+            Object value = brokerSetting == null ? null : broker.get(brokerSetting);
             if (value != null) {
                 return synonym.factor() == 1
                         ? value

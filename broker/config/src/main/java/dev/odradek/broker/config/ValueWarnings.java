@@ -23,8 +23,8 @@ final class ValueWarnings {
                     if (setting.type() == SettingType.LIST && hasRepeatedEntry(setting, text)) {
                         warnings.add("Ignoring duplicate entries in " + name + "=" + text);
                     }
-                    if (RunningChecks.CONNECTIONS.contains(setting)
-                            && isZero(setting.admitted(text))) {
+                    if (DynamicUpdateChecks.CONNECTIONS.contains(setting)
+                            && isZero(setting.tryParse(text))) {
                         warnings.add("No client can connect because " + name + "=0");
                     }
                 });
@@ -33,7 +33,7 @@ final class ValueWarnings {
 
     private static boolean hasRepeatedEntry(Setting<?> setting, String text) {
         return setting.type().parse(text) instanceof List<?> given
-                && setting.admitted(text) instanceof List<?> used
+                && setting.tryParse(text) instanceof List<?> used
                 && used.size() < given.size();
     }
 

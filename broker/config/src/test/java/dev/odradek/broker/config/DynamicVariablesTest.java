@@ -73,14 +73,14 @@ class DynamicVariablesTest {
                 .replace(
                         Scope.BROKER,
                         Integer.toString(config.nodeId()),
-                        config.ownOverrides(),
+                        config.brokerOverrides(),
                         wanted);
     }
 
     private static String rejection(BrokerConfig config, Map<String, String> wanted) {
         ChangeOutcome outcome = change(config, wanted);
-        assertThat(outcome).isInstanceOf(ChangeOutcome.Refused.class);
-        return ((ChangeOutcome.Refused) outcome).message();
+        assertThat(outcome).isInstanceOf(ChangeOutcome.Rejected.class);
+        return ((ChangeOutcome.Rejected) outcome).message();
     }
 
     @Test
@@ -108,13 +108,14 @@ class DynamicVariablesTest {
                         .withDynamic(PROVIDERS, Map.of("message.max.bytes", variable("size")));
 
         assertThat(config.effective()).containsEntry("message.max.bytes", "2000");
-        assertThat(config.runTimeWarnings()).isEmpty();
+        assertThat(config.dynamicWarnings()).isEmpty();
     }
 
     @Test
     void validatesTheValueAndStoresTheVariable() {
         Map<String, String> judged = new HashMap<>();
-        BrokerConfig config = broker.judgedBy(wanted -> judged.putAll(wanted.effective()));
+        BrokerConfig config =
+                broker.withUpdateValidator(wanted -> judged.putAll(wanted.effective()));
         Map<String, String> wanted =
                 Map.of(PASSWORD, variable("secret"), "message.max.bytes", variable("size"));
 
@@ -212,7 +213,7 @@ class DynamicVariablesTest {
         assertThat(rejection(broker, wanted))
                 .contains(variable("secret"))
                 .doesNotContainIgnoringCase("hunter2", "swordfish");
-        assertThat(broker.withDynamic(Map.of(), wanted).runTimeWarnings().toString())
+        assertThat(broker.withDynamic(Map.of(), wanted).dynamicWarnings().toString())
                 .contains(name)
                 .doesNotContainIgnoringCase("hunter2", "swordfish");
     }
@@ -220,7 +221,7 @@ class DynamicVariablesTest {
     @Test
     void anErrorOfTheRunningNodeDoesNotQuotePartOfAValue() {
         BrokerConfig config =
-                broker.judgedBy(_ -> {
+                broker.withUpdateValidator(_ -> {
                     throw new InvalidSettingException("Cannot load SWORDFISH");
                 });
 
@@ -245,7 +246,7 @@ class DynamicVariablesTest {
         assertThat(
                         own.toString()
                                 + ConfigEntries.ofClusterDefault(config)
-                                + config.runTimeWarnings())
+                                + config.dynamicWarnings())
                 .doesNotContain("Hunter2");
         assertThat(own)
                 .filteredOn(entry ->

@@ -34,7 +34,7 @@ public class StartTest {
 
     @Test
     void anUnknownSettingIsAWarningWithWhatWasMeant() {
-        List<String> warnings = with("num.netwrok.threads", "4").startWarnings();
+        List<String> warnings = with("num.netwrok.threads", "4").startupWarnings();
 
         assertThat(warnings)
                 .containsExactly(
@@ -44,7 +44,7 @@ public class StartTest {
 
     @Test
     void nobodyGuessesAtWhatIsFarFromEverything() {
-        assertThat(with("my.own.thing", "4").startWarnings())
+        assertThat(with("my.own.thing", "4").startupWarnings())
                 .containsExactly("Unknown settings are ignored: my.own.thing");
     }
 
@@ -55,7 +55,7 @@ public class StartTest {
         properties.put("share.coordinator.append.linger.ms", "5");
         properties.put("replica.fetch.min.bytes", "1");
 
-        assertThat(BrokerConfig.of(properties).startWarnings())
+        assertThat(BrokerConfig.of(properties).startupWarnings())
                 .containsExactly(
                         "Settings that are not acted upon yet: share.coordinator.append.linger.ms");
     }
@@ -82,7 +82,7 @@ public class StartTest {
         properties.put("allow.everyone.if.no.acl.found", "true");
         BrokerConfig config = BrokerConfig.of(properties);
 
-        assertThat(config.startWarnings()).isEmpty();
+        assertThat(config.startupWarnings()).isEmpty();
         assertThat(AuthorizerSettings.of(config))
                 .isEqualTo(
                         new AuthorizerSettings(
@@ -118,7 +118,7 @@ public class StartTest {
         properties.put("listener.name.plaintext.scram-sha-256.sasl.jaas.config", "secret");
         properties.put("connections.max.reauth.ms", "1000");
 
-        assertThat(BrokerConfig.of(properties).startWarnings()).isEmpty();
+        assertThat(BrokerConfig.of(properties).startupWarnings()).isEmpty();
     }
 
     @Test
@@ -126,13 +126,13 @@ public class StartTest {
         Map<String, String> properties = minimal();
         properties.put("listener.security.protocol.map", "PLAINTEXT:SASL_SSL,CONTROLLER:PLAINTEXT");
         properties.put("ssl.client.auth", "required");
-        assertThat(BrokerConfig.of(properties).startWarnings())
+        assertThat(BrokerConfig.of(properties).startupWarnings())
                 .singleElement()
                 .asString()
                 .contains("set listener.name.plaintext.ssl.client.auth");
 
         properties.put("listener.name.plaintext.ssl.client.auth", "required");
-        assertThat(BrokerConfig.of(properties).startWarnings()).isEmpty();
+        assertThat(BrokerConfig.of(properties).startupWarnings()).isEmpty();
     }
 
     @Test
@@ -143,18 +143,18 @@ public class StartTest {
         broker.put(
                 "listener.security.protocol.map",
                 "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,CTL_SSL:SASL_SSL");
-        assertThat(BrokerConfig.of(broker).startWarnings())
+        assertThat(BrokerConfig.of(broker).startupWarnings())
                 .containsExactly(
                         "Only the first of controller.listener.names=CONTROLLER,CTL_SSL is used,"
                                 + " since process.roles is broker alone");
 
         Map<String, String> controller = only("controller", "CONTROLLER://localhost:9093");
         controller.put("security.inter.broker.protocol", "SSL");
-        assertThat(BrokerConfig.of(controller).startWarnings()).isEmpty();
+        assertThat(BrokerConfig.of(controller).startupWarnings()).isEmpty();
         controller.remove("security.inter.broker.protocol");
         controller.put("inter.broker.listener.name", "INTERNAL");
         controller.put("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,INTERNAL:SASL_SSL");
-        assertThat(BrokerConfig.of(controller).startWarnings()).isEmpty();
+        assertThat(BrokerConfig.of(controller).startupWarnings()).isEmpty();
     }
 
     @ParameterizedTest
@@ -163,13 +163,13 @@ public class StartTest {
         Map<String, String> broker = only("broker", "PLAINTEXT://localhost:9092");
         broker.put("controller.quorum.voters", "2@localhost:9093");
         broker.put(setting, "com.example.Policy");
-        assertThat(BrokerConfig.of(broker).startWarnings())
+        assertThat(BrokerConfig.of(broker).startupWarnings())
                 .containsExactly(setting + " is ignored: only controllers have a use for it");
 
         Map<String, String> controller = only("controller", "CONTROLLER://localhost:9093");
         controller.put(setting, "com.example.Policy");
         controller.put("my.words", "no");
-        assertThat(BrokerConfig.of(controller).startWarnings())
+        assertThat(BrokerConfig.of(controller).startupWarnings())
                 .containsExactly("Unknown settings are left to your classes: my.words");
     }
 
@@ -210,7 +210,7 @@ public class StartTest {
         properties.put("listener.name.plaintext.num.io.threads", "8");
         properties.put("listener.name.plaintext.max.connections", "9");
 
-        assertThat(BrokerConfig.of(properties).startWarnings())
+        assertThat(BrokerConfig.of(properties).startupWarnings())
                 .containsExactly(
                         "Settings that hold for all listeners alike are ignored for one:"
                                 + " listener.name.plaintext.num.io.threads");
@@ -222,7 +222,7 @@ public class StartTest {
         properties.put("log.dirs", "/a,/a");
         properties.put("listener.name.plaintext.max.connections", "0");
 
-        assertThat(BrokerConfig.of(properties).startWarnings())
+        assertThat(BrokerConfig.of(properties).startupWarnings())
                 .containsExactly(
                         "Nobody can connect, since listener.name.plaintext.max.connections=0",
                         "An entry that comes twice counts once: log.dirs=/a,/a");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.config.admin.ChangeOutcome;
 import dev.odradek.broker.config.admin.ChangeOutcome.Accepted;
-import dev.odradek.broker.config.admin.ChangeOutcome.Refused;
+import dev.odradek.broker.config.admin.ChangeOutcome.Rejected;
 import dev.odradek.broker.config.admin.ClusterConfigRules;
 import dev.odradek.broker.config.admin.ConfigChange;
 import dev.odradek.broker.config.admin.ConfigChange.Operation;
@@ -141,27 +141,27 @@ class StoredValuesTest {
                         "remote.storage.enable", "true");
         assertThat(change(Scope.TOPIC, "t", old, "retention.ms", "5")).isInstanceOf(Accepted.class);
         assertThat(change(Scope.TOPIC, "t", old, "segment.bytes", "400000"))
-                .isInstanceOf(Refused.class);
+                .isInstanceOf(Rejected.class);
         assertThat(change(Scope.TOPIC, "t", old, "message.timestamp.difference.max.ms", "5"))
-                .isInstanceOf(Refused.class);
+                .isInstanceOf(Rejected.class);
 
         var forAll = Map.of("log.segment.bytes", "500000", "max.connections.per.ip", "0");
         assertThat(change(Scope.BROKER, "", forAll, "log.retention.ms", "5"))
                 .isInstanceOf(Accepted.class);
         assertThat(change(Scope.BROKER, "", forAll, "log.segment.bytes", "400000"))
-                .isInstanceOf(Refused.class);
+                .isInstanceOf(Rejected.class);
 
         var group = Map.of("consumer.session.timeout.ms", "5", "consumer.assignor", "x");
         assertThat(change(Scope.GROUP, "g", group, "share.auto.offset.reset", "earliest"))
                 .isInstanceOf(Accepted.class);
         assertThat(change(Scope.GROUP, "g", group, "consumer.session.timeout.ms", "6"))
-                .isInstanceOf(Refused.class);
+                .isInstanceOf(Rejected.class);
 
         var metrics = Map.of("interval.ms", "5", "filter", "x");
         assertThat(change(Scope.CLIENT_METRICS, "m", metrics, "metrics", "a"))
                 .isInstanceOf(Accepted.class);
         assertThat(change(Scope.CLIENT_METRICS, "m", metrics, "interval.ms", "6"))
-                .isInstanceOf(Refused.class);
+                .isInstanceOf(Rejected.class);
     }
 
     @ParameterizedTest

@@ -11,7 +11,7 @@ import dev.odradek.broker.coordinator.cluster.CoordinatorsPart;
 import dev.odradek.broker.metrics.text.ClientText;
 import dev.odradek.broker.metrics.text.ClusterText;
 import dev.odradek.broker.metrics.text.MetricsText;
-import dev.odradek.broker.metrics.text.RemoteEnds;
+import dev.odradek.broker.metrics.text.RemoteEndOffsets;
 import dev.odradek.broker.net.HttpHost;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.replica.ReplicationPart;
@@ -57,7 +57,7 @@ final class BrokerConsole implements AutoCloseable {
                         node::image,
                         replication.partitions(),
                         coordinators.groups(),
-                        new RemoteEnds(endOffsets()),
+                        new RemoteEndOffsets(endOffsets()),
                         node.clock());
         return new MetricsText(metrics, cluster, new ClientText(clientMetrics::forEach));
     }
@@ -85,12 +85,13 @@ final class BrokerConsole implements AutoCloseable {
                 ConsoleOperations.pages(
                         new ConsoleNode(node, replication, endOffsets(), clientMetrics),
                         access.on(requests),
-                        new ConsoleOperations.Means(workers, host::everySecond, this::isOwnHost));
+                        new ConsoleOperations.Dependencies(
+                                workers, host::everySecond, this::isOwnHost));
         return new Opened(pages, workers, requests);
     }
 
     private EndOffsets endOffsets() {
-        return coordinators.endOffsets(RemoteEnds.TIMEOUT_MS);
+        return coordinators.endOffsets(RemoteEndOffsets.TIMEOUT_MS);
     }
 
     /// Returns whether the settings or the broker registration identify `host` as this node.
@@ -108,7 +109,7 @@ final class BrokerConsole implements AutoCloseable {
     public void close() {
         Opened current = opened;
         if (current != null) {
-            current.workers().close(WorkerPool.OTHERS_MS_MAX);
+            current.workers().close(WorkerPool.CLOSE_TIMEOUT_MS);
             current.requests().close();
         }
     }

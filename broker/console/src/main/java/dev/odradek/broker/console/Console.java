@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class Console implements HttpPages {
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(Console.class));
     private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
-    private static final Set<Part> USUAL =
+    private static final Set<Part> DEFAULT_PARTS =
             EnumSet.of(Part.STRIMZI, Part.KAFKA_EXPORTER, Part.CLIENTS);
 
     /// The maximum number of queued and running scrapes. A scrape outlives its connection if the
@@ -73,7 +73,7 @@ public final class Console implements HttpPages {
     }
 
     @Override
-    public void answer(Request request, Reply reply) {
+    public void handle(Request request, Responder reply) {
         switch (request.path()) {
             case "/health/live" -> reply.text(200, "live");
             case "/health/ready" -> {
@@ -93,7 +93,7 @@ public final class Console implements HttpPages {
                 } else if (request.path().equals("/metrics")) {
                     scrape(request, reply);
                 } else {
-                    others(request, reply);
+                    serveConsole(request, reply);
                 }
             }
         }
@@ -108,7 +108,7 @@ public final class Console implements HttpPages {
         return access.requiresTls() && request.transport().tls() == null;
     }
 
-    private void rejectPlainHttp(Request request, Reply reply) {
+    private void rejectPlainHttp(Request request, Responder reply) {
         if (request.header("authorization") != null
                 || request.path().equals(ConsolePages.API + "login")) {
             access.authenticator().failed(request, "credentials were sent without HTTPS");
@@ -116,7 +116,7 @@ public final class Console implements HttpPages {
         reply.text(403, "Use https:// on this port; plain HTTP serves only health checks");
     }
 
-    private void scrape(Request request, Reply reply) {
+    private void scrape(Request request, Responder reply) {
         if (!scrapes.tryAcquire()) {
             reply.text(503, "Too many scrapes are in progress; try again");
             return;
@@ -135,7 +135,7 @@ public final class Console implements HttpPages {
         }
     }
 
-    private void others(Request request, Reply reply) {
+    private void serveConsole(Request request, Responder reply) {
         ConsolePages pages = console.get();
         String accepted = request.header("accept");
         boolean isConsole = request.path().startsWith(ConsolePages.FILES);
@@ -150,7 +150,7 @@ public final class Console implements HttpPages {
                 && accepted.contains("text/html")) {
             reply.send(302, Map.of("Location", ConsolePages.PAGE), new byte[0]);
         } else if (pages != null && isConsole) {
-            pages.answer(request, reply);
+            pages.handle(request, reply);
         } else {
             reply.text(
                     404,
@@ -165,7 +165,7 @@ public final class Console implements HttpPages {
         return pages == null ? NO_POST : pages.bodyBytesMax(head);
     }
 
-    private void metrics(Request request, Reply reply) {
+    private void metrics(Request request, Responder reply) {
         MetricsText text = metrics.get();
         if (text == null) {
             reply.text(503, "The node is starting");
@@ -174,12 +174,12 @@ public final class Console implements HttpPages {
         try {
             switch (access.check(request)) {
                 case ALLOWED -> write(text, request, reply);
-                case NAMELESS ->
+                case NO_CREDENTIALS ->
                         challenge(
                                 request,
                                 reply,
                                 "Metrics require authentication: send a user name and password");
-                case UNKNOWN ->
+                case INVALID_CREDENTIALS ->
                         timer.schedule(failureDelayMs, () -> rejectCredentials(request, reply));
                 case FORBIDDEN ->
                         reply.text(
@@ -187,7 +187,7 @@ public final class Console implements HttpPages {
                                 "Access denied: reading metrics requires the Describe"
                                         + " permission on the cluster");
             }
-        } catch (Authorizer.NoAnswerException e) {
+        } catch (Authorizer.AuthorizerFailedException e) {
             reply.text(503, "Could not authorize the request: " + e.getMessage());
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
             bugs.report("collecting metrics", e);
@@ -197,24 +197,24 @@ public final class Console implements HttpPages {
 
     /// Requests a password only if it could be accepted, because a browser would otherwise send it
     /// unprotected.
-    private void challenge(Request request, Reply reply, String message) {
+    private void challenge(Request request, Responder reply, String message) {
         String obstacle = access.authenticator().passwordObstacle(request);
         if (obstacle == null) {
-            reply.askLogin(message);
+            reply.requireAuthentication(message);
         } else {
             reply.text(403, "Metrics require authentication. " + obstacle);
         }
     }
 
-    private void rejectCredentials(Request request, Reply reply) {
+    private void rejectCredentials(Request request, Responder reply) {
         if (access.authenticator().hasPasswords()) {
             challenge(request, reply, "Invalid user name or password");
         } else {
-            reply.askLogin("Invalid user name or password");
+            reply.requireAuthentication("Invalid user name or password");
         }
     }
 
-    private static void write(MetricsText text, Request request, Reply reply) {
+    private static void write(MetricsText text, Request request, Responder reply) {
         Set<Part> parts = parts(request.query().getOrDefault("names", List.of()));
         if (parts == null) {
             reply.text(
@@ -230,7 +230,7 @@ public final class Console implements HttpPages {
     /// @return null if the names are invalid
     private static @Nullable Set<Part> parts(List<String> names) {
         if (names.isEmpty()) {
-            return USUAL;
+            return DEFAULT_PARTS;
         }
         Set<Part> parts = EnumSet.noneOf(Part.class);
         for (String name : String.join(",", names).split(",", -1)) {

@@ -4,12 +4,12 @@ import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
-import dev.odradek.broker.console.api.Operation;
-import dev.odradek.broker.console.cluster.Rights;
-import dev.odradek.broker.console.cluster.Visitor;
+import dev.odradek.broker.console.api.ConsoleOperation;
+import dev.odradek.broker.console.cluster.ConsolePermissions;
+import dev.odradek.broker.console.cluster.ConsoleUser;
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
-import dev.odradek.broker.console.json.Refusal;
 import dev.odradek.broker.net.http.HttpPages;
 import dev.odradek.broker.security.acl.Authorizer;
 import dev.odradek.wire.ErrorCode;
@@ -47,8 +47,8 @@ public final class ConsolePages {
     /// time, and unauthenticated clients can trigger it.
     private static final int LOGINS_MAX = 2;
 
-    private final Map<String, Operation> operations = new HashMap<>();
-    private final Visitors visitors;
+    private final Map<String, ConsoleOperation> operations = new HashMap<>();
+    private final ConsoleUsers users;
     private final SameSite site;
     private final WorkerPool workers;
     private final TaskQueue timer;
@@ -59,14 +59,14 @@ public final class ConsolePages {
 
     /// @param failureDelayMs the delay of the response to a wrong password
     ConsolePages(
-            List<Operation> operations,
-            Visitors visitors,
+            List<ConsoleOperation> operations,
+            ConsoleUsers users,
             SameSite site,
             WorkerPool workers,
             TaskQueue timer,
             int failureDelayMs) {
         operations.forEach(each -> this.operations.put(each.path(), each));
-        this.visitors = visitors;
+        this.users = users;
         this.site = site;
         this.workers = workers;
         this.timer = timer;
@@ -78,20 +78,22 @@ public final class ConsolePages {
         if (!head.path().startsWith(API)) {
             return HttpPages.NO_POST;
         }
-        return visitors.looksKnown(head) ? BODY_BYTES_MAX : LOGIN_BYTES_MAX;
+        return users.looksAuthenticated(head) ? BODY_BYTES_MAX : LOGIN_BYTES_MAX;
     }
 
-    /// Like [HttpPages#answer], for paths under [#FILES].
-    void answer(HttpPages.Request request, HttpPages.Reply reply) {
+    /// Like [HttpPages#handle], for paths under [#FILES].
+    void handle(HttpPages.Request request, HttpPages.Responder reply) {
         if (!requests.tryAcquire()) {
-            reply.text(Refusal.UNAVAILABLE, "Too many console requests are in progress; try again");
+            reply.text(
+                    ConsoleException.UNAVAILABLE,
+                    "Too many console requests are in progress; try again");
             return;
         }
         boolean isAccepted =
                 workers.tryExecute(() -> {
                     var _ =
                             begin(request)
-                                    .exceptionally(ConsolePages::refusal)
+                                    .exceptionally(ConsolePages::errorResponse)
                                     .thenAccept(response -> {
                                         requests.release();
                                         reply.send(
@@ -106,11 +108,11 @@ public final class ConsolePages {
                 });
         if (!isAccepted) {
             requests.release();
-            reply.text(Refusal.UNAVAILABLE, "The node is shutting down");
+            reply.text(ConsoleException.UNAVAILABLE, "The node is shutting down");
         }
     }
 
-    private CompletableFuture<HttpAnswer> begin(HttpPages.Request request) {
+    private CompletableFuture<ConsoleResponse> begin(HttpPages.Request request) {
         try {
             if (!request.path().startsWith(API)) {
                 return CompletableFuture.completedFuture(file(request));
@@ -122,71 +124,72 @@ public final class ConsolePages {
             }
             if (request.isPost() && path.equals("logout")) {
                 return CompletableFuture.completedFuture(
-                        HttpAnswer.of(200, new JsonObject(), visitors.logOut(request)));
+                        ConsoleResponse.of(200, new JsonObject(), users.logOut(request)));
             }
-            return operate(path, request);
+            return invoke(path, request);
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private HttpAnswer file(HttpPages.Request request) {
+    private ConsoleResponse file(HttpPages.Request request) {
         site.checkHost(request);
-        HttpAnswer file =
+        ConsoleResponse file =
                 files.find(
                         request.path().substring(FILES.length()), request.header("if-none-match"));
         if (file == null) {
-            throw Refusal.of(
+            throw ConsoleException.of(
                     ErrorCode.RESOURCE_NOT_FOUND, "File not found; the console is at " + PAGE);
         }
         return file;
     }
 
-    private CompletableFuture<HttpAnswer> operate(String path, HttpPages.Request request) {
-        Visitor visitor = visitors.find(request);
-        if (visitor == null) {
-            return CompletableFuture.completedFuture(askLogin(path, request));
+    private CompletableFuture<ConsoleResponse> invoke(String path, HttpPages.Request request) {
+        ConsoleUser user = users.find(request);
+        if (user == null) {
+            return CompletableFuture.completedFuture(loginRequired(path, request));
         }
-        Operation operation = operations.get(path);
+        ConsoleOperation operation = operations.get(path);
         if (operation == null || operation.isPost() != request.isPost()) {
-            throw Refusal.of(
+            throw ConsoleException.of(
                     ErrorCode.RESOURCE_NOT_FOUND,
                     "Unknown operation: " + (request.isPost() ? "POST " : "GET ") + request.path());
         }
         Input input = request.isPost() ? Input.of(text(request.body())) : Input.of(request.query());
         return operation
                 .action()
-                .answer(visitor, input)
+                .handle(user, input)
                 // A long-polling GET can outlast its session. A POST returns its result even if it
                 // ended the session, as changing one's own password does.
                 .thenApply(json ->
-                        !request.isPost() && visitor.isLoggedOut()
-                                ? askLogin(path, request)
-                                : HttpAnswer.of(json));
+                        !request.isPost() && user.isLoggedOut()
+                                ? loginRequired(path, request)
+                                : ConsoleResponse.of(json));
     }
 
     private static String text(byte[] body) {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
         } catch (CharacterCodingException _) {
-            throw Refusal.bad("The request body must be valid UTF-8");
+            throw ConsoleException.badRequest("The request body must be valid UTF-8");
         }
     }
 
-    private static HttpAnswer refusal(Throwable failure) {
+    private static ConsoleResponse errorResponse(Throwable failure) {
         return switch (failure) {
             case CompletionException wrapped when wrapped.getCause() != null ->
-                    refusal(wrapped.getCause());
-            case Refusal error -> HttpAnswer.of(error);
+                    errorResponse(wrapped.getCause());
+            case ConsoleException error -> ConsoleResponse.of(error);
             case QueueClosedException _ ->
-                    HttpAnswer.of(
-                            Refusal.of(
+                    ConsoleResponse.of(
+                            ConsoleException.of(
                                     ErrorCode.BROKER_NOT_AVAILABLE, "The node is shutting down"));
-            case Authorizer.NoAnswerException e ->
-                    HttpAnswer.of(Rights.unknown(String.valueOf(e.getMessage())));
+            case Authorizer.AuthorizerFailedException e ->
+                    ConsoleResponse.of(
+                            ConsolePermissions.checkFailed(String.valueOf(e.getMessage())));
             default -> {
                 bugs.report("handling a console request", failure);
-                yield HttpAnswer.failure();
+                yield ConsoleResponse.failure();
             }
         };
     }
@@ -194,56 +197,59 @@ public final class ConsolePages {
     // Logins.
 
     /// Responds to an unauthenticated request without revealing anything about the node.
-    private HttpAnswer askLogin(String path, HttpPages.Request request) {
+    private ConsoleResponse loginRequired(String path, HttpPages.Request request) {
         if (!path.equals("me")) {
-            throw Refusal.with(
-                    Refusal.NOT_LOGGED_IN, ErrorCode.SASL_AUTHENTICATION_FAILED, "Log in first");
+            throw ConsoleException.with(
+                    ConsoleException.NOT_LOGGED_IN,
+                    ErrorCode.SASL_AUTHENTICATION_FAILED,
+                    "Log in first");
         }
-        return HttpAnswer.of(
+        return ConsoleResponse.of(
                 new JsonObject()
                         .with("user", null)
                         .with("loginNeeded", true)
-                        .with("loginObstacle", visitors.loginObstacle(request))
+                        .with("loginObstacle", users.loginObstacle(request))
                         .with("clusterId", null)
                         .with("nodeId", null)
                         .with("version", null)
                         .with("may", new JsonObject()));
     }
 
-    private CompletableFuture<HttpAnswer> logIn(HttpPages.Request request) {
+    private CompletableFuture<ConsoleResponse> logIn(HttpPages.Request request) {
         Input input = Input.of(text(request.body()));
         String user = input.text("user");
         String password = input.text("password");
         if (!logins.tryAcquire()) {
-            throw Refusal.with(
-                    Refusal.TOO_MANY,
+            throw ConsoleException.with(
+                    ConsoleException.TOO_MANY_REQUESTS,
                     ErrorCode.THROTTLING_QUOTA_EXCEEDED,
                     "Too many logins are in progress; try again");
         }
         String session;
         try {
-            session = visitors.logIn(request, user, password);
+            session = users.logIn(request, user, password);
         } finally {
             logins.release();
         }
         if (session != null) {
             return CompletableFuture.completedFuture(
-                    HttpAnswer.of(200, new JsonObject().with("user", user), session));
+                    ConsoleResponse.of(200, new JsonObject().with("user", user), session));
         }
-        String obstacle = visitors.loginObstacle(request);
+        String obstacle = users.loginObstacle(request);
         if (obstacle != null) {
-            throw Refusal.with(Refusal.FORBIDDEN, ErrorCode.SASL_AUTHENTICATION_FAILED, obstacle);
+            throw ConsoleException.with(
+                    ConsoleException.FORBIDDEN, ErrorCode.SASL_AUTHENTICATION_FAILED, obstacle);
         }
-        var refused = new CompletableFuture<HttpAnswer>();
+        var rejected = new CompletableFuture<ConsoleResponse>();
         var _ =
                 timer.schedule(
                         failureDelayMs,
                         () ->
-                                refused.completeExceptionally(
-                                        Refusal.with(
-                                                Refusal.NOT_LOGGED_IN,
+                                rejected.completeExceptionally(
+                                        ConsoleException.with(
+                                                ConsoleException.NOT_LOGGED_IN,
                                                 ErrorCode.SASL_AUTHENTICATION_FAILED,
                                                 "Invalid user name or password")));
-        return refused;
+        return rejected;
     }
 }

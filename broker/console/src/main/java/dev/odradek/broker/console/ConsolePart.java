@@ -44,7 +44,7 @@ public final class ConsolePart implements NodePart {
         STARTING,
         STARTED,
         /// Readiness checks fail, so that no new clients are sent to this node.
-        LEAVING
+        SHUTTING_DOWN
     }
 
     /// @param broker null until the broker is built, and on a node that is only a controller
@@ -86,7 +86,7 @@ public final class ConsolePart implements NodePart {
     }
 
     /// Adds the console and the metrics of a broker. Call before [#export].
-    public void showBroker(
+    public void addBroker(
             ReplicationPart replication, CoordinatorsPart coordinators, TelemetryPart telemetry) {
         if (port != null) {
             var broker = new BrokerConsole(node, replication, coordinators, telemetry.clients());
@@ -120,7 +120,7 @@ public final class ConsolePart implements NodePart {
 
     /// Called when the node begins its controlled shutdown.
     public void onLeaving() {
-        state.updateAndGet(now -> now.phase() == Phase.STARTED ? now.in(Phase.LEAVING) : now);
+        state.updateAndGet(now -> now.phase() == Phase.STARTED ? now.in(Phase.SHUTTING_DOWN) : now);
     }
 
     private State state() {

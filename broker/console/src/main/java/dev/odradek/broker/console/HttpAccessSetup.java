@@ -19,7 +19,7 @@ import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.security.acl.Authorization;
 import dev.odradek.broker.security.assembly.Authentication;
 import dev.odradek.broker.security.sasl.PasswordLogin;
-import dev.odradek.broker.security.tls.ClientNames;
+import dev.odradek.broker.security.tls.TlsPrincipalResolver;
 import dev.odradek.broker.security.tls.TlsSettings;
 import dev.odradek.wire.Principal;
 import java.util.List;
@@ -80,7 +80,7 @@ record HttpAccessSetup(
                 () -> encryption(listener),
                 sharesTls,
                 passwords,
-                sasl == null ? naming(listener, sharesTls) : null);
+                sasl == null ? principalResolver(listener, sharesTls) : null);
     }
 
     private Encryption encryption(String listener) {
@@ -91,10 +91,10 @@ record HttpAccessSetup(
         if (settings.clientAuth() == TlsSettings.ClientAuth.REQUIRED) {
             return Encryption.CLIENT_CERTIFICATE;
         }
-        return settings.hasOwnEngines() ? Encryption.CUSTOM_TLS : Encryption.TLS;
+        return settings.hasCustomEngineFactory() ? Encryption.CUSTOM_TLS : Encryption.TLS;
     }
 
-    private Function<ConnectionState, @Nullable Principal> naming(
+    private Function<ConnectionState, @Nullable Principal> principalResolver(
             String listener, boolean sharesTls) {
         PrincipalBuilder builder = authentication.principals().builder(listener);
         if (builder != null) {
@@ -104,7 +104,7 @@ record HttpAccessSetup(
         if (!sharesTls) {
             return _ -> Principal.ANONYMOUS;
         }
-        ClientNames names = new TlsSettings(node.config(), listener).clientNames();
+        TlsPrincipalResolver names = new TlsSettings(node.config(), listener).principalResolver();
         return connection -> {
             SSLSession tls = connection.tls();
             return tls == null ? Principal.ANONYMOUS : names.principal(tls);
@@ -114,14 +114,14 @@ record HttpAccessSetup(
     private static @Nullable Principal build(
             PrincipalBuilder builder, ConnectionState connection, boolean isTlsListener) {
         try {
-            PrincipalBuilder.Built built = builder.build(connection);
+            PrincipalBuilder.CustomPrincipal built = builder.build(connection);
             if (isTlsListener && connection.tls() == null) {
                 // The builder saw a plaintext client, which it may mistake for an internal one.
                 return Principal.ANONYMOUS;
             }
-            connection.builtAs(built);
+            connection.setCustomPrincipal(built);
             return built.principal();
-        } catch (PrincipalBuilder.RefusedException _) {
+        } catch (PrincipalBuilder.PrincipalRejectedException _) {
             return null;
         }
     }

@@ -109,7 +109,7 @@ final class HttpPort implements AutoCloseable {
     public void close() {
         WorkerPool pool = workers;
         if (pool != null) {
-            pool.close(WorkerPool.OTHERS_MS_MAX);
+            pool.close(WorkerPool.CLOSE_TIMEOUT_MS);
         }
     }
 }

@@ -2,7 +2,7 @@ package dev.odradek.broker.console;
 
 import dev.odradek.broker.console.access.Hosts;
 import dev.odradek.broker.console.access.Proxies;
-import dev.odradek.broker.console.json.Refusal;
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.net.http.HttpPages.Request;
 import java.util.Locale;
 import java.util.function.Predicate;
@@ -19,11 +19,11 @@ import java.util.function.Predicate;
 record SameSite(Predicate<String> isOwnHost, Proxies proxies) {
     static final String HEADER = "x-odradek-console";
 
-    /// @throws Refusal if the request was addressed to an unknown name
+    /// @throws ConsoleException if the request was addressed to an unknown name
     void checkHost(Request request) {
         String host = request.header("host");
         if (host == null || !(isOwn(host) || isVerifiedByTls(request))) {
-            throw Refusal.forbidden(
+            throw ConsoleException.forbidden(
                     "The console is not served under this host name: use the node's address, or"
                             + " add the name to odradek.http.allowed.hosts");
         }
@@ -33,14 +33,14 @@ record SameSite(Predicate<String> isOwnHost, Proxies proxies) {
     void check(Request request) {
         checkHost(request);
         if (!isSameOrigin(request)) {
-            throw Refusal.forbidden("Cross-origin requests are not allowed");
+            throw ConsoleException.forbidden("Cross-origin requests are not allowed");
         }
         if (request.isPost()) {
             String type = request.header("content-type");
             if (!"1".equals(request.header(HEADER))
                     || type == null
                     || !type.toLowerCase(Locale.ROOT).startsWith("application/json")) {
-                throw Refusal.forbidden(
+                throw ConsoleException.forbidden(
                         "POST requests require the headers Content-Type: application/json and"
                                 + " X-Odradek-Console: 1");
             }

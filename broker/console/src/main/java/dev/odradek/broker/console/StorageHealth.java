@@ -43,7 +43,7 @@ public record StorageHealth(List<String> problems, boolean isUsable) {
     }
 
     /// Returns the response body: the status, followed by a line for each problem.
-    String describe(String verdict) {
-        return problems.isEmpty() ? verdict : verdict + "\n" + String.join("\n", problems);
+    String describe(String status) {
+        return problems.isEmpty() ? status : status + "\n" + String.join("\n", problems);
     }
 }

@@ -64,7 +64,7 @@ final class WebFiles {
                     "same-origin");
 
     /// ETags of the files requested so far, bounded by the number of files in the jar.
-    private final Map<String, String> tags = new ConcurrentHashMap<>();
+    private final Map<String, String> etags = new ConcurrentHashMap<>();
 
     /// Built lazily; concurrent callers may build it twice.
     private volatile @Nullable Index index;
@@ -77,7 +77,7 @@ final class WebFiles {
     /// @param path the path under `web/`, with or without a version prefix
     /// @param known the ETag of the browser's cached copy, or null if it has none
     /// @return null if there is no such file
-    @Nullable HttpAnswer find(String path, @Nullable String known) {
+    @Nullable ConsoleResponse find(String path, @Nullable String known) {
         Matcher version = VERSION.matcher(path);
         boolean hasVersion = version.lookingAt();
         String name = hasVersion ? path.substring(version.end()) : path;
@@ -91,24 +91,24 @@ final class WebFiles {
         if (hasVersion && version.group().equals(index().version())) {
             headers.put("Cache-Control", "max-age=31536000, immutable");
         }
-        String tag = tags.get(name);
+        String tag = etags.get(name);
         if (tag != null && tag.equals(known)) {
             headers.put("ETag", tag);
-            return new HttpAnswer(NOT_MODIFIED, headers, new byte[0]);
+            return new ConsoleResponse(NOT_MODIFIED, headers, new byte[0]);
         }
         byte[] content =
                 name.equals(INDEX) ? index().html().getBytes(StandardCharsets.UTF_8) : read(name);
         if (content == null) {
             return null;
         }
-        headers.put("ETag", tags.computeIfAbsent(name, _ -> "\"" + digest(content) + "\""));
-        return new HttpAnswer(200, headers, content);
+        headers.put("ETag", etags.computeIfAbsent(name, _ -> "\"" + digest(content) + "\""));
+        return new ConsoleResponse(200, headers, content);
     }
 
     private Index index() {
         Index known = index;
         if (known == null) {
-            known = makeIndex();
+            known = buildIndex();
             index = known;
         }
         return known;
@@ -116,7 +116,7 @@ final class WebFiles {
 
     /// Builds the index page with preload links for all modules, which a browser would otherwise
     /// discover one import at a time.
-    private static Index makeIndex() {
+    private static Index buildIndex() {
         String html = text(INDEX);
         var files = new LinkedHashMap<URI, String>();
         List<URI> named =

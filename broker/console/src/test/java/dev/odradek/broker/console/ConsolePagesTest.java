@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.json.Json;
 import dev.odradek.broker.console.access.Proxies;
-import dev.odradek.broker.console.api.Operation;
+import dev.odradek.broker.console.api.ConsoleOperation;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.net.http.HttpPages;
@@ -37,16 +37,16 @@ class ConsolePagesTest {
     private final ConsolePages pages =
             new ConsolePages(
                     List.of(
-                            Operation.get("see", (_, input) -> echo(input)),
-                            Operation.get("me", (_, input) -> echo(input)),
-                            Operation.post("do", (_, input) -> echo(input)),
-                            Operation.getLater("wait", (_, _) -> later),
-                            Operation.get(
+                            ConsoleOperation.get("see", (_, input) -> echo(input)),
+                            ConsoleOperation.get("me", (_, input) -> echo(input)),
+                            ConsoleOperation.post("do", (_, input) -> echo(input)),
+                            ConsoleOperation.getAsync("wait", (_, _) -> later),
+                            ConsoleOperation.get(
                                     "bug",
                                     (_, _) -> {
                                         throw new IllegalStateException("password=secret");
                                     })),
-                    new Visitors(
+                    new ConsoleUsers(
                             TestAccess.of(true, clock, tasks.queue("loop", 10)),
                             1,
                             clock,
@@ -63,7 +63,7 @@ class ConsolePagesTest {
     }
 
     /// What the browser got.
-    private static final class Got implements HttpPages.Reply {
+    private static final class Got implements HttpPages.Responder {
         private int status;
         private Map<String, String> headers = Map.of();
         private String content = "";
@@ -74,7 +74,7 @@ class ConsolePagesTest {
         }
 
         @Override
-        public void askLogin(String line) {
+        public void requireAuthentication(String line) {
             throw new AssertionError(line);
         }
 
@@ -94,7 +94,7 @@ class ConsolePagesTest {
 
     private Got ask(HttpPages.Request request) {
         var got = new Got();
-        pages.answer(request, got);
+        pages.handle(request, got);
         tasks.runForMs(1_000);
         return got;
     }

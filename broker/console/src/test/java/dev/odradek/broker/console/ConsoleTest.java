@@ -46,20 +46,20 @@ class ConsoleTest {
                         queue,
                         100);
         answer = "";
-        console.answer(
+        console.handle(
                 TestAccess.get(
                         path,
                         names.length == 0 ? Map.of() : Map.of("names", List.of(names)),
                         authorization == null ? Map.of() : Map.of("authorization", authorization),
                         InetAddress.getLoopbackAddress()),
-                new HttpPages.Reply() {
+                new HttpPages.Responder() {
                     @Override
                     public void text(int status, String line) {
                         answer += status + " " + line;
                     }
 
                     @Override
-                    public void askLogin(String line) {
+                    public void requireAuthentication(String line) {
                         answer += "401 " + line;
                     }
 

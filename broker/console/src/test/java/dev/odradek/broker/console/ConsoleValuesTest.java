@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.broker.console.api.KeyHash;
 import dev.odradek.broker.console.api.RecordText;
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
-import dev.odradek.broker.console.json.Refusal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
@@ -72,7 +72,7 @@ class ConsoleValuesTest {
                         () -> input.objects("l"),
                         () -> input.object("s"))) {
             assertThatThrownBy(wrong::run)
-                    .isInstanceOf(Refusal.class)
+                    .isInstanceOf(ConsoleException.class)
                     .hasMessageMatching("(n|s|l|none) (has to be|is missing).*");
         }
     }
@@ -89,10 +89,10 @@ class ConsoleValuesTest {
         assertThat(last).isEqualTo(page(5, List.of("e"), null));
         assertThat(new Listing("", "z", 2).page(names, each -> each, each -> each))
                 .isEqualTo(page(5, List.of(), null));
-        assertThat(new Listing("", "4", 2).byNumber(names, each -> each))
+        assertThat(new Listing("", "4", 2).pageByIndex(names, each -> each))
                 .isEqualTo(page(5, List.of("e"), null));
-        assertThatThrownBy(() -> new Listing("", "x", 2).byNumber(names, each -> each))
-                .isInstanceOf(Refusal.class);
+        assertThatThrownBy(() -> new Listing("", "x", 2).pageByIndex(names, each -> each))
+                .isInstanceOf(ConsoleException.class);
     }
 
     private static JsonObject page(int total, List<String> items, @Nullable String next) {

@@ -44,7 +44,7 @@ public final class OperationTable {
                         _ -> {});
         var node = new ConsoleNode(context, null, (_, _) -> {}, null);
         var access = TestAccess.of(true, clock, queue);
-        var means = new ConsoleOperations.Means(tasks.pool("test", 1), _ -> {}, _ -> false);
+        var means = new ConsoleOperations.Dependencies(tasks.pool("test", 1), _ -> {}, _ -> false);
         return ConsoleOperations.all(node, access, means).stream()
                 .map(each ->
                         new Row(

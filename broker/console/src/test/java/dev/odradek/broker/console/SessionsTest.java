@@ -2,7 +2,7 @@ package dev.odradek.broker.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.console.cluster.Visitor;
+import dev.odradek.broker.console.cluster.ConsoleUser;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.sim.SimClock;
@@ -16,10 +16,10 @@ class SessionsTest {
 
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
-    private final Sessions sessions = new Sessions(clock, new Random(1));
+    private final ConsoleSessions sessions = new ConsoleSessions(clock, new Random(1));
 
-    private Visitor visitor() {
-        return new Visitor(
+    private ConsoleUser visitor() {
+        return new ConsoleUser(
                 new ConnectionState(
                         "http", "CLIENTS", ListenerRole.BROKER, CLIENT, tasks.queue("loop", 10)),
                 clock);
@@ -27,10 +27,10 @@ class SessionsTest {
 
     @Test
     void aSessionEndsWithoutUseAndAfterItsTime() {
-        Visitor visitor = visitor();
+        ConsoleUser visitor = visitor();
         String token = sessions.begin(visitor);
-        long halfMs = Sessions.IDLE_MS / 2;
-        for (long passedMs = 0; passedMs < Sessions.LIFE_MS; passedMs += halfMs) {
+        long halfMs = ConsoleSessions.IDLE_MS / 2;
+        for (long passedMs = 0; passedMs < ConsoleSessions.LIFETIME_MS; passedMs += halfMs) {
             assertThat(sessions.find(token, CLIENT)).isSameAs(visitor);
             tasks.runForMs(halfMs);
         }
@@ -40,7 +40,7 @@ class SessionsTest {
         assertThat(visitor.connection().isOpen()).isFalse();
 
         String unused = sessions.begin(visitor());
-        tasks.runForMs(Sessions.IDLE_MS + 1);
+        tasks.runForMs(ConsoleSessions.IDLE_MS + 1);
         assertThat(sessions.find(unused, CLIENT)).isNull();
     }
 
@@ -58,7 +58,7 @@ class SessionsTest {
     void ofTooManyTheLongestUnusedOneEnds() {
         String first = sessions.begin(visitor());
         String second = sessions.begin(visitor());
-        for (int i = 2; i < Sessions.SESSIONS_MAX; i++) {
+        for (int i = 2; i < ConsoleSessions.SESSIONS_MAX; i++) {
             sessions.begin(visitor());
         }
         assertThat(sessions.find(first, CLIENT)).isNotNull();

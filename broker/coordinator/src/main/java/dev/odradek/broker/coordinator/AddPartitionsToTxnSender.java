@@ -2,10 +2,10 @@ package dev.odradek.broker.coordinator;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.net.PeerAddress;
+import dev.odradek.broker.peer.ChannelNames;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.peer.PeerOutcome;
-import dev.odradek.broker.peer.Purposes;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.Endpoint;
@@ -82,26 +82,27 @@ public final class AddPartitionsToTxnSender {
 
     /// Verifies or adds partitions that this broker leads.
     ///
-    /// @param onAnswer called once, on any thread, with the errors of the partitions that must not
-    ///   be written to
-    public void ask(
+    /// @param onComplete called once, on any thread, with the errors of the partitions that must
+    ///   not be written to
+    public void submit(
             ClientTransaction transaction,
             List<TopicPartition> partitions,
-            Consumer<Map<TopicPartition, ErrorCode>> onAnswer) {
-        var question = new Question(transaction, partitions, onAnswer);
+            Consumer<Map<TopicPartition, ErrorCode>> onComplete) {
+        var pending = new PendingRequest(transaction, partitions, onComplete);
         BrokerRegistration coordinator = coordinator(transaction.transactionalId());
         if (coordinator == null) {
-            question.refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+            pending.fail(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         } else if (coordinator.id() == brokerId) {
             local.addPartitions(
-                    request(List.of(question)), response -> answer(List.of(question), response));
+                    request(List.of(pending)), response -> complete(List.of(pending), response));
         } else {
             coordinator
                     .endpoint(listener)
                     .map(Endpoint::address)
                     .ifPresentOrElse(
-                            address -> remotes.computeIfAbsent(address, Remote::new).ask(question),
-                            () -> question.refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE));
+                            address ->
+                                    remotes.computeIfAbsent(address, Remote::new).submit(pending),
+                            () -> pending.fail(ErrorCode.COORDINATOR_NOT_AVAILABLE));
         }
     }
 
@@ -117,25 +118,25 @@ public final class AddPartitionsToTxnSender {
         return leader == null || leader.fenced() ? null : leader;
     }
 
-    private static AddPartitionsToTxnRequest request(List<Question> questions) {
+    private static AddPartitionsToTxnRequest request(List<PendingRequest> batch) {
         var request = new AddPartitionsToTxnRequest();
-        questions.forEach(question -> request.transactions().add(question.inRequest()));
+        batch.forEach(pending -> request.transactions().add(pending.toTransaction()));
         return request;
     }
 
-    private static void answer(List<Question> questions, AddPartitionsToTxnResponse response) {
-        ErrorCode refused = ErrorCode.of(response.errorCode());
+    private static void complete(List<PendingRequest> batch, AddPartitionsToTxnResponse response) {
+        ErrorCode topLevelError = ErrorCode.of(response.errorCode());
         var results = new HashMap<String, AddPartitionsToTxnResult>();
         response.resultsByTransaction()
                 .forEach(result -> results.put(result.transactionalId(), result));
-        for (Question question : questions) {
-            AddPartitionsToTxnResult result = results.get(question.transaction().transactionalId());
-            if (refused != ErrorCode.NONE) {
-                question.refuse(question.toClient(refused));
+        for (PendingRequest pending : batch) {
+            AddPartitionsToTxnResult result = results.get(pending.transaction().transactionalId());
+            if (topLevelError != ErrorCode.NONE) {
+                pending.fail(pending.toClient(topLevelError));
             } else if (result == null) {
-                question.refuse(ErrorCode.NETWORK_EXCEPTION);
+                pending.fail(ErrorCode.NETWORK_EXCEPTION);
             } else {
-                question.answer(result);
+                pending.complete(result);
             }
         }
     }
@@ -144,38 +145,38 @@ public final class AddPartitionsToTxnSender {
     @OwnedBy("the channel's event loop")
     private final class Remote {
         private final PeerChannel channel;
-        private final Map<String, Question> gathered = new LinkedHashMap<>();
+        private final Map<String, PendingRequest> queued = new LinkedHashMap<>();
 
         Remote(PeerAddress address) {
-            channel = channels.channel(Purposes.TRANSACTIONS, address);
+            channel = channels.channel(ChannelNames.TRANSACTIONS, address);
         }
 
         /// May be called on any thread.
-        void ask(Question question) {
-            if (!channel.loop().offer(() -> gather(question))) {
-                question.refuse(ErrorCode.NETWORK_EXCEPTION);
+        void submit(PendingRequest pending) {
+            if (!channel.loop().offer(() -> enqueue(pending))) {
+                pending.fail(ErrorCode.NETWORK_EXCEPTION);
             }
         }
 
-        private void gather(Question question) {
-            String id = question.transaction().transactionalId();
-            if (gathered.containsKey(id)) {
+        private void enqueue(PendingRequest pending) {
+            String id = pending.transaction().transactionalId();
+            if (queued.containsKey(id)) {
                 // A request can contain each transactional ID only once.
                 send();
             }
-            boolean first = gathered.isEmpty();
-            gathered.put(id, question);
+            boolean first = queued.isEmpty();
+            queued.put(id, pending);
             if (first && !channel.loop().offer(this::send)) {
                 send();
             }
         }
 
         private void send() {
-            if (gathered.isEmpty()) {
+            if (queued.isEmpty()) {
                 return;
             }
-            List<Question> sent = List.copyOf(gathered.values());
-            gathered.clear();
+            List<PendingRequest> sent = List.copyOf(queued.values());
+            queued.clear();
             AddPartitionsToTxnRequest request = request(sent);
             channel.send(
                     Apis.ADD_PARTITIONS_TO_TXN,
@@ -185,27 +186,30 @@ public final class AddPartitionsToTxnSender {
         }
 
         private static void onOutcome(
-                List<Question> sent, PeerOutcome<AddPartitionsToTxnResponse> outcome) {
+                List<PendingRequest> sent, PeerOutcome<AddPartitionsToTxnResponse> outcome) {
             switch (outcome) {
-                case PeerOutcome.Answered<AddPartitionsToTxnResponse> answered ->
-                        answer(sent, answered.response());
+                case PeerOutcome.Responded<AddPartitionsToTxnResponse> answered ->
+                        complete(sent, answered.response());
                 // The coordinator does not support broker requests, so skip verification.
                 case PeerOutcome.Unsupported<AddPartitionsToTxnResponse> _ ->
-                        sent.forEach(question -> question.onAnswer().accept(Map.of()));
+                        sent.forEach(pending -> pending.onComplete().accept(Map.of()));
                 case PeerOutcome.Failed<AddPartitionsToTxnResponse> failed -> {
-                    log.debug("AddPartitionsToTxn request for {} transactions failed: {}", sent.size(), failed.reason());
-                    sent.forEach(question -> question.refuse(ErrorCode.NETWORK_EXCEPTION));
+                    log.debug(
+                            "AddPartitionsToTxn request for {} transactions failed: {}",
+                            sent.size(),
+                            failed.reason());
+                    sent.forEach(pending -> pending.fail(ErrorCode.NETWORK_EXCEPTION));
                 }
             }
         }
     }
 
-    private record Question(
+    private record PendingRequest(
             ClientTransaction transaction,
             List<TopicPartition> partitions,
-            Consumer<Map<TopicPartition, ErrorCode>> onAnswer) {
+            Consumer<Map<TopicPartition, ErrorCode>> onComplete) {
 
-        AddPartitionsToTxnTransaction inRequest() {
+        AddPartitionsToTxnTransaction toTransaction() {
             var topics = new LinkedHashMap<String, AddPartitionsToTxnTopic>();
             for (TopicPartition partition : partitions) {
                 topics.computeIfAbsent(
@@ -217,17 +221,17 @@ public final class AddPartitionsToTxnSender {
                     .transactionalId(transaction.transactionalId())
                     .producerId(transaction.producerId())
                     .producerEpoch(transaction.producerEpoch())
-                    .verifyOnly(!transaction.hasPartitionsAdded())
+                    .verifyOnly(!transaction.brokerAddsPartitions())
                     .topics(List.copyOf(topics.values()));
         }
 
-        void refuse(ErrorCode error) {
+        void fail(ErrorCode error) {
             var errors = new HashMap<TopicPartition, ErrorCode>();
             partitions.forEach(partition -> errors.put(partition, error));
-            onAnswer.accept(errors);
+            onComplete.accept(errors);
         }
 
-        void answer(AddPartitionsToTxnResult result) {
+        void complete(AddPartitionsToTxnResult result) {
             var errors = new HashMap<TopicPartition, ErrorCode>();
             for (var topic : result.topicResults()) {
                 for (var partition : topic.resultsByPartition()) {
@@ -239,7 +243,7 @@ public final class AddPartitionsToTxnSender {
                     }
                 }
             }
-            onAnswer.accept(errors);
+            onComplete.accept(errors);
         }
 
         private ErrorCode toClient(ErrorCode error) {
@@ -251,7 +255,7 @@ public final class AddPartitionsToTxnSender {
                 // Producers treat an unknown error as fatal, but retry after a network error.
                 case UNKNOWN_SERVER_ERROR -> ErrorCode.NETWORK_EXCEPTION;
                 case TRANSACTION_ABORTABLE ->
-                        transaction.support() == TransactionSupport.ADDS_PARTITIONS
+                        transaction.support() == TransactionSupport.CLIENT_ADDS_PARTITIONS
                                 ? ErrorCode.INVALID_TXN_STATE
                                 : error;
                 default -> error;

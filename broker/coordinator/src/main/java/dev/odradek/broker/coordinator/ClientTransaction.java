@@ -5,7 +5,7 @@ public record ClientTransaction(
         String transactionalId, long producerId, short producerEpoch, TransactionSupport support) {
     /// Returns whether partition leaders add their partitions to the transaction on the client's
     /// behalf.
-    public boolean hasPartitionsAdded() {
-        return support == TransactionSupport.HAS_PARTITIONS_ADDED;
+    public boolean brokerAddsPartitions() {
+        return support == TransactionSupport.BROKER_ADDS_PARTITIONS;
     }
 }

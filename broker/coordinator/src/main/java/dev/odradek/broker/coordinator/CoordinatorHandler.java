@@ -1,8 +1,8 @@
 package dev.odradek.broker.coordinator;
 
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
@@ -16,18 +16,18 @@ public final class CoordinatorHandler<Q extends Message, R extends Message>
         implements RequestHandler<Q, R> {
     private final Api<Q, R> api;
     private final CoordinatorRuntime<?> coordinator;
-    private final BooleanSupplier isServed;
+    private final BooleanSupplier isEnabled;
 
     public CoordinatorHandler(Api<Q, R> api, CoordinatorRuntime<?> coordinator) {
         this(api, coordinator, () -> true);
     }
 
-    /// @param isServed whether the feature behind the API is currently enabled in the cluster
+    /// @param isEnabled whether the feature behind the API is currently enabled in the cluster
     public CoordinatorHandler(
-            Api<Q, R> api, CoordinatorRuntime<?> coordinator, BooleanSupplier isServed) {
+            Api<Q, R> api, CoordinatorRuntime<?> coordinator, BooleanSupplier isEnabled) {
         this.api = api;
         this.coordinator = coordinator;
-        this.isServed = isServed;
+        this.isEnabled = isEnabled;
     }
 
     @Override
@@ -36,9 +36,9 @@ public final class CoordinatorHandler<Q extends Message, R extends Message>
     }
 
     @Override
-    public void handle(RequestContext context, Q request, Reply<R> reply) {
-        if (isServed.getAsBoolean()) {
-            coordinator.ask(api, context, request, reply::send);
+    public void handle(RequestContext context, Q request, Responder<R> reply) {
+        if (isEnabled.getAsBoolean()) {
+            coordinator.submit(api, context, request, reply::send);
         } else {
             reply.send(
                     api.errorReply(request, context.apiVersion(), ErrorCode.UNSUPPORTED_VERSION));

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 /// leader epoch; after that epoch ends, appends are rejected.
 public interface CoordinatorLog {
     /// The result of an append.
-    sealed interface Appended {
+    sealed interface AppendResult {
         /// The batch is in the leader's log. It is committed once the high watermark passes
         /// `lastOffset`.
-        record At(long baseOffset, long lastOffset) implements Appended {}
+        record Written(long baseOffset, long lastOffset) implements AppendResult {}
 
         /// Nothing was written.
-        record Rejected(ErrorCode error) implements Appended {}
+        record Rejected(ErrorCode error) implements AppendResult {}
     }
 
     /// Returns the partition index.
@@ -42,7 +42,7 @@ public interface CoordinatorLog {
 
     /// Returns the current batch size limit: the topic's `max.message.bytes`, or its
     /// `segment.bytes` if that is smaller.
-    int batchBytesMax();
+    int maxBatchBytes();
 
     /// Returns the topic's current `compression.type`, or null for `producer`.
     @Nullable Codec codec();
@@ -55,7 +55,7 @@ public interface CoordinatorLog {
     /// @param guard the verification guard, for the first batch of a verified transaction
     /// @param transactionVersion the transaction coordinator's `transaction.version` for markers,
     ///   otherwise 0
-    Appended append(ByteBuf batch, VerificationGuard guard, int transactionVersion);
+    AppendResult append(ByteBuf batch, VerificationGuard guard, int transactionVersion);
 
     /// Runs `onAdvance` whenever the high watermark advances, on the thread that advances it and
     /// with no lock held. The callback must not block. At most one is registered, before the first
@@ -68,11 +68,11 @@ public interface CoordinatorLog {
     /// Reads raw batches, starting with the one that contains `fromOffset`. Blocks; called on a
     /// worker thread.
     ///
-    /// @param bytesMax the maximum number of bytes to read; the data may end within a batch, but
+    /// @param maxBytes the maximum number of bytes to read; the data may end within a batch, but
     ///   the first batch is read in full even if it is larger
     /// @param target receives the data at its writer index, and grows as needed
     /// @return the number of bytes read, or 0 at the end of the log
-    int read(long fromOffset, int bytesMax, ByteBuf target) throws IOException;
+    int read(long fromOffset, int maxBytes, ByteBuf target) throws IOException;
 
     /// Deletes the records below `offset`, which must be committed, on this replica and the
     /// followers. Blocks; called on a worker thread.

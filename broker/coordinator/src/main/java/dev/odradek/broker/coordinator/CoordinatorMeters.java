@@ -13,13 +13,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 ///
 /// Threads: any.
 public final class CoordinatorMeters {
-    private static final double MICROS_IN_MS = 1000;
+    private static final double MICROS_PER_MS = 1000;
 
     private final Clock clock;
     private final List<QueueLoad> queues = new CopyOnWriteArrayList<>();
     private final TaskTimes requests;
     private final Histogram loads;
-    private final Histogram gatherings;
+    private final Histogram lingerTimes;
     private final Histogram appends;
     private final Histogram commits;
     private final Meter batches;
@@ -28,9 +28,9 @@ public final class CoordinatorMeters {
         this.clock = clock;
         requests = new TaskTimes(clock);
         loads = new Histogram(clock, 1);
-        gatherings = new Histogram(clock, MICROS_IN_MS);
-        appends = new Histogram(clock, MICROS_IN_MS);
-        commits = new Histogram(clock, MICROS_IN_MS);
+        lingerTimes = new Histogram(clock, MICROS_PER_MS);
+        appends = new Histogram(clock, MICROS_PER_MS);
+        commits = new Histogram(clock, MICROS_PER_MS);
         batches = new Meter("batches", clock);
     }
 
@@ -50,8 +50,8 @@ public final class CoordinatorMeters {
     }
 
     /// Returns how long the first record of a batch lingered while more requests were queued.
-    public Histogram gatherings() {
-        return gatherings;
+    public Histogram lingerTimes() {
+        return lingerTimes;
     }
 
     /// Returns the time taken to append a batch to the leader's log.
@@ -79,8 +79,8 @@ public final class CoordinatorMeters {
         return new CommitTimer(clock, commits);
     }
 
-    void gathered(long sinceNanos) {
-        gatherings.recordMicrosSince(sinceNanos);
+    void lingered(long sinceNanos) {
+        lingerTimes.recordMicrosSince(sinceNanos);
     }
 
     void appended(long sinceNanos) {

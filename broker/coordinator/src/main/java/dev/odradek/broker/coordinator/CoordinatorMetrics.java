@@ -1,6 +1,6 @@
 package dev.odradek.broker.coordinator;
 
-import dev.odradek.base.measure.Asked;
+import dev.odradek.base.measure.CachedSupplier;
 import dev.odradek.base.measure.Histogram;
 import dev.odradek.base.measure.MeasuredPool;
 import dev.odradek.base.measure.Meter;
@@ -11,8 +11,8 @@ import dev.odradek.base.time.Clock;
 import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Partitions;
-import dev.odradek.groups.GroupCensus;
 import dev.odradek.groups.GroupCoordinatorShard;
+import dev.odradek.groups.GroupCounts;
 import dev.odradek.groups.classic.GroupState;
 import dev.odradek.groups.directory.GroupEvent;
 import dev.odradek.groups.directory.GroupType;
@@ -41,37 +41,38 @@ public final class CoordinatorMetrics {
             GroupMeters meters,
             MeasuredPool background,
             Clock clock) {
-        var census =
-                new Asked<>(
+        var counts =
+                new CachedSupplier<>(
                         clock,
-                        () -> groups.tell(GroupCoordinatorShard::census),
-                        List.<GroupCensus>of());
-        metrics.gauge(CLASSIC + "Offsets", () -> sum(census, GroupCensus::offsets));
-        metrics.gauge(CLASSIC + "Groups", () -> count(census, GroupType.CLASSIC));
+                        () -> groups.queryAll(GroupCoordinatorShard::counts),
+                        List.<GroupCounts>of());
+        metrics.gauge(CLASSIC + "Offsets", () -> sum(counts, GroupCounts::offsets));
+        metrics.gauge(CLASSIC + "Groups", () -> count(counts, GroupType.CLASSIC));
         for (GroupState state : GroupState.values()) {
             metrics.gauge(
                     CLASSIC + "Groups" + state.wireName(),
-                    () -> count(census, GroupType.CLASSIC, state.wireName()));
+                    () -> count(counts, GroupType.CLASSIC, state.wireName()));
         }
         for (GroupType type : GroupType.values()) {
             metrics.add(
                     GROUPS + ",protocol=" + type.wireName(),
-                    new Metric.Group(Map.of("group-count", () -> count(census, type))));
+                    new Metric.Group(Map.of("group-count", () -> count(counts, type))));
         }
         for (var entry : STATES.entrySet()) {
             Map<String, Supplier<?>> values = new LinkedHashMap<>();
             for (GroupType type : entry.getValue()) {
                 values.put(
                         type.wireName() + "-group-count",
-                        () -> count(census, type, entry.getKey()));
+                        () -> count(counts, type, entry.getKey()));
             }
             metrics.add(GROUPS + ",state=" + entry.getKey(), new Metric.Group(values));
         }
         var values = new LinkedHashMap<>(loads(groups.meters()));
         values.putAll(work(groups.meters()));
         values.putAll(events(meters));
-        putSpread(values, "background-queue-time-ms", background.times().waits());
-        putSpread(values, "background-processing-time-ms", background.times().work());
+        putPercentiles(values, "background-queue-time-ms", background.times().queueTimes());
+        putPercentiles(
+                values, "background-processing-time-ms", background.times().processingTimes());
         values.put("background-thread-idle-ratio-avg", background::idleShare);
         metrics.add(GROUPS, new Metric.Group(values));
         addShards(metrics, GROUPS, groups);
@@ -95,22 +96,22 @@ public final class CoordinatorMetrics {
                     "Empty", List.of(GroupType.CONSUMER, GroupType.SHARE, GroupType.STREAMS),
                     "Stable", List.of(GroupType.CONSUMER, GroupType.SHARE, GroupType.STREAMS));
 
-    private static int sum(Supplier<List<GroupCensus>> census, ToIntFunction<GroupCensus> counted) {
-        return census.get().stream().mapToInt(counted).sum();
+    private static int sum(Supplier<List<GroupCounts>> counts, ToIntFunction<GroupCounts> counted) {
+        return counts.get().stream().mapToInt(counted).sum();
     }
 
-    private static int count(Supplier<List<GroupCensus>> census, GroupType type) {
+    private static int count(Supplier<List<GroupCounts>> counts, GroupType type) {
         return sum(
-                census,
+                counts,
                 each -> states(each, type).values().stream().mapToInt(Integer::intValue).sum());
     }
 
-    private static int count(Supplier<List<GroupCensus>> census, GroupType type, String state) {
-        return sum(census, each -> states(each, type).getOrDefault(state, 0));
+    private static int count(Supplier<List<GroupCounts>> counts, GroupType type, String state) {
+        return sum(counts, each -> states(each, type).getOrDefault(state, 0));
     }
 
-    private static Map<String, Integer> states(GroupCensus census, GroupType type) {
-        return census.groups().getOrDefault(type, Map.of());
+    private static Map<String, Integer> states(GroupCounts counts, GroupType type) {
+        return counts.groups().getOrDefault(type, Map.of());
     }
 
     public static void addTransactions(Metrics metrics, CoordinatorRuntime<?> transactions) {
@@ -124,7 +125,7 @@ public final class CoordinatorMetrics {
         var values = new LinkedHashMap<>(loads(meters));
         values.putAll(work(meters));
         Meter writes = shares.meters().writes();
-        values.put("write-rate", writes::perSecondInMinute);
+        values.put("write-rate", writes::oneMinuteRate);
         values.put("write-total", () -> (double) writes.count());
         Histogram latencies = shares.meters().latencies();
         values.put("write-latency-avg", () -> latencies.read("Mean"));
@@ -151,19 +152,19 @@ public final class CoordinatorMetrics {
                 "thread-idle-ratio-avg",
                 () -> queues.stream().mapToDouble(QueueLoad::idleShare).average().orElse(1));
         values.put("event-queue-size", () -> queues.stream().mapToLong(QueueLoad::waiting).sum());
-        putSpread(values, "event-queue-time-ms", meters.requests().waits());
-        putSpread(values, "event-processing-time-ms", meters.requests().work());
-        putSpread(values, "event-purgatory-time-ms", meters.commits());
-        putSpread(values, "batch-linger-time-ms", meters.gatherings());
-        putSpread(values, "batch-flush-time-ms", meters.appends());
-        values.put("batch-flush-rate", meters.batches()::perSecondInMinute);
+        putPercentiles(values, "event-queue-time-ms", meters.requests().queueTimes());
+        putPercentiles(values, "event-processing-time-ms", meters.requests().processingTimes());
+        putPercentiles(values, "event-purgatory-time-ms", meters.commits());
+        putPercentiles(values, "batch-linger-time-ms", meters.lingerTimes());
+        putPercentiles(values, "batch-flush-time-ms", meters.appends());
+        values.put("batch-flush-rate", meters.batches()::oneMinuteRate);
         // Batch buffers are not cached.
         values.put("batch-buffer-cache-size-bytes", () -> 0L);
         values.put("batch-buffer-cache-discard-count", () -> 0L);
         return values;
     }
 
-    private static void putSpread(
+    private static void putPercentiles(
             Map<String, Supplier<?>> values, String name, Histogram histogram) {
         values.put(name + "-max", () -> histogram.quantile(1));
         values.put(name + "-p50", () -> histogram.quantile(0.5));
@@ -185,7 +186,7 @@ public final class CoordinatorMetrics {
     }
 
     private static void putMeter(Map<String, Supplier<?>> values, String name, Meter meter) {
-        values.put(name + "-rate", meter::perSecondInMinute);
+        values.put(name + "-rate", meter::oneMinuteRate);
         values.put(name + "-count", () -> (double) meter.count());
     }
 

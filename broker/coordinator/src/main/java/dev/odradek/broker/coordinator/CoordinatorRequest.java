@@ -1,8 +1,8 @@
 package dev.odradek.broker.coordinator;
 
 import dev.odradek.groups.shard.ClientContext;
+import dev.odradek.groups.shard.CoordinatorOperation;
 import dev.odradek.groups.shard.CoordinatorResult;
-import dev.odradek.groups.shard.Operation;
 import dev.odradek.groups.shard.ResponseFuture;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
@@ -15,15 +15,18 @@ import org.jspecify.annotations.Nullable;
 /// that fails partway may already have responded.
 final class CoordinatorRequest<S, Q extends Message, R extends Message>
         implements ResponseFuture<R> {
-    private final Operation<S, Q, R> operation;
+    private final CoordinatorOperation<S, Q, R> operation;
     private final ClientContext client;
     private final Q request;
     private final Consumer<R> onResponse;
-    private final AtomicBoolean answered = new AtomicBoolean();
-    private @Nullable Set<ResponseFuture<?>> unanswered;
+    private final AtomicBoolean responded = new AtomicBoolean();
+    private @Nullable Set<ResponseFuture<?>> pendingRequests;
 
     CoordinatorRequest(
-            Operation<S, Q, R> operation, ClientContext client, Q request, Consumer<R> onResponse) {
+            CoordinatorOperation<S, Q, R> operation,
+            ClientContext client,
+            Q request,
+            Consumer<R> onResponse) {
         this.operation = operation;
         this.client = client;
         this.request = request;
@@ -33,19 +36,19 @@ final class CoordinatorRequest<S, Q extends Message, R extends Message>
     /// Adds this request to `requests` until it has a response. Called before the request is handed
     /// to a shard.
     void trackIn(Set<ResponseFuture<?>> requests) {
-        unanswered = requests;
+        pendingRequests = requests;
         requests.add(this);
     }
 
     private boolean claimResponse() {
-        if (unanswered != null) {
-            unanswered.remove(this);
+        if (pendingRequests != null) {
+            pendingRequests.remove(this);
         }
-        return !answered.getAndSet(true);
+        return !responded.getAndSet(true);
     }
 
-    void decide(S shard, CoordinatorResult result) {
-        operation.decide(shard, client, request, this, result);
+    void handle(S shard, CoordinatorResult result) {
+        operation.handle(shard, client, request, this, result);
     }
 
     @Override
@@ -58,7 +61,7 @@ final class CoordinatorRequest<S, Q extends Message, R extends Message>
     @Override
     public void fail(ErrorCode error) {
         if (claimResponse()) {
-            onResponse.accept(operation.errorReply(request, client.apiVersion(), error));
+            onResponse.accept(operation.errorResponse(request, client.apiVersion(), error));
         }
     }
 }

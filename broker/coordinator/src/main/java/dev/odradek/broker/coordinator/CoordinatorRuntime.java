@@ -7,9 +7,9 @@ import dev.odradek.base.task.Tasks;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.groups.shard.ClientContext;
+import dev.odradek.groups.shard.CoordinatorOperation;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.CoordinatorShard;
-import dev.odradek.groups.shard.Operation;
 import dev.odradek.groups.shard.OperationTable;
 import dev.odradek.groups.shard.RecordCodec;
 import dev.odradek.groups.shard.ResponseFuture;
@@ -52,7 +52,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
     /// @param threads the number of queues that the shards of one log directory are spread over
     /// @param operations the operations that a shard supports
     /// @param newShard creates a shard
-    public record Plan<S extends CoordinatorShard>(
+    public record Definition<S extends CoordinatorShard>(
             CoordinatorType type,
             int partitionCount,
             String name,
@@ -64,30 +64,30 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
 
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorRuntime.class);
 
-    private static final long RELOAD_FIRST_MS = 10;
-    private static final long RELOAD_LAST_MS = 30_000;
+    private static final long INITIAL_RELOAD_BACKOFF_MS = 10;
+    private static final long MAX_RELOAD_BACKOFF_MS = 30_000;
 
-    private final Plan<S> plan;
+    private final Definition<S> definition;
     private final Clock clock;
     private final Tasks tasks;
     // The threads of each log directory, in order of first use. Guarded by the monitor of
     // `threads`.
     private final List<ShardThreads> threads = new ArrayList<>();
     private final List<Path> directories = new ArrayList<>();
-    private final RateLimitedLog news;
+    private final RateLimitedLog eventLog;
     private final AtomicInteger partitionCount;
     private final AtomicBoolean topicSeen = new AtomicBoolean();
     private final ConcurrentHashMap<Integer, ShardDriver<S>> shards = new ConcurrentHashMap<>();
     private final CoordinatorMeters meters;
 
-    CoordinatorRuntime(Plan<S> plan, Clock clock, Tasks tasks) {
-        this.plan = plan;
+    CoordinatorRuntime(Definition<S> definition, Clock clock, Tasks tasks) {
+        this.definition = definition;
         this.clock = clock;
-        partitionCount = new AtomicInteger(plan.partitionCount());
+        partitionCount = new AtomicInteger(definition.partitionCount());
         meters = new CoordinatorMeters(clock);
         this.tasks = tasks;
-        threads.add(new ShardThreads(plan, 0, tasks, meters));
-        news =
+        threads.add(new ShardThreads(definition, 0, tasks, meters));
+        eventLog =
                 RateLimitedLog.forBursts(
                         LOG,
                         threads.getFirst().queue(0)::schedule,
@@ -95,7 +95,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
     }
 
     public CoordinatorType type() {
-        return plan.type();
+        return definition.type();
     }
 
     /// Returns the partition count of the internal topic.
@@ -114,15 +114,15 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
     // Requests
 
     /// Submits a request to the shard that owns its key.
-    public <Q extends Message, R extends Message> void ask(
+    public <Q extends Message, R extends Message> void submit(
             Api<Q, R> api, RequestContext context, Q request, Consumer<R> onResponse) {
-        ask(api, new RequestClient(context), request, onResponse, ShardDriver::decide);
+        submit(api, new RequestClient(context), request, onResponse, ShardDriver::submit);
     }
 
-    /// Like [#ask], for a request from this broker itself.
-    public <Q extends Message, R extends Message> void askHere(
+    /// Like [#submit], for a request from this broker itself.
+    public <Q extends Message, R extends Message> void submitLocal(
             Api<Q, R> api, int apiVersion, Q request, Consumer<R> onResponse) {
-        ask(api, new ThisBroker(apiVersion), request, onResponse, ShardDriver::decide);
+        submit(api, new ThisBroker(apiVersion), request, onResponse, ShardDriver::submit);
     }
 
     private record ThisBroker(int apiVersion) implements ClientContext {
@@ -142,51 +142,54 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
         }
     }
 
-    /// Like [#ask], for a request whose records are written as part of a transaction.
-    public <Q extends Message, R extends Message> void askInTransaction(
+    /// Like [#submit], for a request whose records are written as part of a transaction.
+    public <Q extends Message, R extends Message> void submitInTransaction(
             Api<Q, R> api,
             RequestContext context,
             Q request,
             TransactionalWrite transaction,
             Consumer<R> onResponse) {
-        ask(
+        submit(
                 api,
                 new RequestClient(context),
                 request,
                 onResponse,
-                (shard, future, decision) ->
-                        shard.decideInTransaction(transaction, future, decision));
+                (shard, future, action) -> shard.submitInTransaction(transaction, future, action));
     }
 
-    private <Q extends Message, R extends Message> void ask(
-            Api<Q, R> api, ClientContext client, Q request, Consumer<R> onResponse, Way<S> way) {
-        Operation<S, Q, R> operation = plan.operations().of(api);
-        var asked = new CoordinatorRequest<>(operation, client, request, onResponse);
+    private <Q extends Message, R extends Message> void submit(
+            Api<Q, R> api,
+            ClientContext client,
+            Q request,
+            Consumer<R> onResponse,
+            Dispatcher<S> dispatcher) {
+        CoordinatorOperation<S, Q, R> operation = definition.operations().of(api);
+        var pending = new CoordinatorRequest<>(operation, client, request, onResponse);
         ErrorCode error = operation.check(request, client.apiVersion());
         if (error != ErrorCode.NONE) {
-            asked.fail(error);
+            pending.fail(error);
             return;
         }
         ShardDriver<S> shard = shards.get(partitionFor(operation.key(request)));
         if (shard == null) {
-            asked.fail(ErrorCode.NOT_COORDINATOR);
+            pending.fail(ErrorCode.NOT_COORDINATOR);
             return;
         }
-        R answer = shard.answerAtOnce(operation, client, request);
-        if (answer == null) {
-            asked.trackIn(shard.unanswered());
-            way.decide(shard, asked, asked::decide);
+        R response = shard.tryFastPath(operation, client, request);
+        if (response == null) {
+            pending.trackIn(shard.pendingRequests());
+            dispatcher.dispatch(shard, pending, pending::handle);
         } else {
-            asked.complete(answer);
+            pending.complete(response);
         }
     }
 
     /// Submits an operation to a shard, transactionally or not.
-    private interface Way<S extends CoordinatorShard> {
-        void decide(
+    private interface Dispatcher<S extends CoordinatorShard> {
+        void dispatch(
                 ShardDriver<S> shard,
                 ResponseFuture<?> future,
-                BiConsumer<S, CoordinatorResult> decision);
+                BiConsumer<S, CoordinatorResult> action);
     }
 
     /// Writes a transaction marker to a partition of the internal topic.
@@ -215,7 +218,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
 
     /// Submits the parts of one request, each to the shard of its own key. The responses are in
     /// request order.
-    public <Q extends Message, R extends Message> void askEach(
+    public <Q extends Message, R extends Message> void submitEach(
             Api<Q, R> api,
             RequestContext context,
             List<Q> requests,
@@ -223,55 +226,55 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
         var responses = new ResultCollector<>(requests.size(), onResponses);
         for (int i = 0; i < requests.size(); i++) {
             int index = i;
-            ask(api, context, requests.get(i), response -> responses.set(index, response));
+            submit(api, context, requests.get(i), response -> responses.set(index, response));
         }
     }
 
     /// Submits a request to all local shards, for APIs without a key.
-    public <Q extends Message, R extends Message> void askAll(
+    public <Q extends Message, R extends Message> void submitToAll(
             Api<Q, R> api, RequestContext context, Q request, Consumer<List<R>> onResponses) {
-        Operation<S, Q, R> operation = plan.operations().of(api);
+        CoordinatorOperation<S, Q, R> operation = definition.operations().of(api);
         List<ShardDriver<S>> all = List.copyOf(shards.values());
         var responses = new ResultCollector<>(all.size(), onResponses);
         for (int i = 0; i < all.size(); i++) {
             int index = i;
-            var asked =
+            var pending =
                     new CoordinatorRequest<>(
                             operation,
                             new RequestClient(context),
                             request,
                             (R response) -> responses.set(index, response));
-            asked.trackIn(all.get(i).unanswered());
-            all.get(i).decide(asked, asked::decide);
+            pending.trackIn(all.get(i).pendingRequests());
+            all.get(i).submit(pending, pending::handle);
         }
     }
 
     /// Runs a read-only query on all local shards. Shards that are loading are omitted. The future
     /// may complete on any thread.
-    public <T> CompletableFuture<List<T>> tell(Function<S, T> question) {
-        var told = new CompletableFuture<List<T>>();
+    public <T> CompletableFuture<List<T>> queryAll(Function<S, T> query) {
+        var results = new CompletableFuture<List<T>>();
         List<ShardDriver<S>> all = List.copyOf(shards.values());
-        var answers =
+        var collector =
                 new ResultCollector<Optional<T>>(
                         all.size(),
-                        each -> told.complete(each.stream().flatMap(Optional::stream).toList()));
+                        each -> results.complete(each.stream().flatMap(Optional::stream).toList()));
         for (int i = 0; i < all.size(); i++) {
             int index = i;
-            var answer =
+            var response =
                     new ResponseFuture<T>() {
                         @Override
                         public void complete(T known) {
-                            answers.set(index, Optional.of(known));
+                            collector.set(index, Optional.of(known));
                         }
 
                         @Override
                         public void fail(ErrorCode error) {
-                            answers.set(index, Optional.empty());
+                            collector.set(index, Optional.empty());
                         }
                     };
-            all.get(i).decide(answer, (shard, _) -> answer.complete(question.apply(shard)));
+            all.get(i).submit(response, (shard, _) -> response.complete(query.apply(shard)));
         }
-        return told;
+        return results;
     }
 
     /// Returns the number of shards in the state `LOADING`, `ACTIVE` or `FAILED`.
@@ -296,7 +299,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
 
     /// Sets the actual partition count of the internal topic, overriding the setting. Only the
     /// first call has an effect, so as in Kafka a key keeps its partition until the node restarts.
-    public void topicHas(int partitions) {
+    public void onTopicPartitionCount(int partitions) {
         if (!topicSeen.getAndSet(true)) {
             partitionCount.set(partitions);
         }
@@ -304,7 +307,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
 
     /// Loads the shard of a partition that this node now leads in the log's leader epoch. A
     /// repeated call for the same epoch does nothing.
-    public void lead(CoordinatorLog log) {
+    public void onElection(CoordinatorLog log) {
         shards.compute(
                 log.partition(),
                 (_, before) -> {
@@ -314,12 +317,16 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
                     if (before != null) {
                         before.close();
                     }
-                    return load(log, new ExponentialBackoff(RELOAD_FIRST_MS, RELOAD_LAST_MS), 0);
+                    return load(
+                            log,
+                            new ExponentialBackoff(
+                                    INITIAL_RELOAD_BACKOFF_MS, MAX_RELOAD_BACKOFF_MS),
+                            0);
                 });
     }
 
     /// Unloads the shard of a partition that this node no longer leads.
-    public void resign(int partition) {
+    public void onResignation(int partition) {
         shards.computeIfPresent(
                 partition,
                 (_, before) -> {
@@ -331,7 +338,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
     /// Calls [CoordinatorShard#onTopicsDeleted] on all shards.
     public void onTopicsDeleted(Map<String, Uuid> deleted) {
         for (ShardDriver<S> driver : shards.values()) {
-            driver.decideEventually((shard, result) -> shard.onTopicsDeleted(deleted, result));
+            driver.submitInBackground((shard, result) -> shard.onTopicsDeleted(deleted, result));
         }
     }
 
@@ -339,7 +346,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
     /// threads.
     @Override
     public void close() {
-        List.copyOf(shards.keySet()).forEach(this::resign);
+        List.copyOf(shards.keySet()).forEach(this::onResignation);
         List<ShardThreads> all;
         synchronized (threads) {
             all = List.copyOf(threads);
@@ -354,32 +361,32 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
             }
             int ordinal = directories.indexOf(directory);
             if (ordinal == threads.size()) {
-                threads.add(new ShardThreads(plan, ordinal, tasks, meters));
+                threads.add(new ShardThreads(definition, ordinal, tasks, meters));
             }
             return threads.get(ordinal);
         }
     }
 
-    /// @param broken the backoff for reloading the shard after a failure
-    private ShardDriver<S> load(CoordinatorLog log, ExponentialBackoff broken, long pauseMs) {
-        ShardThreads own = threadsOf(log.logDirectory());
+    /// @param backoff the backoff for reloading the shard after a failure
+    private ShardDriver<S> load(CoordinatorLog log, ExponentialBackoff backoff, long delayMs) {
+        ShardThreads shardThreads = threadsOf(log.logDirectory());
         var driver =
                 new ShardDriver<>(
-                        plan,
+                        definition,
                         log,
-                        own.queue(log.partition()),
-                        own.loaders(),
+                        shardThreads.queue(log.partition()),
+                        shardThreads.loaders(),
                         clock,
                         meters,
-                        () -> reload(log, broken),
-                        broken::onSuccess,
-                        news);
-        driver.start(pauseMs);
+                        () -> reload(log, backoff),
+                        backoff::onSuccess,
+                        eventLog);
+        driver.start(delayMs);
         return driver;
     }
 
     /// Reloads the shard in the same leader epoch.
-    private void reload(CoordinatorLog log, ExponentialBackoff broken) {
+    private void reload(CoordinatorLog log, ExponentialBackoff backoff) {
         shards.computeIfPresent(
                 log.partition(),
                 (_, before) -> {
@@ -387,7 +394,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
                         return before;
                     }
                     before.close();
-                    return load(log, broken, broken.onFailure());
+                    return load(log, backoff, backoff.onFailure());
                 });
     }
 }

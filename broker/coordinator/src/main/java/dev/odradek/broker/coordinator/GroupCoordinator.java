@@ -42,7 +42,8 @@ import java.util.random.RandomGenerator;
 
 /// Builds the group coordinator from the broker settings.
 public final class GroupCoordinator {
-    private static final String KAFKAS = "org.apache.kafka.coordinator.group.assignor.";
+    private static final String KAFKA_ASSIGNOR_PACKAGE =
+            "org.apache.kafka.coordinator.group.assignor.";
 
     private GroupCoordinator() {}
 
@@ -50,21 +51,21 @@ public final class GroupCoordinator {
     ///
     /// @param configOf the effective config of a consumer group, by group ID
     /// @param shareConfigOf the effective config of a share group, by group ID
-    /// @param rights determines which topics a member may describe
+    /// @param permissions determines which topics a member may describe
     /// @param streamsConfigOf the effective config of a streams group, by group ID
     /// @param internalTopics creates the internal topics of streams groups
     public record Cluster(
             Supplier<TopicsView> topics,
             Function<String, ConsumerGroupConfig> configOf,
             Function<String, ConsumerGroupConfig> shareConfigOf,
-            TopicRights rights,
+            TopicPermissions permissions,
             ShareStates shareStates,
             Function<String, StreamsGroupConfig> streamsConfigOf,
             InternalTopics internalTopics) {}
 
     /// @param assignors the consumer group assignors, the default first
     /// @param random generates the IDs of new members
-    /// @param searchers the pool that resolves regular expressions; owned by the caller
+    /// @param regexWorkers the pool that resolves regular expressions; owned by the caller
     /// @param meters counts the events of all groups
     public static CoordinatorRuntime<GroupCoordinatorShard> open(
             BrokerConfig config,
@@ -73,15 +74,16 @@ public final class GroupCoordinator {
             RandomGenerator random,
             Cluster cluster,
             List<Assignor> assignors,
-            WorkerPool searchers,
+            WorkerPool regexWorkers,
             GroupMeters meters) {
         GroupCoordinatorSettings settings = settings(config, cluster, assignors);
-        var surroundings =
-                new ConsumerGroups.Surroundings(
+        var dependencies =
+                new ConsumerGroups.Dependencies(
                         cluster.topics(),
-                        new TopicRegexSearch(searchers, cluster.topics(), cluster.rights()));
+                        new TopicRegexSearch(
+                                regexWorkers, cluster.topics(), cluster.permissions()));
         return new CoordinatorRuntime<>(
-                new CoordinatorRuntime.Plan<>(
+                new CoordinatorRuntime.Definition<>(
                         CoordinatorType.GROUP,
                         CoordinatorType.GROUP.partitionCount(config),
                         "group-coordinator",
@@ -91,7 +93,7 @@ public final class GroupCoordinator {
                                 new GroupCoordinatorShard(
                                         settings,
                                         shard,
-                                        surroundings,
+                                        dependencies,
                                         cluster.shareStates(),
                                         cluster.internalTopics(),
                                         () -> memberIdSuffix(random),
@@ -123,7 +125,7 @@ public final class GroupCoordinator {
                 shareSettings(config, cluster),
                 new StreamsSettings(
                         config.get(StreamsGroupSettings.GROUP_STREAMS_MAX_SIZE),
-                        groupId -> ofGroup(cluster.streamsConfigOf().apply(groupId))),
+                        groupId -> perGroup(cluster.streamsConfigOf().apply(groupId))),
                 new CommittedOffsetSettings(
                         config.get(OffsetSettings.OFFSET_METADATA_MAX_BYTES),
                         TimeUnit.MINUTES.toMillis(
@@ -134,11 +136,13 @@ public final class GroupCoordinator {
     /// @throws InvalidSettingException if an unsupported share group assignor is configured
     private static ShareSettings shareSettings(BrokerConfig config, Cluster cluster) {
         for (String name : config.get(ShareGroupSettings.GROUP_SHARE_ASSIGNORS)) {
-            if (!name.equals(SimpleAssignor.NAME) && !name.equals(KAFKAS + "SimpleAssignor")) {
+            if (!name.equals(SimpleAssignor.NAME)
+                    && !name.equals(KAFKA_ASSIGNOR_PACKAGE + "SimpleAssignor")) {
                 throw InvalidSettingException.of(
                         ShareGroupSettings.GROUP_SHARE_ASSIGNORS.name(),
                         name,
-                        "only the simple assignor is supported for share groups; custom classes" + " are not supported yet");
+                        "only the simple assignor is supported for share groups; custom classes"
+                                + " are not supported yet");
             }
         }
         return new ShareSettings(
@@ -154,8 +158,8 @@ public final class GroupCoordinator {
                 config.assignmentIntervalMs());
     }
 
-    private static StreamsSettings.OfGroup ofGroup(StreamsGroupConfig config) {
-        return new StreamsSettings.OfGroup(
+    private static StreamsSettings.PerGroup perGroup(StreamsGroupConfig config) {
+        return new StreamsSettings.PerGroup(
                 config.sessionTimeoutMs(),
                 config.heartbeatIntervalMs(),
                 config.assignmentIntervalMs(),
@@ -167,22 +171,23 @@ public final class GroupCoordinator {
     /// Kafka's class.
     private static boolean isNamed(Assignor assignor, String name) {
         return name.equals(assignor.name())
-                || name.equals(KAFKAS + assignor.getClass().getSimpleName());
+                || name.equals(KAFKA_ASSIGNOR_PACKAGE + assignor.getClass().getSimpleName());
     }
 
     /// Returns the assignors that members may choose, the default first.
     ///
-    /// @param own instantiates a custom assignor from its class name
+    /// @param loadCustom instantiates a custom assignor from its class name
     /// @throws InvalidSettingException if a configured assignor does not exist
-    public static List<Assignor> assignors(BrokerConfig config, Function<String, Assignor> own) {
-        List<Assignor> known = List.of(new UniformAssignor(), new RangeAssignor());
+    public static List<Assignor> assignors(
+            BrokerConfig config, Function<String, Assignor> loadCustom) {
+        List<Assignor> builtIn = List.of(new UniformAssignor(), new RangeAssignor());
         List<Assignor> assignors = new ArrayList<>();
         for (String name : config.get(GroupSettings.GROUP_CONSUMER_ASSIGNORS)) {
             assignors.add(
-                    known.stream()
+                    builtIn.stream()
                             .filter(each -> isNamed(each, name))
                             .findFirst()
-                            .orElseGet(() -> own.apply(name)));
+                            .orElseGet(() -> loadCustom.apply(name)));
         }
         return assignors;
     }

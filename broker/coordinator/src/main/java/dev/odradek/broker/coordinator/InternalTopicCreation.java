@@ -31,23 +31,23 @@ import org.slf4j.LoggerFactory;
 public final class InternalTopicCreation implements InternalTopics {
     private static final Logger LOG = LoggerFactory.getLogger(InternalTopicCreation.class);
     private static final BugLog bugs = new BugLog(LOG);
-    private static final int FAILURES_MAX = 1000;
-    private static final int NAMED_MAX = 3;
+    private static final int MAX_CACHED_FAILURES = 1000;
+    private static final int MAX_NAMES_LISTED = 3;
 
     /// The number of heartbeat intervals for which a failure is cached.
-    private static final int HEARTBEATS = 2;
+    private static final int FAILURE_TTL_HEARTBEATS = 2;
 
     private record Failure(String reason, long untilMs) {}
 
     private final WorkerPool workers;
     private final Clock clock;
-    private final TopicRights creatable;
+    private final TopicPermissions creatable;
     private final BiConsumer<CreateTopicsRequest, Consumer<CreateTopicsResponse>> controller;
     private final int timeoutMs;
 
     // Guarded by this.
 
-    private final Set<String> underWay = new HashSet<>();
+    private final Set<String> inFlight = new HashSet<>();
     private final Map<String, Failure> failures = new LinkedHashMap<>();
 
     /// @param workers the pool that runs authorization, which may block; owned by the caller
@@ -57,7 +57,7 @@ public final class InternalTopicCreation implements InternalTopics {
     public InternalTopicCreation(
             WorkerPool workers,
             Clock clock,
-            TopicRights creatable,
+            TopicPermissions creatable,
             BiConsumer<CreateTopicsRequest, Consumer<CreateTopicsResponse>> controller,
             int timeoutMs) {
         this.workers = workers;
@@ -72,12 +72,12 @@ public final class InternalTopicCreation implements InternalTopics {
             ClientContext member,
             Collection<CreatableTopic> topics,
             int heartbeatIntervalMs,
-            Consumer<String> onBegun) {
+            Consumer<String> onStarted) {
         boolean isAccepted =
                 workers.tryExecute(
-                        () -> onBegun.accept(create(member, topics, heartbeatIntervalMs)));
+                        () -> onStarted.accept(create(member, topics, heartbeatIntervalMs)));
         if (!isAccepted) {
-            onBegun.accept("");
+            onStarted.accept("");
         }
     }
 
@@ -95,7 +95,7 @@ public final class InternalTopicCreation implements InternalTopics {
             }
             List<CreatableTopic> due = due(topics);
             if (!due.isEmpty()) {
-                ask(due, heartbeatIntervalMs);
+                send(due, heartbeatIntervalMs);
             }
             return failuresOf(topics);
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
@@ -104,15 +104,15 @@ public final class InternalTopicCreation implements InternalTopics {
         }
     }
 
-    private void ask(List<CreatableTopic> due, int heartbeatIntervalMs) {
-        boolean isAsked = false;
+    private void send(List<CreatableTopic> due, int heartbeatIntervalMs) {
+        boolean isSent = false;
         try {
             controller.accept(
                     new CreateTopicsRequest().timeoutMs(timeoutMs).topics(due),
                     response -> onCreated(due, response, heartbeatIntervalMs));
-            isAsked = true;
+            isSent = true;
         } finally {
-            if (!isAsked) {
+            if (!isSent) {
                 // The next heartbeat retries.
                 onCreated(due, new CreateTopicsResponse(), heartbeatIntervalMs);
             }
@@ -124,7 +124,7 @@ public final class InternalTopicCreation implements InternalTopics {
         failures.values().removeIf(failure -> failure.untilMs() <= nowMs);
         List<CreatableTopic> due = new ArrayList<>();
         for (CreatableTopic topic : topics) {
-            if (!failures.containsKey(topic.name()) && underWay.add(topic.name())) {
+            if (!failures.containsKey(topic.name()) && inFlight.add(topic.name())) {
                 due.add(topic);
             }
         }
@@ -132,9 +132,11 @@ public final class InternalTopicCreation implements InternalTopics {
     }
 
     private synchronized void onCreated(
-            List<CreatableTopic> asked, CreateTopicsResponse response, int heartbeatIntervalMs) {
-        asked.forEach(topic -> underWay.remove(topic.name()));
-        long untilMs = clock.monotonicMs() + (long) HEARTBEATS * heartbeatIntervalMs;
+            List<CreatableTopic> requested,
+            CreateTopicsResponse response,
+            int heartbeatIntervalMs) {
+        requested.forEach(topic -> inFlight.remove(topic.name()));
+        long untilMs = clock.monotonicMs() + (long) FAILURE_TTL_HEARTBEATS * heartbeatIntervalMs;
         for (CreateTopicsResponse.CreatableTopicResult result : response.topics()) {
             ErrorCode error = ErrorCode.of(result.errorCode());
             if (error == ErrorCode.NONE || error == ErrorCode.TOPIC_ALREADY_EXISTS) {
@@ -143,8 +145,11 @@ public final class InternalTopicCreation implements InternalTopics {
             String message = result.errorMessage();
             String reason = message == null || message.isEmpty() ? error.name() : message;
             LOG.warn(
-                    "Failed to create internal topic {} of a streams group: {} {}", result.name(), error, message);
-            if (failures.size() < FAILURES_MAX) {
+                    "Failed to create internal topic {} of a streams group: {} {}",
+                    result.name(),
+                    error,
+                    message);
+            if (failures.size() < MAX_CACHED_FAILURES) {
                 failures.put(result.name(), new Failure(reason, untilMs));
             }
         }
@@ -161,9 +166,9 @@ public final class InternalTopicCreation implements InternalTopics {
         if (reasons.isEmpty()) {
             return "";
         }
-        int more = reasons.size() - NAMED_MAX;
+        int more = reasons.size() - MAX_NAMES_LISTED;
         return "Creation failed: "
-                + String.join(", ", reasons.subList(0, Math.min(NAMED_MAX, reasons.size())))
+                + String.join(", ", reasons.subList(0, Math.min(MAX_NAMES_LISTED, reasons.size())))
                 + (more > 0 ? " and " + more + " more" : "")
                 + ".";
     }

@@ -41,20 +41,22 @@ public final class MarkerAppender {
     public Runnable append(
             TaskQueue loop, TransactionEnd end, TopicPartition id, CommitWaiter written) {
         switch (lookup.find(Uuid.ZERO, id.topic(), id.partition(), false)) {
-            case PartitionLookup.NotHere _ -> {
-                written.onDecided(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+            case PartitionLookup.NotHosted _ -> {
+                written.onComplete(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
                 return () -> {};
             }
             case PartitionLookup.Found(var partition) -> {
                 if (partition.log().isStalled()) {
-                    written.onDecided(ErrorCode.REQUEST_TIMED_OUT);
+                    written.onComplete(ErrorCode.REQUEST_TIMED_OUT);
                     return () -> {};
                 }
                 var waiter = new StallAwareWaiter(loop, partition, written);
                 if (id.topic().equals(InternalTopics.GROUP_OFFSETS)) {
                     waiter.giveUpOnStall(() -> {});
                     groups.endTransaction(
-                            id.partition(), end, error -> waiter.onDecided(ofPartition(error)));
+                            id.partition(),
+                            end,
+                            error -> waiter.onComplete(toPartitionError(error)));
                     return () -> {};
                 }
                 var write = new MarkerWrite(end, partition, waiter);
@@ -67,7 +69,7 @@ public final class MarkerAppender {
     /// Maps coordinator errors to a partition leader's error, which is what a transaction
     /// coordinator expects. Apache Kafka's coordinator gives up on any other code, and the
     /// transaction never completes.
-    private static ErrorCode ofPartition(ErrorCode error) {
+    private static ErrorCode toPartitionError(ErrorCode error) {
         return switch (error) {
             case COORDINATOR_NOT_AVAILABLE,
                     COORDINATOR_LOAD_IN_PROGRESS,
@@ -99,7 +101,7 @@ public final class MarkerAppender {
         /// producer's next transaction.
         void abandon() {
             isAbandoned = true;
-            partition.forget(written);
+            partition.removeWaiter(written);
             written.cancel();
         }
 
@@ -150,7 +152,7 @@ public final class MarkerAppender {
                         partition.whenCommitted(appended.lastOffset() + 1, leaderEpoch, written);
                 case AppendOutcome.Duplicate duplicate ->
                         partition.whenCommitted(duplicate.lastOffset() + 1, leaderEpoch, written);
-                case AppendOutcome.Rejected rejected -> written.onDecided(rejected.error());
+                case AppendOutcome.Rejected rejected -> written.onComplete(rejected.error());
                 case null -> reject();
             }
         }
@@ -158,7 +160,7 @@ public final class MarkerAppender {
         /// Fails the write with an error that Apache Kafka's coordinator also retries.
         @Override
         public void reject() {
-            written.onDecided(ErrorCode.REQUEST_TIMED_OUT);
+            written.onComplete(ErrorCode.REQUEST_TIMED_OUT);
         }
     }
 }

@@ -7,10 +7,10 @@ import static java.util.stream.Collectors.toList;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.peer.ChannelNames;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.peer.PeerOutcome;
-import dev.odradek.broker.peer.Purposes;
 import dev.odradek.groups.transaction.TransactionMarkers;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
@@ -45,17 +45,17 @@ public final class MarkerSender {
 
     /// The maximum number of in-flight requests per broker. At the limit, markers accumulate for
     /// the next request.
-    private static final int UNDER_WAY_MAX = 4;
+    private static final int MAX_IN_FLIGHT = 4;
 
     /// The markers of one transaction for one broker.
-    private record Sent(
+    private record PendingMarkers(
             TransactionMarkers markers,
             List<TopicPartition> partitions,
-            Consumer<Map<TopicPartition, ErrorCode>> onAnswer) {
+            Consumer<Map<TopicPartition, ErrorCode>> onResults) {
         void fail(ErrorCode error) {
             var errors = new HashMap<TopicPartition, ErrorCode>();
             partitions.forEach(partition -> errors.put(partition, error));
-            onAnswer.accept(errors);
+            onResults.accept(errors);
         }
     }
 
@@ -86,7 +86,7 @@ public final class MarkerSender {
 
     /// See [dev.odradek.groups.transaction.TransactionCluster#writeMarkers].
     public void write(
-            TransactionMarkers markers, Consumer<Map<TopicPartition, ErrorCode>> onAnswer) {
+            TransactionMarkers markers, Consumer<Map<TopicPartition, ErrorCode>> onResults) {
         ClusterImage image = cluster.get();
         var settled = new HashMap<TopicPartition, ErrorCode>();
         Map<Integer, List<TopicPartition>> byLeader = new LinkedHashMap<>();
@@ -105,34 +105,38 @@ public final class MarkerSender {
             }
         }
         if (!settled.isEmpty()) {
-            onAnswer.accept(settled);
+            onResults.accept(settled);
         }
         byLeader.forEach((leader, partitions) -> {
             if (leader == brokerId) {
-                sendHere(new Sent(markers, partitions, onAnswer));
+                sendLocally(new PendingMarkers(markers, partitions, onResults));
             } else {
                 destinations
                         .computeIfAbsent(leader, Destination::new)
-                        .send(new Sent(markers, partitions, onAnswer));
+                        .send(new PendingMarkers(markers, partitions, onResults));
             }
         });
     }
 
-    private void sendHere(Sent sent) {
-        TaskQueue loop = channels.loopFor(sent.markers().producerId());
+    private void sendLocally(PendingMarkers pending) {
+        TaskQueue loop = channels.loopFor(pending.markers().producerId());
         boolean isAccepted =
-                loop.tryExecute(
-                        () -> writeHere(loop, sent.markers(), sent.partitions(), sent.onAnswer()));
+                loop.tryExecute(() ->
+                        writeLocally(
+                                loop,
+                                pending.markers(),
+                                pending.partitions(),
+                                pending.onResults()));
         if (!isAccepted) {
-            sent.fail(ErrorCode.NETWORK_EXCEPTION);
+            pending.fail(ErrorCode.NETWORK_EXCEPTION);
         }
     }
 
-    private void writeHere(
+    private void writeLocally(
             TaskQueue loop,
             TransactionMarkers markers,
             List<TopicPartition> partitions,
-            Consumer<Map<TopicPartition, ErrorCode>> onAnswer) {
+            Consumer<Map<TopicPartition, ErrorCode>> onResults) {
         var end =
                 new TransactionEnd(
                         markers.producerId(),
@@ -142,19 +146,19 @@ public final class MarkerSender {
         for (TopicPartition partition : partitions) {
             try {
                 local.append(
-                        loop, end, partition, error -> onAnswer.accept(Map.of(partition, error)));
+                        loop, end, partition, error -> onResults.accept(Map.of(partition, error)));
             } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
                 // Report an error, or the marker is never retried and the transaction never
                 // completes.
                 bugs.report("appending a transaction marker to ", partition.toString(), bug);
-                onAnswer.accept(Map.of(partition, ErrorCode.UNKNOWN_SERVER_ERROR));
+                onResults.accept(Map.of(partition, ErrorCode.UNKNOWN_SERVER_ERROR));
             }
         }
     }
 
-    private static WriteTxnMarkersRequest request(List<Sent> sent) {
+    private static WriteTxnMarkersRequest request(List<PendingMarkers> pending) {
         var request = new WriteTxnMarkersRequest();
-        for (Sent each : sent) {
+        for (PendingMarkers each : pending) {
             TransactionMarkers markers = each.markers();
             var marker =
                     new WritableTxnMarker()
@@ -180,7 +184,7 @@ public final class MarkerSender {
         return request;
     }
 
-    private void onResponse(List<Sent> sent, WriteTxnMarkersResponse response) {
+    private void onResponse(List<PendingMarkers> pending, WriteTxnMarkersResponse response) {
         var byProducer = new HashMap<Long, Map<TopicPartition, ErrorCode>>();
         for (var marker : response.markers()) {
             var errors = byProducer.computeIfAbsent(marker.producerId(), _ -> new HashMap<>());
@@ -192,17 +196,21 @@ public final class MarkerSender {
                 }
             }
         }
-        for (Sent each : sent) {
-            var answered = byProducer.getOrDefault(each.markers().producerId(), Map.of());
+        for (PendingMarkers each : pending) {
+            var results = byProducer.getOrDefault(each.markers().producerId(), Map.of());
             var errors = new HashMap<TopicPartition, ErrorCode>();
             for (TopicPartition partition : each.partitions()) {
-                ErrorCode error = answered.getOrDefault(partition, ErrorCode.UNKNOWN_SERVER_ERROR);
+                ErrorCode error = results.getOrDefault(partition, ErrorCode.UNKNOWN_SERVER_ERROR);
                 errors.put(partition, error);
                 if (error != ErrorCode.NONE) {
-                    log.debug("Failed to write a transaction marker to {}, retrying: {}, {}", partition, error, each.markers());
+                    log.debug(
+                            "Failed to write a transaction marker to {}, retrying: {}, {}",
+                            partition,
+                            error,
+                            each.markers());
                 }
             }
-            each.onAnswer().accept(errors);
+            each.onResults().accept(errors);
         }
     }
 
@@ -210,29 +218,29 @@ public final class MarkerSender {
     @OwnedBy("its monitor, which is not held while sending or running callbacks")
     private final class Destination {
         private final int id;
-        private List<Sent> gathered = new ArrayList<>();
-        private int underWay;
+        private List<PendingMarkers> queued = new ArrayList<>();
+        private int inFlight;
 
         private Destination(int id) {
             this.id = id;
         }
 
-        void send(Sent sent) {
+        void send(PendingMarkers pending) {
             synchronized (this) {
-                gathered.add(sent);
+                queued.add(pending);
             }
-            sendGathered();
+            sendQueued();
         }
 
-        private void sendGathered() {
-            List<Sent> all;
+        private void sendQueued() {
+            List<PendingMarkers> all;
             synchronized (this) {
-                if (underWay == UNDER_WAY_MAX || gathered.isEmpty()) {
+                if (inFlight == MAX_IN_FLIGHT || queued.isEmpty()) {
                     return;
                 }
-                underWay++;
-                all = gathered;
-                gathered = new ArrayList<>();
+                inFlight++;
+                all = queued;
+                queued = new ArrayList<>();
             }
             BrokerRegistration broker = cluster.get().broker(id);
             var endpoint =
@@ -252,24 +260,28 @@ public final class MarkerSender {
         }
 
         private PeerChannel channel(Endpoint endpoint) {
-            return channels.channel(Purposes.TRANSACTION_MARKERS, endpoint.address());
+            return channels.channel(ChannelNames.TRANSACTION_MARKERS, endpoint.address());
         }
 
-        private void onDone(List<Sent> all, PeerOutcome<WriteTxnMarkersResponse> outcome) {
+        private void onDone(
+                List<PendingMarkers> all, PeerOutcome<WriteTxnMarkersResponse> outcome) {
             synchronized (this) {
-                underWay--;
+                inFlight--;
             }
             switch (outcome) {
-                case PeerOutcome.Answered<WriteTxnMarkersResponse>(var response, _) ->
+                case PeerOutcome.Responded<WriteTxnMarkersResponse>(var response, _) ->
                         onResponse(all, response);
                 case PeerOutcome.Unsupported<WriteTxnMarkersResponse> _ ->
-                        all.forEach(sent -> sent.fail(ErrorCode.NETWORK_EXCEPTION));
+                        all.forEach(pending -> pending.fail(ErrorCode.NETWORK_EXCEPTION));
                 case PeerOutcome.Failed<WriteTxnMarkersResponse> failed -> {
-                    log.debug("Failed to send transaction markers to broker {}, retrying: {}", id, failed.reason());
-                    all.forEach(sent -> sent.fail(ErrorCode.NETWORK_EXCEPTION));
+                    log.debug(
+                            "Failed to send transaction markers to broker {}, retrying: {}",
+                            id,
+                            failed.reason());
+                    all.forEach(pending -> pending.fail(ErrorCode.NETWORK_EXCEPTION));
                 }
             }
-            sendGathered();
+            sendQueued();
         }
     }
 }

@@ -66,14 +66,14 @@ final class RecordBatches implements BatchLimit {
             return true;
         }
         long estimatedBytes = BATCH_OVERHEAD_BYTES + estimatedBytes(records);
-        int bytesMax = log.batchBytesMax();
+        int maxBytes = log.maxBatchBytes();
         // Compaction could not read a batch with a larger decompressed size.
-        boolean isReadable = estimatedBytes <= ValidationRules.decompressedBytesMax(bytesMax);
+        boolean isReadable = estimatedBytes <= ValidationRules.decompressedBytesMax(maxBytes);
         long sizeBytes = isReadable ? build(records, null).readableBytes() : estimatedBytes;
-        if (sizeBytes > bytesMax) {
-            oversized.error(() -> tooLarge(firstKey, records.size(), sizeBytes, bytesMax));
+        if (sizeBytes > maxBytes) {
+            oversized.error(() -> tooLarge(firstKey, records.size(), sizeBytes, maxBytes));
         }
-        return sizeBytes <= bytesMax;
+        return sizeBytes <= maxBytes;
     }
 
     /// Returns the exclusive end index of the batch that starts at `from`. The batch has as many
@@ -116,14 +116,14 @@ final class RecordBatches implements BatchLimit {
     }
 
     private Codec codec() {
-        Codec ofTopic = log.codec();
-        return ofTopic == null ? coordinatorCodec : ofTopic;
+        Codec topicCodec = log.codec();
+        return topicCodec == null ? coordinatorCodec : topicCodec;
     }
 
     /// Returns the uncompressed size that certainly fits. A codec can enlarge incompressible data.
     private int safeBytes() {
-        int bytesMax = log.batchBytesMax();
-        return codec().compression() == Compression.NONE ? bytesMax : bytesMax - bytesMax / 4;
+        int maxBytes = log.maxBatchBytes();
+        return codec().compression() == Compression.NONE ? maxBytes : maxBytes - maxBytes / 4;
     }
 
     private static long estimatedBytes(List<EncodedRecord> records) {
@@ -134,15 +134,19 @@ final class RecordBatches implements BatchLimit {
         return bytes;
     }
 
-    private String tooLarge(Message firstKey, int recordCount, long sizeBytes, int bytesMax) {
-        return ("Failed to write to %s-%s: a batch of %s bytes with %s record(s), starting with" + " %s, is too large. The limit is %s bytes. Clients receive" + " UNKNOWN_SERVER_ERROR. Increase max.message.bytes of topic %s (and" + " segment.bytes if it is smaller), or set its compression.type. No" + " restart is needed")
+    private String tooLarge(Message firstKey, int recordCount, long sizeBytes, int maxBytes) {
+        return ("Failed to write to %s-%s: a batch of %s bytes with %s record(s), starting with"
+                        + " %s, is too large. The limit is %s bytes. Clients receive"
+                        + " UNKNOWN_SERVER_ERROR. Increase max.message.bytes of topic %s (and"
+                        + " segment.bytes if it is smaller), or set its compression.type. No"
+                        + " restart is needed")
                 .formatted(
                         topic,
                         log.partition(),
                         sizeBytes,
                         recordCount,
                         LogText.line(firstKey.toString()),
-                        bytesMax,
+                        maxBytes,
                         topic);
     }
 }

@@ -10,10 +10,10 @@ import dev.odradek.base.text.LogText;
 import dev.odradek.base.time.Clock;
 import dev.odradek.groups.shard.AppendErrors;
 import dev.odradek.groups.shard.ClientContext;
+import dev.odradek.groups.shard.CoordinatorOperation;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.groups.shard.CoordinatorShard;
 import dev.odradek.groups.shard.EncodedRecord;
-import dev.odradek.groups.shard.Operation;
 import dev.odradek.groups.shard.ResponseFuture;
 import dev.odradek.groups.shard.ShardContext;
 import dev.odradek.groups.shard.ShardCore;
@@ -50,9 +50,9 @@ final class ShardDriver<S extends CoordinatorShard> {
 
     /// The pending size at which records are flushed immediately, even if more operations are
     /// queued.
-    private static final int PENDING_BYTES_MAX = 512 * 1024;
+    private static final int MAX_PENDING_BYTES = 512 * 1024;
 
-    private final CoordinatorRuntime.Plan<S> plan;
+    private final CoordinatorRuntime.Definition<S> definition;
     private final CoordinatorLog log;
     private final TaskQueue queue;
     private final WorkerPool workers;
@@ -62,11 +62,11 @@ final class ShardDriver<S extends CoordinatorShard> {
     private final ShardCore<S> shard;
     private final ShardTimers timers;
     private final RecordBatches batches;
-    private final Runnable onBroken;
+    private final Runnable onFailure;
     private final Runnable onWritten;
-    private final RateLimitedLog news;
+    private final RateLimitedLog eventLog;
 
-    private final Set<ResponseFuture<?>> unanswered = ConcurrentHashMap.newKeySet();
+    private final Set<ResponseFuture<?>> pendingRequests = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean closing = new AtomicBoolean();
     private final AtomicBoolean commitQueued = new AtomicBoolean();
     private volatile ShardState state = ShardState.LOADING;
@@ -78,46 +78,49 @@ final class ShardDriver<S extends CoordinatorShard> {
 
     /// @param workers the pool that loads the shard and deletes records
     /// @param meters the meters shared by all shards
-    /// @param onBroken called on the queue if loading failed or memory and log may have diverged;
+    /// @param onFailure called on the queue if loading failed or memory and log may have diverged;
     ///   the shard must then be closed and reloaded
     /// @param onWritten called on the queue after each successful write
-    /// @param news the log of events for operators, shared by all shards
+    /// @param eventLog the log of events for operators, shared by all shards
     ShardDriver(
-            CoordinatorRuntime.Plan<S> plan,
+            CoordinatorRuntime.Definition<S> definition,
             CoordinatorLog log,
             TaskQueue queue,
             WorkerPool workers,
             Clock clock,
             CoordinatorMeters meters,
-            Runnable onBroken,
+            Runnable onFailure,
             Runnable onWritten,
-            RateLimitedLog news) {
-        this.plan = plan;
+            RateLimitedLog eventLog) {
+        this.definition = definition;
         this.log = log;
         this.queue = queue;
         this.workers = workers;
         this.clock = clock;
         this.meters = meters;
         this.commitTimer = meters.newCommitTimer();
-        this.onBroken = onBroken;
+        this.onFailure = onFailure;
         this.onWritten = onWritten;
-        this.news = news;
+        this.eventLog = eventLog;
         timers = new ShardTimers(queue, clock);
         var undo = new UndoLog();
-        batches = new RecordBatches(plan.type().topic(), log, plan.settings().compression(), clock);
+        batches =
+                new RecordBatches(
+                        definition.type().topic(), log, definition.settings().compression(), clock);
         shard =
                 new ShardCore<>(
-                        plan.newShard()
+                        definition
+                                .newShard()
                                 .apply(
                                         new ShardContext(
                                                 undo,
                                                 log.leaderEpoch(),
-                                                this::reenter,
+                                                this::submitContinuation,
                                                 this::discard)),
                         undo,
                         timers,
-                        plan.codec(),
-                        new ShardCore.Limits(batches, plan.settings().commitTimeoutMs()));
+                        definition.codec(),
+                        new ShardCore.Limits(batches, definition.settings().commitTimeoutMs()));
     }
 
     CoordinatorLog log() {
@@ -130,50 +133,50 @@ final class ShardDriver<S extends CoordinatorShard> {
     }
 
     /// Returns the requests that are waiting for this shard. May be called on any thread.
-    Set<ResponseFuture<?>> unanswered() {
-        return unanswered;
+    Set<ResponseFuture<?>> pendingRequests() {
+        return pendingRequests;
     }
 
     /// Starts loading, after a backoff if loading or writing has just failed. Called once, on any
     /// thread.
-    void start(long pauseMs) {
+    void start(long delayMs) {
         timers.onTimer(this::onTimer);
         log.watchHighWatermark(this::onHighWatermark);
-        if (pauseMs == 0) {
+        if (delayMs == 0) {
             workers.execute(this::load);
         } else {
-            queue.schedule(pauseMs, () -> workers.execute(this::load));
+            queue.schedule(delayMs, () -> workers.execute(this::load));
         }
     }
 
-    /// See [ShardCore#answerAtOnce]. May be called on any thread.
-    <Q extends Message, R extends Message> @Nullable R answerAtOnce(
-            Operation<S, Q, R> operation, ClientContext client, Q request) {
-        return state == ShardState.ACTIVE ? shard.answerAtOnce(operation, client, request) : null;
+    /// See [ShardCore#tryFastPath]. May be called on any thread.
+    <Q extends Message, R extends Message> @Nullable R tryFastPath(
+            CoordinatorOperation<S, Q, R> operation, ClientContext client, Q request) {
+        return state == ShardState.ACTIVE ? shard.tryFastPath(operation, client, request) : null;
     }
 
     /// Submits an operation to the shard. May be called on any thread.
     ///
     /// @param future completed by the operation, now or later; fails if the operation cannot run
-    void decide(ResponseFuture<?> future, BiConsumer<S, CoordinatorResult> decision) {
-        ask(future, () -> shard.decide(clock.wallMs(), decision));
+    void submit(ResponseFuture<?> future, BiConsumer<S, CoordinatorResult> action) {
+        enqueueRequest(future, () -> shard.execute(clock.wallMs(), action));
     }
 
-    /// Like [#decide], for an operation that no client waits for. It stays queued during a stall
+    /// Like [#submit], for an operation that no client waits for. It stays queued during a stall
     /// instead of failing.
-    void decideEventually(BiConsumer<S, CoordinatorResult> decision) {
-        enqueue(() -> run(ResponseFuture.NOBODY, () -> shard.decide(clock.wallMs(), decision)));
+    void submitInBackground(BiConsumer<S, CoordinatorResult> action) {
+        enqueue(() -> run(ResponseFuture.IGNORED, () -> shard.execute(clock.wallMs(), action)));
     }
 
-    /// Like [#decide], for records that belong to a transaction. They form a batch of their own.
-    void decideInTransaction(
+    /// Like [#submit], for records that belong to a transaction. They form a batch of their own.
+    void submitInTransaction(
             TransactionalWrite transaction,
             ResponseFuture<?> future,
-            BiConsumer<S, CoordinatorResult> decision) {
-        askAlone(
+            BiConsumer<S, CoordinatorResult> action) {
+        enqueueAfterFlush(
                 future,
                 () -> {
-                    shard.decideInTransaction(clock.wallMs(), transaction.producerId(), decision);
+                    shard.executeInTransaction(clock.wallMs(), transaction.producerId(), action);
                     if (!shard.pending().isEmpty()) {
                         write(() -> append(shard.pending(), transaction));
                     }
@@ -185,7 +188,7 @@ final class ShardDriver<S extends CoordinatorShard> {
     ///
     /// @param future completes when the marker is committed
     void endTransaction(TransactionEnd end, ResponseFuture<ErrorCode> future) {
-        askAlone(
+        enqueueAfterFlush(
                 future,
                 () -> {
                     shard.endTransaction(end.producerId(), end.marker().committed(), future);
@@ -195,36 +198,36 @@ final class ShardDriver<S extends CoordinatorShard> {
 
     /// Enqueues a request. Fails it immediately during a stall, so that the client rediscovers the
     /// coordinator.
-    private void ask(ResponseFuture<?> future, Runnable decision) {
-        if (log.isStalled() || !queue.offer(meters.requests().timed(() -> run(future, decision)))) {
+    private void enqueueRequest(ResponseFuture<?> future, Runnable action) {
+        if (log.isStalled() || !queue.offer(meters.requests().timed(() -> run(future, action)))) {
             future.fail(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         }
     }
 
-    /// Implements [dev.odradek.groups.shard.Reentry#decide]. The operation is never rejected while
-    /// the queue is running.
-    private void reenter(ResponseFuture<?> waiting, Consumer<CoordinatorResult> decision) {
+    /// Implements [dev.odradek.groups.shard.ShardExecutor#submit]. The operation is never rejected
+    /// while the queue is running.
+    private void submitContinuation(ResponseFuture<?> waiting, Consumer<CoordinatorResult> action) {
         boolean isAccepted =
                 queue.tryExecute(() ->
                         run(
                                 waiting,
                                 () ->
-                                        shard.decide(
+                                        shard.execute(
                                                 clock.wallMs(),
-                                                (_, result) -> decision.accept(result))));
+                                                (_, result) -> action.accept(result))));
         if (!isAccepted) {
             waiting.fail(ErrorCode.NOT_COORDINATOR);
         }
     }
 
-    /// Like [#ask], but first flushes the pending records of earlier operations.
-    private void askAlone(ResponseFuture<?> future, Runnable decision) {
-        ask(
+    /// Like [#enqueueRequest], but first flushes the pending records of earlier operations.
+    private void enqueueAfterFlush(ResponseFuture<?> future, Runnable action) {
+        enqueueRequest(
                 future,
                 () -> {
                     ErrorCode error = flushAll();
                     if (error == ErrorCode.NONE) {
-                        decision.run();
+                        action.run();
                     } else {
                         future.fail(AppendErrors.toClient(error));
                     }
@@ -240,7 +243,7 @@ final class ShardDriver<S extends CoordinatorShard> {
             enqueue(this::closeNow);
             if (log.isStalled()) {
                 // The queue may be blocked for as long as the stall lasts.
-                unanswered.forEach(request -> request.fail(ErrorCode.NOT_COORDINATOR));
+                pendingRequests.forEach(request -> request.fail(ErrorCode.NOT_COORDINATOR));
             }
         }
     }
@@ -252,7 +255,7 @@ final class ShardDriver<S extends CoordinatorShard> {
             // Requests whose records are still pending fail; none of those records is in the log.
             shard.unload(clock.wallMs());
             timers.cancelAll();
-            LOG.debug("Unloaded {} partition {}", plan.name(), log.partition());
+            LOG.debug("Unloaded {} partition {}", definition.name(), log.partition());
         }
     }
 
@@ -265,8 +268,12 @@ final class ShardDriver<S extends CoordinatorShard> {
         long startNanos = clock.nanoTime();
         try {
             var loader =
-                    new ShardLoader(log, shard, plan.codec(), plan.settings().loadBufferBytes());
-            ShardLoader.Loaded loaded = loader.load(closing::get);
+                    new ShardLoader(
+                            log,
+                            shard,
+                            definition.codec(),
+                            definition.settings().loadBufferBytes());
+            ShardLoader.LoadResult loaded = loader.load(closing::get);
             long tookMs = (clock.nanoTime() - startNanos) / 1_000_000;
             enqueue(() -> loaded(loaded, tookMs));
         } catch (IOException | RuntimeException | LinkageError | VirtualMachineError e) {
@@ -277,7 +284,7 @@ final class ShardDriver<S extends CoordinatorShard> {
 
     // On the queue
 
-    private void loaded(ShardLoader.Loaded loaded, long tookMs) {
+    private void loaded(ShardLoader.LoadResult loaded, long tookMs) {
         if (state != ShardState.LOADING) {
             return;
         }
@@ -285,11 +292,19 @@ final class ShardDriver<S extends CoordinatorShard> {
         meters.loads().record(tookMs);
         if (loaded.records() > 0) {
             LOG.debug(
-                    "Finished loading {} partition {}: {} records in {} ms", plan.name(), log.partition(), loaded.records(), tookMs);
+                    "Finished loading {} partition {}: {} records in {} ms",
+                    definition.name(),
+                    log.partition(),
+                    loaded.records(),
+                    tookMs);
         }
         if (loaded.unknownRecords() > 0) {
             LOG.warn(
-                    "While loading {} partition {}, skipped {} records of unknown types. They" + " remain in the log", plan.name(), log.partition(), loaded.unknownRecords());
+                    "While loading {} partition {}, skipped {} records of unknown types. They"
+                            + " remain in the log",
+                    definition.name(),
+                    log.partition(),
+                    loaded.unknownRecords());
         }
         shard.loaded(clock.wallMs(), loaded.endOffset(), log.highWatermark());
         flushSoon();
@@ -298,17 +313,17 @@ final class ShardDriver<S extends CoordinatorShard> {
     private void loadFailed() {
         if (state == ShardState.LOADING) {
             state = ShardState.FAILED;
-            onBroken.run();
+            onFailure.run();
         }
     }
 
-    private void run(ResponseFuture<?> future, Runnable decision) {
+    private void run(ResponseFuture<?> future, Runnable action) {
         switch (state) {
             case LOADING -> future.fail(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
             case FAILED, CLOSED -> future.fail(ErrorCode.NOT_COORDINATOR);
             case ACTIVE -> {
                 try {
-                    decision.run();
+                    action.run();
                 } catch (RuntimeException | LinkageError | VirtualMachineError e) {
                     bugs.report("running an operation of " + name(), e);
                     future.fail(ErrorCode.UNKNOWN_SERVER_ERROR);
@@ -322,7 +337,7 @@ final class ShardDriver<S extends CoordinatorShard> {
         if (state == ShardState.ACTIVE) {
             try {
                 for (String line : shard.onTimer(clock.wallMs(), key)) {
-                    news.info(() -> LogText.line(line));
+                    eventLog.info(() -> LogText.line(line));
                 }
             } catch (RuntimeException | LinkageError | VirtualMachineError e) {
                 bugs.report("running timer " + key + " of " + name(), e);
@@ -334,11 +349,11 @@ final class ShardDriver<S extends CoordinatorShard> {
     /// Called on the thread that advances the high watermark.
     private void onHighWatermark() {
         if (!commitQueued.getAndSet(true)) {
-            enqueue(this::takeCommits);
+            enqueue(this::processCommits);
         }
     }
 
-    private void takeCommits() {
+    private void processCommits() {
         commitQueued.set(false);
         if (state == ShardState.ACTIVE) {
             long committedUntil = log.highWatermark();
@@ -352,7 +367,7 @@ final class ShardDriver<S extends CoordinatorShard> {
         if (shard.pending().isEmpty() || flushQueued) {
             return;
         }
-        if (shard.pendingBytes() >= PENDING_BYTES_MAX) {
+        if (shard.pendingBytes() >= MAX_PENDING_BYTES) {
             flush();
         } else {
             flushQueued = true;
@@ -363,7 +378,7 @@ final class ShardDriver<S extends CoordinatorShard> {
 
     private void flush() {
         if (flushQueued) {
-            meters.gathered(pendingSinceNanos);
+            meters.lingered(pendingSinceNanos);
         }
         flushQueued = false;
         if (state == ShardState.ACTIVE && !shard.pending().isEmpty()) {
@@ -402,7 +417,7 @@ final class ShardDriver<S extends CoordinatorShard> {
 
     /// Returns the shard's name for log messages.
     private String name() {
-        return plan.name() + " partition " + log.partition();
+        return definition.name() + " partition " + log.partition();
     }
 
     /// Runs an append. If it throws, it is unknown which records reached the log, so the shard is
@@ -416,7 +431,7 @@ final class ShardDriver<S extends CoordinatorShard> {
             if (shard.isPending()) {
                 shard.appendFailed(clock.wallMs(), ErrorCode.UNKNOWN_SERVER_ERROR);
             }
-            onBroken.run();
+            onFailure.run();
         }
     }
 
@@ -429,19 +444,19 @@ final class ShardDriver<S extends CoordinatorShard> {
         while (next < records.size()) {
             int until = batches.batchEnd(records, next, shard::pendingUnitEnd);
             switch (append(batches.build(records.subList(next, until), transaction), guard, 0)) {
-                case CoordinatorLog.Appended.At at -> lastOffset = at.lastOffset();
-                case CoordinatorLog.Appended.Rejected(var error) -> {
-                    refused(error);
+                case CoordinatorLog.AppendResult.Written at -> lastOffset = at.lastOffset();
+                case CoordinatorLog.AppendResult.Rejected(var error) -> {
+                    onAppendRejected(error);
                     if (next > 0) {
                         // Some of the records are in the log but have been undone in memory.
-                        onBroken.run();
+                        onFailure.run();
                     }
                     return;
                 }
             }
             next = until;
         }
-        written(lastOffset);
+        onAppended(lastOffset);
     }
 
     private void append(TransactionEnd end) {
@@ -449,20 +464,20 @@ final class ShardDriver<S extends CoordinatorShard> {
                 ControlRecords.markerBatch(
                         end.producerId(), end.producerEpoch(), clock.wallMs(), end.marker());
         switch (append(marker, VerificationGuard.NONE, end.transactionVersion())) {
-            case CoordinatorLog.Appended.At at -> written(at.lastOffset());
-            case CoordinatorLog.Appended.Rejected(var error) -> refused(error);
+            case CoordinatorLog.AppendResult.Written at -> onAppended(at.lastOffset());
+            case CoordinatorLog.AppendResult.Rejected(var error) -> onAppendRejected(error);
         }
     }
 
-    private CoordinatorLog.Appended append(
+    private CoordinatorLog.AppendResult append(
             ByteBuf batch, VerificationGuard guard, int transactionVersion) {
         long startNanos = clock.nanoTime();
-        CoordinatorLog.Appended outcome = log.append(batch, guard, transactionVersion);
+        CoordinatorLog.AppendResult outcome = log.append(batch, guard, transactionVersion);
         meters.appended(startNanos);
         return outcome;
     }
 
-    private void written(long lastOffset) {
+    private void onAppended(long lastOffset) {
         lastAppendError = ErrorCode.NONE;
         onWritten.run();
         shard.appended(clock.wallMs(), lastOffset);
@@ -473,7 +488,7 @@ final class ShardDriver<S extends CoordinatorShard> {
         shard.committed(clock.wallMs(), committedUntil);
     }
 
-    private void refused(ErrorCode error) {
+    private void onAppendRejected(ErrorCode error) {
         switch (error) {
             case INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, TRANSACTION_COORDINATOR_FENCED -> {
                 // The log is healthy; the writer was fenced or had no valid transaction.
@@ -481,7 +496,10 @@ final class ShardDriver<S extends CoordinatorShard> {
             default -> {
                 if (error != lastAppendError) {
                     LOG.warn(
-                            "Failed to append to {} partition {}: {}", plan.name(), log.partition(), error);
+                            "Failed to append to {} partition {}: {}",
+                            definition.name(),
+                            log.partition(),
+                            error);
                     lastAppendError = error;
                 }
             }
@@ -491,7 +509,10 @@ final class ShardDriver<S extends CoordinatorShard> {
 
     private void enqueue(Runnable task) {
         if (!queue.tryExecute(task)) {
-            LOG.debug("Dropped a task of {} partition {} because it is shutting down", plan.name(), log.partition());
+            LOG.debug(
+                    "Dropped a task of {} partition {} because it is shutting down",
+                    definition.name(),
+                    log.partition());
         }
     }
 }

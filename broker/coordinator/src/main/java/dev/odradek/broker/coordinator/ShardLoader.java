@@ -22,10 +22,10 @@ final class ShardLoader {
     ///
     /// @param endOffset the log end offset when loading finished
     /// @param unknownRecords the number of records with unknown types, written by a later release
-    record Loaded(long endOffset, long records, long unknownRecords) {}
+    record LoadResult(long endOffset, long records, long unknownRecords) {}
 
     /// A generous limit; a batch of group records is at most a few megabytes.
-    private static final long DECOMPRESSED_BYTES_MAX = 1L << 30;
+    private static final long MAX_DECOMPRESSED_BYTES = 1L << 30;
 
     private final CoordinatorLog log;
     private final ShardCore<?> shard;
@@ -44,14 +44,14 @@ final class ShardLoader {
         this.bufferBytes = bufferBytes;
     }
 
-    /// @param isCancelled checked between reads; if it returns true, the result is meaningless
+    /// @param isCanceled checked between reads; if it returns true, the result is meaningless
     /// @throws IOException if the log cannot be read or an expected batch is missing
     /// @throws RuntimeException if the log contains invalid records
-    Loaded load(BooleanSupplier isCancelled) throws IOException {
+    LoadResult load(BooleanSupplier isCanceled) throws IOException {
         nextOffset = log.logStartOffset();
         ByteBuf buffer = Unpooled.buffer(Math.min(bufferBytes, 64 * 1024));
-        try (var cursor = new RecordCursor(DECOMPRESSED_BYTES_MAX)) {
-            while (nextOffset < log.logEndOffset() && !isCancelled.getAsBoolean()) {
+        try (var cursor = new RecordCursor(MAX_DECOMPRESSED_BYTES)) {
+            while (nextOffset < log.logEndOffset() && !isCanceled.getAsBoolean()) {
                 buffer.clear();
                 if (log.read(nextOffset, bufferBytes, buffer) == 0) {
                     break;
@@ -59,7 +59,7 @@ final class ShardLoader {
                 replay(buffer, cursor);
             }
         }
-        return new Loaded(log.logEndOffset(), records, unknownRecords);
+        return new LoadResult(log.logEndOffset(), records, unknownRecords);
     }
 
     private void replay(ByteBuf buffer, RecordCursor cursor) throws IOException {
@@ -68,9 +68,9 @@ final class ShardLoader {
         while (scanner.next()) {
             RecordBatchView batch = scanner.batch();
             if (batch.magic() < BatchLayout.MAGIC) {
-                ByteBuf modern = Unpooled.buffer(batch.sizeBytes());
-                LegacyBatches.upConvert(batch, DECOMPRESSED_BYTES_MAX, modern);
-                replayBatch(new RecordBatchView().wrap(modern, modern.readerIndex()), cursor);
+                ByteBuf converted = Unpooled.buffer(batch.sizeBytes());
+                LegacyBatches.upConvert(batch, MAX_DECOMPRESSED_BYTES, converted);
+                replayBatch(new RecordBatchView().wrap(converted, converted.readerIndex()), cursor);
             } else {
                 replayBatch(batch, cursor);
             }

@@ -18,12 +18,19 @@ final class ShardThreads {
 
     /// @param ordinal the index of the log directory, in the coordinator's order of first use
     ShardThreads(
-            CoordinatorRuntime.Plan<?> plan, int ordinal, Tasks tasks, CoordinatorMeters meters) {
+            CoordinatorRuntime.Definition<?> definition,
+            int ordinal,
+            Tasks tasks,
+            CoordinatorMeters meters) {
         loaders =
-                tasks.pool(plan.name() + "-load", ThreadCounts.shareOfMachine(tasks.processors()));
-        for (int i = 0; i < plan.threads(); i++) {
-            int number = ordinal * plan.threads() + i;
-            queues.add(tasks.queue(plan.name() + "-" + number, QUEUE_CAPACITY, meters.addQueue()));
+                tasks.pool(
+                        definition.name() + "-load",
+                        ThreadCounts.shareOfMachine(tasks.processors()));
+        for (int i = 0; i < definition.threads(); i++) {
+            int number = ordinal * definition.threads() + i;
+            queues.add(
+                    tasks.queue(
+                            definition.name() + "-" + number, QUEUE_CAPACITY, meters.addQueue()));
         }
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class ShardTimers implements CoordinatorTimer {
     private static final class Entry {
         /// The deadline of a timer that has expired or was canceled.
-        static final long OVER = Long.MIN_VALUE;
+        static final long FINISHED = Long.MIN_VALUE;
 
         final TimerKey key;
 
@@ -88,16 +88,16 @@ final class ShardTimers implements CoordinatorTimer {
         }
         long before = entry.deadlineMs.get();
         long deadlineMs = clock.monotonicMs() + delayMs;
-        return before != Entry.OVER
+        return before != Entry.FINISHED
                 && deadlineMs >= before
                 && entry.deadlineMs.compareAndSet(before, deadlineMs);
     }
 
     @Override
     public void cancel(TimerKey key) {
-        Entry cancelled = entries.remove(key);
-        if (cancelled != null) {
-            cancelled.deadlineMs.set(Entry.OVER);
+        Entry canceled = entries.remove(key);
+        if (canceled != null) {
+            canceled.deadlineMs.set(Entry.FINISHED);
         }
         if (heap.size() > 2 * entries.size() + STALE_ENTRIES_ALLOWED) {
             heap.removeIf(queued -> !isCurrent(queued));
@@ -151,7 +151,7 @@ final class ShardTimers implements CoordinatorTimer {
                 continue;
             }
             long deadlineMs = entry.deadlineMs.get();
-            if (deadlineMs <= nowMs && entry.deadlineMs.compareAndSet(deadlineMs, Entry.OVER)) {
+            if (deadlineMs <= nowMs && entry.deadlineMs.compareAndSet(deadlineMs, Entry.FINISHED)) {
                 entries.remove(entry.key);
                 onTimer.accept(entry.key);
             } else {

@@ -50,8 +50,8 @@ public final class ShareCoordinator {
                         config.get(
                                 ShareGroupSettings
                                         .SHARE_COORDINATOR_STATE_TOPIC_PRUNE_INTERVAL_MS));
-        var plan =
-                new CoordinatorRuntime.Plan<>(
+        var definition =
+                new CoordinatorRuntime.Definition<>(
                         CoordinatorType.SHARE,
                         CoordinatorType.SHARE.partitionCount(config),
                         "share-coordinator",
@@ -64,7 +64,7 @@ public final class ShareCoordinator {
                                 config.get(ShareGroupSettings.SHARE_COORDINATOR_LOAD_BUFFER_SIZE),
                                 config.get(ShareGroupSettings.SHARE_COORDINATOR_WRITE_TIMEOUT_MS)));
         return new ShareCoordinator(
-                new CoordinatorRuntime<>(plan, clock, tasks), new ShareMeters(clock));
+                new CoordinatorRuntime<>(definition, clock, tasks), new ShareMeters(clock));
     }
 
     private static Codec compression(BrokerConfig config) {
@@ -88,7 +88,7 @@ public final class ShareCoordinator {
     ///
     /// @param onResponse called once, on any thread; partitions that this broker does not
     ///   coordinate have an error
-    public <Q extends Message, R extends Message, P, A> void ask(
+    public <Q extends Message, R extends Message, P, A> void submit(
             ShareStateApi<Q, R, P, A> api, Q request, Consumer<R> onResponse) {
         String groupId = api.groupId(request);
         List<Part<P>> parts = groupId.isEmpty() ? List.of() : api.parts(request);
@@ -100,11 +100,12 @@ public final class ShareCoordinator {
                             if (api == ShareStateApis.WRITE) {
                                 meters.written(parts.size(), sinceNanos);
                             }
-                            onResponse.accept(each.size() == 1 ? each.getFirst() : join(api, each));
+                            onResponse.accept(
+                                    each.size() == 1 ? each.getFirst() : merge(api, each));
                         });
         for (int i = 0; i < parts.size(); i++) {
             int index = i;
-            runtime.askHere(
+            runtime.submitLocal(
                     api.api(),
                     api.api().highestVersion(),
                     api.request(groupId, List.of(parts.get(i))),
@@ -114,17 +115,18 @@ public final class ShareCoordinator {
 
     /// Merges responses into one result per partition. Kafka brokers repeat a partition in a
     /// request when several writes were queued, and expect a single result for all of them.
-    private static <R extends Message, A> R join(ShareStateApi<?, R, ?, A> api, List<R> responses) {
-        Map<SharePartitionKey, Part<A>> answers = new LinkedHashMap<>();
+    private static <R extends Message, A> R merge(
+            ShareStateApi<?, R, ?, A> api, List<R> responses) {
+        Map<SharePartitionKey, Part<A>> results = new LinkedHashMap<>();
         for (R response : responses) {
-            for (Part<A> answer : api.answers(response)) {
-                answers.merge(
-                        new SharePartitionKey("", answer.topicId(), api.index(answer.content())),
-                        answer,
+            for (Part<A> result : api.results(response)) {
+                results.merge(
+                        new SharePartitionKey("", result.topicId(), api.index(result.content())),
+                        result,
                         (first, next) ->
                                 api.error(first.content()) == ErrorCode.NONE ? next : first);
             }
         }
-        return api.response(List.copyOf(answers.values()));
+        return api.response(List.copyOf(results.values()));
     }
 }

@@ -8,7 +8,7 @@ import dev.odradek.base.time.Clock;
 ///
 /// Threads: any.
 public final class ShareMeters {
-    private static final double MICROS_IN_MS = 1000;
+    private static final double MICROS_PER_MS = 1000;
 
     private final Clock clock;
     private final Meter writes;
@@ -17,7 +17,7 @@ public final class ShareMeters {
     ShareMeters(Clock clock) {
         this.clock = clock;
         writes = new Meter("writes", clock);
-        latencies = new Histogram(clock, MICROS_IN_MS);
+        latencies = new Histogram(clock, MICROS_PER_MS);
     }
 
     /// Returns the meter that counts one event per share partition written.

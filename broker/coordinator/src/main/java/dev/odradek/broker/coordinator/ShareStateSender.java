@@ -1,7 +1,7 @@
 package dev.odradek.broker.coordinator;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.broker.coordinator.WaitingWrites.Write;
+import dev.odradek.broker.coordinator.ShareStateWriteQueue.Write;
 import dev.odradek.groups.sharestate.ShareStateApi.Part;
 import dev.odradek.groups.sharestate.ShareStateApis;
 import dev.odradek.groups.sharestate.ShareStates;
@@ -22,88 +22,88 @@ import java.util.function.Consumer;
 /// Sends requests to the share coordinators of the cluster, local or remote.
 @OwnedBy("any thread")
 public final class ShareStateSender implements ShareStates {
-    private final ShareStateAsker<
+    private final ShareStateClient<
                     InitializeShareGroupStateRequest,
                     InitializeShareGroupStateResponse,
                     InitializeShareGroupStateRequest.PartitionData,
                     InitializeShareGroupStateResponse.PartitionResult>
             initialize;
-    private final ShareStateAsker<
+    private final ShareStateClient<
                     ReadShareGroupStateRequest,
                     ReadShareGroupStateResponse,
                     ReadShareGroupStateRequest.PartitionData,
                     ReadShareGroupStateResponse.PartitionResult>
             read;
-    private final ShareStateAsker<
+    private final ShareStateClient<
                     WriteShareGroupStateRequest,
                     WriteShareGroupStateResponse,
                     WriteShareGroupStateRequest.PartitionData,
                     WriteShareGroupStateResponse.PartitionResult>
             write;
-    private final ShareStateAsker<
+    private final ShareStateClient<
                     DeleteShareGroupStateRequest,
                     DeleteShareGroupStateResponse,
                     DeleteShareGroupStateRequest.PartitionData,
                     DeleteShareGroupStateResponse.PartitionResult>
             delete;
-    private final ShareStateAsker<
+    private final ShareStateClient<
                     ReadShareGroupStateSummaryRequest,
                     ReadShareGroupStateSummaryResponse,
                     ReadShareGroupStateSummaryRequest.PartitionData,
                     ReadShareGroupStateSummaryResponse.PartitionResult>
             summarize;
-    private final WaitingWrites waitingWrites = new WaitingWrites();
+    private final ShareStateWriteQueue writeQueue = new ShareStateWriteQueue();
 
     public ShareStateSender(ShareStateRoutes routes) {
-        initialize = new ShareStateAsker<>(ShareStateApis.INITIALIZE, routes);
-        read = new ShareStateAsker<>(ShareStateApis.READ, routes);
-        write = new ShareStateAsker<>(ShareStateApis.WRITE, routes);
-        delete = new ShareStateAsker<>(ShareStateApis.DELETE, routes);
-        summarize = new ShareStateAsker<>(ShareStateApis.SUMMARIZE, routes);
+        initialize = new ShareStateClient<>(ShareStateApis.INITIALIZE, routes);
+        read = new ShareStateClient<>(ShareStateApis.READ, routes);
+        write = new ShareStateClient<>(ShareStateApis.WRITE, routes);
+        delete = new ShareStateClient<>(ShareStateApis.DELETE, routes);
+        summarize = new ShareStateClient<>(ShareStateApis.SUMMARIZE, routes);
     }
 
     @Override
     public void initialize(
             InitializeShareGroupStateRequest request,
             Consumer<InitializeShareGroupStateResponse> then) {
-        initialize.ask(request, then);
+        initialize.submit(request, then);
     }
 
     @Override
     public void read(
             ReadShareGroupStateRequest request, Consumer<ReadShareGroupStateResponse> then) {
-        read.ask(request, then);
+        read.submit(request, then);
     }
 
     @Override
     public void delete(
             DeleteShareGroupStateRequest request, Consumer<DeleteShareGroupStateResponse> then) {
-        delete.ask(request, then);
+        delete.submit(request, then);
     }
 
     @Override
     public void summarize(
             ReadShareGroupStateSummaryRequest request,
             Consumer<ReadShareGroupStateSummaryResponse> then) {
-        summarize.ask(request, then);
+        summarize.submit(request, then);
     }
 
     @Override
     public void write(
             WriteShareGroupStateRequest request, Consumer<WriteShareGroupStateResponse> then) {
         var parts = ShareStateApis.WRITE.parts(request);
-        var answers =
+        var results =
                 new ResultCollector<Part<WriteShareGroupStateResponse.PartitionResult>>(
                         parts.size(), all -> then.accept(ShareStateApis.WRITE.response(all)));
         var ready = new ArrayList<Write>(parts.size());
         for (int i = 0; i < parts.size(); i++) {
             int index = i;
             Write next =
-                    waitingWrites.add(
+                    writeQueue.add(
                             new Write(
                                     ShareStateApis.WRITE.key(request.groupId(), parts.get(i)),
                                     parts.get(i),
-                                    List.of(answer -> answers.set(index, answer))));
+                                    List.of(result -> results.set(index, result))));
             if (next != null) {
                 ready.add(next);
             }
@@ -115,16 +115,16 @@ public final class ShareStateSender implements ShareStates {
         write.send(
                 ready.stream()
                         .map(each ->
-                                write.question(
-                                        each.key(), each.part(), answer -> onWritten(each, answer)))
+                                write.pendingRequest(
+                                        each.key(), each.part(), result -> onWritten(each, result)))
                         .toList());
     }
 
-    private void onWritten(Write done, Part<WriteShareGroupStateResponse.PartitionResult> answer) {
-        Write next = waitingWrites.next(done.key());
+    private void onWritten(Write done, Part<WriteShareGroupStateResponse.PartitionResult> result) {
+        Write next = writeQueue.next(done.key());
         if (next != null) {
             write(List.of(next));
         }
-        done.callers().forEach(caller -> caller.accept(answer));
+        done.callers().forEach(caller -> caller.accept(result));
     }
 }

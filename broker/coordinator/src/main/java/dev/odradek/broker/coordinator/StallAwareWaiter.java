@@ -26,9 +26,9 @@ final class StallAwareWaiter implements CommitWaiter {
     }
 
     @Override
-    public void onDecided(ErrorCode error) {
+    public void onComplete(ErrorCode error) {
         if (!isDone.getAndSet(true)) {
-            waiter.onDecided(error);
+            waiter.onComplete(error);
         }
     }
 
@@ -47,7 +47,7 @@ final class StallAwareWaiter implements CommitWaiter {
                         giveUpOnStall(abandon);
                     } else if (!isDone.getAndSet(true)) {
                         abandon.run();
-                        waiter.onDecided(ErrorCode.REQUEST_TIMED_OUT);
+                        waiter.onComplete(ErrorCode.REQUEST_TIMED_OUT);
                     }
                 });
     }

@@ -26,23 +26,24 @@ final class TopicRegexSearch implements RegexResolver {
 
     /// Bounds the memory of one resolution. Whether the result fits into a batch is checked when it
     /// is written.
-    private static final long NAMES_BYTES_MAX = 16_000_000;
+    private static final long MAX_NAMES_BYTES = 16_000_000;
 
     private final WorkerPool workers;
     private final Supplier<TopicsView> topics;
-    private final TopicRights rights;
+    private final TopicPermissions permissions;
 
-    TopicRegexSearch(WorkerPool workers, Supplier<TopicsView> topics, TopicRights rights) {
+    TopicRegexSearch(
+            WorkerPool workers, Supplier<TopicsView> topics, TopicPermissions permissions) {
         this.workers = workers;
         this.topics = topics;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     @Override
     public void resolve(
             ClientContext member, Set<String> regexes, Consumer<@Nullable Resolved> onResolved) {
-        Set<String> asked = Set.copyOf(regexes);
-        if (!workers.tryExecute(() -> onResolved.accept(search(member, asked)))) {
+        Set<String> requested = Set.copyOf(regexes);
+        if (!workers.tryExecute(() -> onResolved.accept(search(member, requested)))) {
             onResolved.accept(null);
         }
     }
@@ -58,11 +59,16 @@ final class TopicRegexSearch implements RegexResolver {
             if (member instanceof RequestClient(RequestContext context)) {
                 var all = new HashSet<String>();
                 found.values().forEach(all::addAll);
-                Set<String> visible = rights.allowed(context, all);
+                Set<String> visible = permissions.allowed(context, all);
                 found.values().forEach(names -> names.retainAll(visible));
-                if (bytes(found.values()) > NAMES_BYTES_MAX) {
+                if (bytes(found.values()) > MAX_NAMES_BYTES) {
                     LOG.warn(
-                            "Failed to resolve the regex subscriptions of the group of client" + " {}: the matching topic names exceed {} bytes. The group" + " receives no new topics until it uses narrower regular" + " expressions", LogText.quoted(context.clientId()), NAMES_BYTES_MAX);
+                            "Failed to resolve the regex subscriptions of the group of client"
+                                    + " {}: the matching topic names exceed {} bytes. The group"
+                                    + " receives no new topics until it uses narrower regular"
+                                    + " expressions",
+                            LogText.quoted(context.clientId()),
+                            MAX_NAMES_BYTES);
                     return null;
                 }
             }

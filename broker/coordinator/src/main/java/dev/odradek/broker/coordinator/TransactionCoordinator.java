@@ -21,7 +21,7 @@ public final class TransactionCoordinator {
             BrokerConfig config, Clock clock, Tasks tasks, TransactionCluster cluster) {
         TransactionCoordinatorSettings settings = settings(config);
         return new CoordinatorRuntime<>(
-                new CoordinatorRuntime.Plan<>(
+                new CoordinatorRuntime.Definition<>(
                         CoordinatorType.TRANSACTION,
                         CoordinatorType.TRANSACTION.partitionCount(config),
                         "transaction-coordinator",

@@ -4,22 +4,22 @@ package dev.odradek.broker.coordinator;
 /// Source: Kafka 4.3.1 AddPartitionsToTxnManager.TransactionSupportedOperation; KIP-890.
 public enum TransactionSupport {
     /// The client adds partitions itself and does not support TRANSACTION_ABORTABLE.
-    ADDS_PARTITIONS,
+    CLIENT_ADDS_PARTITIONS,
     /// The client adds partitions itself and aborts the transaction on TRANSACTION_ABORTABLE.
-    KNOWS_ABORTABLE,
+    SUPPORTS_ABORTABLE,
     /// The partition leader adds the partition for the client, and the producer epoch is bumped
     /// with every transaction.
-    HAS_PARTITIONS_ADDED;
+    BROKER_ADDS_PARTITIONS;
 
     public static TransactionSupport ofProduce(short version) {
         return version >= 12
-                ? HAS_PARTITIONS_ADDED
-                : version >= 11 ? KNOWS_ABORTABLE : ADDS_PARTITIONS;
+                ? BROKER_ADDS_PARTITIONS
+                : version >= 11 ? SUPPORTS_ABORTABLE : CLIENT_ADDS_PARTITIONS;
     }
 
     public static TransactionSupport ofTxnOffsetCommit(short version) {
         return version >= 5
-                ? HAS_PARTITIONS_ADDED
-                : version >= 4 ? KNOWS_ABORTABLE : ADDS_PARTITIONS;
+                ? BROKER_ADDS_PARTITIONS
+                : version >= 4 ? SUPPORTS_ABORTABLE : CLIENT_ADDS_PARTITIONS;
     }
 }

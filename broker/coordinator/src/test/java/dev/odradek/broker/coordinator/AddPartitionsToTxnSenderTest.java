@@ -54,7 +54,8 @@ class AddPartitionsToTxnSenderTest {
     /// Where the answer shows up.
     private List<Map<TopicPartition, ErrorCode>> ask(String id, TransactionSupport support) {
         var answers = new ArrayList<Map<TopicPartition, ErrorCode>>();
-        sender.ask(new ClientTransaction(id, 7, (short) 0, support), List.of(ORDERS), answers::add);
+        sender.submit(
+                new ClientTransaction(id, 7, (short) 0, support), List.of(ORDERS), answers::add);
         return answers;
     }
 
@@ -83,15 +84,15 @@ class AddPartitionsToTxnSenderTest {
 
     @Test
     void withoutACoordinatorNobodyIsAsked() {
-        assertThat(ask("a", TransactionSupport.KNOWS_ABORTABLE))
+        assertThat(ask("a", TransactionSupport.SUPPORTS_ABORTABLE))
                 .containsExactly(Map.of(ORDERS, ErrorCode.COORDINATOR_NOT_AVAILABLE));
     }
 
     @Test
     void whatIsAskedTogetherIsOneRequest() {
         coordinate();
-        var a = ask("a", TransactionSupport.KNOWS_ABORTABLE);
-        var b = ask("b", TransactionSupport.HAS_PARTITIONS_ADDED);
+        var a = ask("a", TransactionSupport.SUPPORTS_ABORTABLE);
+        var b = ask("b", TransactionSupport.BROKER_ADDS_PARTITIONS);
         tasks.runDue();
         peers.last().agree(5, Apis.ADD_PARTITIONS_TO_TXN);
 
@@ -117,7 +118,7 @@ class AddPartitionsToTxnSenderTest {
         for (int added = 1; added < 10; added++) {
             cluster.partition(TOPIC_ID, added, -1, List.of(2));
         }
-        assertThat(ask("a", TransactionSupport.KNOWS_ABORTABLE)).isEmpty();
+        assertThat(ask("a", TransactionSupport.SUPPORTS_ABORTABLE)).isEmpty();
         tasks.runDue();
         peers.last().agree(5, Apis.ADD_PARTITIONS_TO_TXN);
 
@@ -127,8 +128,8 @@ class AddPartitionsToTxnSenderTest {
     @Test
     void aTransactionalIdIsInARequestOnce() {
         coordinate();
-        ask("a", TransactionSupport.KNOWS_ABORTABLE);
-        ask("a", TransactionSupport.KNOWS_ABORTABLE);
+        ask("a", TransactionSupport.SUPPORTS_ABORTABLE);
+        ask("a", TransactionSupport.SUPPORTS_ABORTABLE);
         tasks.runDue();
         peers.last().agree(5, Apis.ADD_PARTITIONS_TO_TXN);
 
@@ -139,7 +140,7 @@ class AddPartitionsToTxnSenderTest {
     @Test
     void aCoordinatorThatMayNotBeAskedRefusesForAll() {
         coordinate();
-        var a = ask("a", TransactionSupport.KNOWS_ABORTABLE);
+        var a = ask("a", TransactionSupport.SUPPORTS_ABORTABLE);
         tasks.runDue();
         peers.last().agree(5, Apis.ADD_PARTITIONS_TO_TXN);
         short refused = ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code();
@@ -152,7 +153,7 @@ class AddPartitionsToTxnSenderTest {
     @Test
     void aCoordinatorThatIsTooOldIsNotWaitedFor() {
         coordinate();
-        var a = ask("a", TransactionSupport.KNOWS_ABORTABLE);
+        var a = ask("a", TransactionSupport.SUPPORTS_ABORTABLE);
         tasks.runDue();
         peers.last().agree(3, Apis.ADD_PARTITIONS_TO_TXN);
         tasks.runDue();
@@ -163,9 +164,9 @@ class AddPartitionsToTxnSenderTest {
     @Test
     void aCoordinatorThatIsGoneIsToldAsALostConnection() {
         coordinate();
-        var a = ask("a", TransactionSupport.KNOWS_ABORTABLE);
+        var a = ask("a", TransactionSupport.SUPPORTS_ABORTABLE);
         tasks.runDue();
-        peers.last().end(PeerEvents.Ending.REFUSED);
+        peers.last().end(PeerEvents.DisconnectCause.REFUSED);
         tasks.runDue();
 
         assertThat(a).containsExactly(Map.of(ORDERS, ErrorCode.NETWORK_EXCEPTION));

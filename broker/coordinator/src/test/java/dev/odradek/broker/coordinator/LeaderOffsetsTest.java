@@ -50,7 +50,7 @@ class LeaderOffsetsTest {
                     .partition(TOPIC_ID, 2, 3, List.of(3));
     private final Map<TopicPartition, OffsetQuery> answers = new HashMap<>();
     private TestLogs logs;
-    private LeaderOffsets offsets;
+    private LeaderEndOffsets offsets;
 
     @BeforeEach
     void open(@TempDir Path path) {
@@ -58,7 +58,7 @@ class LeaderOffsetsTest {
         var partitions = new Partitions();
         partitions.add(logs.led(0));
         offsets =
-                new LeaderOffsets(
+                new LeaderEndOffsets(
                         1,
                         LISTENER,
                         cluster.view()::image,

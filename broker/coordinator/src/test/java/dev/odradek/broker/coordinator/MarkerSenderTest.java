@@ -204,7 +204,7 @@ class MarkerSenderTest {
     void aBrokerThatIsGoneIsToldOf() {
         var answers = write(9, partition(1));
         tasks.runDue();
-        peers.last().end(PeerEvents.Ending.REFUSED);
+        peers.last().end(PeerEvents.DisconnectCause.REFUSED);
         tasks.runDue();
 
         assertThat(answers).containsEntry(partition(1), ErrorCode.NETWORK_EXCEPTION);

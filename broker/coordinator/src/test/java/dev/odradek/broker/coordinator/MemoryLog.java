@@ -61,7 +61,7 @@ final class MemoryLog implements CoordinatorLog {
         broken = error;
     }
 
-    MemoryLog batchBytesMax(int value) {
+    MemoryLog maxBatchBytes(int value) {
         batchBytesMax = value;
         return this;
     }
@@ -117,19 +117,19 @@ final class MemoryLog implements CoordinatorLog {
     }
 
     @Override
-    public int batchBytesMax() {
+    public int maxBatchBytes() {
         return batchBytesMax;
     }
 
     @Override
-    public Appended append(ByteBuf batch, VerificationGuard guard, int transactionVersion) {
+    public AppendResult append(ByteBuf batch, VerificationGuard guard, int transactionVersion) {
         Error thrown = broken;
         if (thrown != null) {
             broken = null;
             throw thrown;
         }
         if (rejection != null && appendsAllowed-- <= 0) {
-            return new Appended.Rejected(rejection);
+            return new AppendResult.Rejected(rejection);
         }
         ByteBuf copy = batch.copy();
         var view = new RecordBatchView().wrap(copy, copy.readerIndex());
@@ -137,7 +137,7 @@ final class MemoryLog implements CoordinatorLog {
             throw new AssertionError("not one whole batch");
         }
         if (view.sizeBytes() > batchBytesMax) {
-            return new Appended.Rejected(ErrorCode.MESSAGE_TOO_LARGE);
+            return new AppendResult.Rejected(ErrorCode.MESSAGE_TOO_LARGE);
         }
         view.baseOffset(endOffset);
         view.partitionLeaderEpoch(leaderEpoch);
@@ -149,7 +149,7 @@ final class MemoryLog implements CoordinatorLog {
             highWatermark = endOffset;
             onAdvance.run();
         }
-        return new Appended.At(base, endOffset - 1);
+        return new AppendResult.Written(base, endOffset - 1);
     }
 
     @Override

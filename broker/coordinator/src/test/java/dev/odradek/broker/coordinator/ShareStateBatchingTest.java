@@ -30,12 +30,12 @@ class ShareStateBatchingTest {
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
     private final ShareCoordinator shares = TestShares.open(clock, tasks, TOPIC_ID);
-    private final MemoryLog log = new MemoryLog(0, 0).batchBytesMax(1_000);
+    private final MemoryLog log = new MemoryLog(0, 0).maxBatchBytes(1_000);
 
     @BeforeEach
     void initializeGroupsInOneShard() {
-        shares.runtime().topicHas(1);
-        shares.runtime().lead(log);
+        shares.runtime().onTopicPartitionCount(1);
+        shares.runtime().onElection(log);
         tasks.runDue();
         var state =
                 new InitializeShareGroupStateRequest.PartitionData()
@@ -69,7 +69,7 @@ class ShareStateBatchingTest {
     }
 
     private List<Long> startOffsetsAfterFailover() {
-        shares.runtime().lead(log.next());
+        shares.runtime().onElection(log.next());
         tasks.runDue();
         var partition = new ReadShareGroupStateSummaryRequest.PartitionData();
         var summaries =
@@ -83,11 +83,11 @@ class ShareStateBatchingTest {
     private <Q extends Message, R extends Message, P, A> A send(
             ShareStateApi<Q, R, P, A> api, String groupId, P partition) {
         var responses = new ArrayList<R>();
-        shares.ask(
+        shares.submit(
                 api,
                 api.request(groupId, List.of(new Part<>(TOPIC_ID, partition))),
                 responses::add);
         tasks.runDue();
-        return api.answers(responses.getFirst()).getFirst().content();
+        return api.results(responses.getFirst()).getFirst().content();
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.net.PeerEvents;
 import dev.odradek.broker.coordinator.CoordinatorDirectory.Endpoint;
-import dev.odradek.broker.coordinator.CoordinatorDirectory.Located;
+import dev.odradek.broker.coordinator.CoordinatorDirectory.LookupResult;
 import dev.odradek.broker.peer.FakePeers;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.groups.sharestate.ShareStateApi.Part;
@@ -35,7 +35,7 @@ class ShareStateSenderTest {
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
     private final FakePeers peers = new FakePeers(tasks.queue("loop", 1000));
     private final List<CoordinatorType> created = new ArrayList<>();
-    private Located coordinator = new Located.At(THERE);
+    private LookupResult coordinator = new LookupResult.Found(THERE);
     private final ShareCoordinator local = TestShares.open(clock, tasks, TOPIC_ID);
     private final ShareStateSender sender =
             new ShareStateSender(
@@ -44,7 +44,7 @@ class ShareStateSenderTest {
                             "PLAINTEXT",
                             new CoordinatorDirectory() {
                                 @Override
-                                public Located locate(
+                                public LookupResult locate(
                                         CoordinatorType type, int partition, String listener) {
                                     return coordinator;
                                 }
@@ -94,7 +94,7 @@ class ShareStateSenderTest {
 
     private static WriteShareGroupStateResponse.PartitionResult answer(
             WriteShareGroupStateResponse response) {
-        return ShareStateApis.WRITE.answers(response).getFirst().content();
+        return ShareStateApis.WRITE.results(response).getFirst().content();
     }
 
     private static List<Integer> partitions(ReadShareGroupStateRequest request) {
@@ -165,12 +165,12 @@ class ShareStateSenderTest {
 
     @Test
     void theTopicIsCreatedAndTheCoordinatorLookedForAgain() {
-        coordinator = new Located.NoTopic();
+        coordinator = new LookupResult.NoTopic();
         var answers = read("g", 0);
         assertThat(created).containsExactly(CoordinatorType.SHARE);
-        coordinator = new Located.NoLeader();
+        coordinator = new LookupResult.NoLeader();
         tasks.runForMs(100);
-        coordinator = new Located.At(THERE);
+        coordinator = new LookupResult.Found(THERE);
         tasks.runForMs(100);
         peers.last().agree(1, Apis.READ_SHARE_GROUP_STATE);
         peers.last().answer(next(), state(5, 0));
@@ -198,7 +198,7 @@ class ShareStateSenderTest {
     void aLostConnectionIsNoAnswer() {
         var errors = write(0, 0, 7);
         tasks.runDue();
-        peers.last().end(PeerEvents.Ending.REFUSED);
+        peers.last().end(PeerEvents.DisconnectCause.REFUSED);
         tasks.runForMs(2_000);
         assertThat(errors).isEmpty();
         peers.last().agree(1, Apis.WRITE_SHARE_GROUP_STATE);
@@ -210,7 +210,7 @@ class ShareStateSenderTest {
 
     @Test
     void withoutACoordinatorThereIsAnErrorInTheEnd() {
-        coordinator = new Located.NoLeader();
+        coordinator = new LookupResult.NoLeader();
         var first = write(0, 0, 7);
         var second = write(0, 0, 8);
         tasks.runForMs(9_000);
@@ -252,7 +252,7 @@ class ShareStateSenderTest {
 
     @Test
     void theCoordinatorOfThisBrokerNeedsNoConnection() {
-        coordinator = new Located.At(HERE);
+        coordinator = new LookupResult.Found(HERE);
         TestShares.leadAll(local);
         tasks.runDue();
         var answers = new ArrayList<InitializeShareGroupStateResponse>();
@@ -269,7 +269,7 @@ class ShareStateSenderTest {
 
         assertThat(answers).hasSize(1);
         assertThat(peers.tries()).isZero();
-        var state = ShareStateApis.READ.answers(read.getFirst()).getFirst().content();
+        var state = ShareStateApis.READ.results(read.getFirst()).getFirst().content();
         assertThat(state.startOffset()).isEqualTo(41);
         assertThat(state.stateBatches())
                 .extracting(ReadShareGroupStateResponse.StateBatch::firstOffset)

@@ -49,7 +49,7 @@ public final class TestShares {
     /// Has it lead all partitions of its topic.
     public static void leadAll(ShareCoordinator shares) {
         for (int i = 0; i < PARTITIONS; i++) {
-            shares.runtime().lead(new MemoryLog(i, 0));
+            shares.runtime().onElection(new MemoryLog(i, 0));
         }
     }
 }

@@ -13,7 +13,7 @@ import java.util.logging.LogRecord;
 
 /// Passes all log records to a custom logging configuration.
 final class ConfiguredOutput extends Handler {
-    private final Formatter lines = new LogLines();
+    private final Formatter lines = new LogLineFormatter();
     private final ConfiguredLog log;
 
     ConfiguredOutput(ConfiguredLog.Opener opener) throws UnusableConfigurationException {

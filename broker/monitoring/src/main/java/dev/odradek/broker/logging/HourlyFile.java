@@ -26,7 +26,7 @@ final class HourlyFile {
 
     private final Path path;
     private final ZoneId zone;
-    private final Consumer<IOException> notRenamed;
+    private final Consumer<IOException> onRenameFailure;
 
     /// A larger backward jump means that the clock was reset, and rolls the file.
     private static final Duration CLOCK_BACK_MAX = Duration.ofHours(2);
@@ -35,18 +35,18 @@ final class HourlyFile {
     private @Nullable OutputStream out;
 
     /// Whether the last line may have been written only partially.
-    private boolean isCutOff;
+    private boolean hasPartialLine;
 
     private String hour = "";
     private Instant hourEnds = Instant.MIN;
 
     /// @param zone the time zone that defines the hours
-    /// @param notRenamed receives the error if a rename fails; the file is then used for another
-    ///   hour
-    HourlyFile(Path path, ZoneId zone, Consumer<IOException> notRenamed) {
+    /// @param onRenameFailure receives the error if a rename fails; the file is then used for
+    ///   another hour
+    HourlyFile(Path path, ZoneId zone, Consumer<IOException> onRenameFailure) {
         this.path = path;
         this.zone = zone;
-        this.notRenamed = notRenamed;
+        this.onRenameFailure = onRenameFailure;
     }
 
     Path path() {
@@ -59,7 +59,7 @@ final class HourlyFile {
     /// @param now the time of the next line
     void open(Instant now) throws IOException {
         boolean hasLines = Files.exists(path) && Files.size(path) > 0;
-        enter(hasLines ? Files.getLastModifiedTime(path).toInstant() : now);
+        startHour(hasLines ? Files.getLastModifiedTime(path).toInstant() : now);
         out = new FileOutputStream(path.toFile(), true);
     }
 
@@ -71,22 +71,22 @@ final class HourlyFile {
         if (out == null) {
             open(now);
         }
-        boolean isBack = now.plus(CLOCK_BACK_MAX).isBefore(hourEnds);
-        if (isBack || !now.isBefore(hourEnds)) {
+        boolean clockWasReset = now.plus(CLOCK_BACK_MAX).isBefore(hourEnds);
+        if (clockWasReset || !now.isBefore(hourEnds)) {
             close();
             rename();
-            enter(now);
+            startHour(now);
         }
         OutputStream current = out == null ? new FileOutputStream(path.toFile(), true) : out;
         out = current;
         try {
-            if (isCutOff) {
+            if (hasPartialLine) {
                 current.write('\n');
-                isCutOff = false;
+                hasPartialLine = false;
             }
             current.write(line);
         } catch (IOException e) {
-            isCutOff = true;
+            hasPartialLine = true;
             close();
             throw e;
         }
@@ -103,11 +103,11 @@ final class HourlyFile {
         } catch (NoSuchFileException _) {
             // Another process moved or deleted the file.
         } catch (IOException e) {
-            notRenamed.accept(e);
+            onRenameFailure.accept(e);
         }
     }
 
-    private void enter(Instant time) {
+    private void startHour(Instant time) {
         ZonedDateTime begin = time.atZone(zone).truncatedTo(ChronoUnit.HOURS);
         hour = HOUR.format(begin);
         hourEnds = begin.plusHours(1).toInstant();

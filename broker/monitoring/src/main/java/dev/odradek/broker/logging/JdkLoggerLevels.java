@@ -18,7 +18,7 @@ public final class JdkLoggerLevels implements LoggerLevels {
 
     /// The original level of each changed logger. The strong references also matter: the JDK
     /// discards an unreferenced logger, along with its level.
-    private final Map<Logger, Optional<Level>> before = new ConcurrentHashMap<>();
+    private final Map<Logger, Optional<Level>> originalLevels = new ConcurrentHashMap<>();
 
     @Override
     public Map<String, String> all() {
@@ -30,9 +30,9 @@ public final class JdkLoggerLevels implements LoggerLevels {
                 levels.put(name.equals(JDK_ROOT) ? ROOT : name, LogLevel.of(level(logger)).name());
             }
         }
-        for (String kafkas : KafkaLoggers.kafkas()) {
-            Logger first = Logger.getLogger(KafkaLoggers.oursFor(kafkas).getFirst());
-            levels.put(kafkas, LogLevel.of(level(first)).name());
+        for (String kafkaName : KafkaLoggers.kafkaNames()) {
+            Logger first = Logger.getLogger(KafkaLoggers.equivalentsOf(kafkaName).getFirst());
+            levels.put(kafkaName, LogLevel.of(level(first)).name());
         }
         return levels;
     }
@@ -51,9 +51,9 @@ public final class JdkLoggerLevels implements LoggerLevels {
     public void set(String name, @Nullable String level) {
         // A plug-in library may have loggers with Kafka's names as well.
         setOne(name.equals(ROOT) ? JDK_ROOT : name, level);
-        for (String ours : KafkaLoggers.oursFor(name)) {
-            if (!ours.equals(name)) {
-                setOne(ours, level);
+        for (String odradekName : KafkaLoggers.equivalentsOf(name)) {
+            if (!odradekName.equals(name)) {
+                setOne(odradekName, level);
             }
         }
     }
@@ -61,7 +61,8 @@ public final class JdkLoggerLevels implements LoggerLevels {
     private void setOne(String name, @Nullable String level) {
         Logger logger = Logger.getLogger(name);
         Optional<Level> atStart =
-                before.computeIfAbsent(logger, same -> Optional.ofNullable(same.getLevel()));
+                originalLevels.computeIfAbsent(
+                        logger, same -> Optional.ofNullable(same.getLevel()));
         logger.setLevel(level == null ? atStart.orElse(null) : LogLevel.valueOf(level).jdk);
     }
 }

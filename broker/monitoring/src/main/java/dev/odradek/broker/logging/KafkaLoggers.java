@@ -96,17 +96,17 @@ public final class KafkaLoggers {
 
     private KafkaLoggers() {}
 
-    private static Map.Entry<String, List<String>> alias(String logger, String... kafkas) {
-        return Map.entry(logger, List.of(kafkas));
+    private static Map.Entry<String, List<String>> alias(String logger, String... kafkaNames) {
+        return Map.entry(logger, List.of(kafkaNames));
     }
 
     /// Returns the Odradek loggers that have Kafka names, parents before children.
-    public static Set<String> ours() {
+    public static Set<String> mappedLoggers() {
         return NAMES.keySet();
     }
 
     /// Returns the Odradek loggers equivalent to a Kafka logger; empty if it has no counterpart.
-    public static List<String> oursFor(String kafkaName) {
+    public static List<String> equivalentsOf(String kafkaName) {
         return NAMES.entrySet().stream()
                 .filter(entry -> entry.getValue().contains(kafkaName))
                 .map(Map.Entry::getKey)
@@ -114,7 +114,7 @@ public final class KafkaLoggers {
     }
 
     /// Returns all Kafka logger names that have a counterpart.
-    public static Set<String> kafkas() {
+    public static Set<String> kafkaNames() {
         return NAMES.values().stream().flatMap(List::stream).collect(Collectors.toSet());
     }
 
@@ -122,8 +122,8 @@ public final class KafkaLoggers {
     /// nearest ancestor that the configuration names, by its Odradek name or a Kafka name.
     ///
     /// @return "" (the root logger) if the configuration names none of them
-    public static String nearest(String logger, Predicate<String> isNamed) {
-        for (String each = logger; !each.isEmpty(); each = above(each)) {
+    public static String nearestConfigured(String logger, Predicate<String> isNamed) {
+        for (String each = logger; !each.isEmpty(); each = parentOf(each)) {
             if (isNamed.test(each)) {
                 return each;
             }
@@ -137,7 +137,7 @@ public final class KafkaLoggers {
     }
 
     /// Returns the parent logger's name, which is "" for the root.
-    public static String above(String logger) {
+    public static String parentOf(String logger) {
         return logger.substring(0, Math.max(0, logger.lastIndexOf('.')));
     }
 }

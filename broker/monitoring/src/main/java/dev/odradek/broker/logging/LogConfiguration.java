@@ -26,7 +26,8 @@ record LogConfiguration(String location) {
 
     private static final int DEFAULT_BYTES_MAX = 64 * 1024;
 
-    private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf"; // The UTF-8 mark, decoded as Latin-1.
+    private static final String BYTE_ORDER_MARK =
+            "\u00ef\u00bb\u00bf"; // The UTF-8 mark, decoded as Latin-1.
 
     /// The SHA-256 digests of the configurations whose behavior [LogFiles] has built in: the
     /// unedited files shipped with Odradek and with Kafka.
@@ -80,7 +81,7 @@ record LogConfiguration(String location) {
     /// show the encoding.
     ///
     /// @return text to append to the error message; empty if there is no hint
-    String advice() {
+    String hint() {
         Path file = file();
         if (file == null || !Files.isRegularFile(file)) {
             return "";
@@ -102,7 +103,7 @@ record LogConfiguration(String location) {
         if (text.startsWith(BYTE_ORDER_MARK)) {
             text = text.substring(BYTE_ORDER_MARK.length());
         }
-        String said =
+        String significant =
                 text.lines()
                         .filter(line -> !line.isBlank() && !line.stripLeading().startsWith("#"))
                         .map(String::stripTrailing)
@@ -110,7 +111,7 @@ record LogConfiguration(String location) {
         try {
             byte[] digest =
                     MessageDigest.getInstance("SHA-256")
-                            .digest(said.getBytes(StandardCharsets.ISO_8859_1));
+                            .digest(significant.getBytes(StandardCharsets.ISO_8859_1));
             return HexFormat.of().formatHex(digest);
         } catch (NoSuchAlgorithmException e) {
             throw new AssertionError("Every JVM supports SHA-256", e);

@@ -18,14 +18,14 @@ import java.util.function.Consumer;
 ///
 /// Guarded by the monitor of [LogOutput].
 final class LogFiles {
-    private static final Duration SILENCE = Duration.ofMinutes(10);
+    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(10);
 
     /// @param logger the logger, including its descendants, that writes to the file; "" for all
     ///   other loggers
-    /// @param isOnlyThere whether the lines are omitted from standard output, because there may be
+    /// @param isFileOnly whether the lines are omitted from standard output, because there may be
     ///   one per request
-    private record Route(String logger, String file, boolean isOnlyThere) {
-        boolean takes(String name) {
+    private record Route(String logger, String file, boolean isFileOnly) {
+        boolean matches(String name) {
             return logger.isEmpty() || (name + ".").startsWith(logger + ".");
         }
     }
@@ -41,18 +41,17 @@ final class LogFiles {
 
     private record Target(Route route, HourlyFile file) {}
 
-    private final Path folder;
+    private final Path directory;
     private final List<Target> targets = new ArrayList<>();
-    private final Consumer<String> complaints;
+    private final Consumer<String> warnings;
     private Instant silentUntil = Instant.MIN;
 
-    /// @param complaints receives a warning when a file cannot be written, at most every ten
-    ///   minutes
-    LogFiles(Path folder, ZoneId zone, Consumer<String> complaints) {
-        this.folder = folder;
-        this.complaints = complaints;
+    /// @param warnings receives a warning when a file cannot be written, at most every ten minutes
+    LogFiles(Path directory, ZoneId zone, Consumer<String> warnings) {
+        this.directory = directory;
+        this.warnings = warnings;
         for (Route route : ROUTES) {
-            Path path = folder.resolve(route.file());
+            Path path = directory.resolve(route.file());
             targets.add(
                     new Target(
                             route,
@@ -60,8 +59,11 @@ final class LogFiles {
                                     path,
                                     zone,
                                     failure ->
-                                            complaints.accept(
-                                                    "Failed to roll " + path + ", so it will be used for another hour: " + reason(failure)))));
+                                            warnings.accept(
+                                                    "Failed to roll "
+                                                            + path
+                                                            + ", so it will be used for another hour: "
+                                                            + reason(failure)))));
         }
     }
 
@@ -71,13 +73,13 @@ final class LogFiles {
     /// @param problem receives the warning if this fails, in place of the regular warning callback
     void open(Instant now, Consumer<String> problem) {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             for (Target target : targets) {
                 target.file.open(now);
             }
         } catch (IOException e) {
-            silentUntil = now.plus(SILENCE);
-            problem.accept(text(e));
+            silentUntil = now.plus(WARNING_INTERVAL);
+            problem.accept(writeFailureMessage(e));
         }
     }
 
@@ -86,12 +88,12 @@ final class LogFiles {
     /// @return whether the line should also go to standard output
     boolean write(String logger, byte[] line, Instant now) {
         for (Target target : targets) {
-            if (target.route.takes(logger)) {
+            if (target.route.matches(logger)) {
                 try {
                     target.file.write(line, now);
-                    return !target.route.isOnlyThere();
+                    return !target.route.isFileOnly();
                 } catch (IOException e) {
-                    complain(e, now);
+                    warn(e, now);
                     return true;
                 }
             }
@@ -99,15 +101,18 @@ final class LogFiles {
         return true;
     }
 
-    private void complain(IOException failure, Instant now) {
+    private void warn(IOException failure, Instant now) {
         if (!now.isBefore(silentUntil)) {
-            silentUntil = now.plus(SILENCE);
-            complaints.accept(text(failure));
+            silentUntil = now.plus(WARNING_INTERVAL);
+            warnings.accept(writeFailureMessage(failure));
         }
     }
 
-    private static String text(IOException failure) {
-        return "Failed to write the log file, logging to standard output only: " + reason(failure) + "; free up disk space, or set LOG_DIR to a directory that this node" + " can write to";
+    private static String writeFailureMessage(IOException failure) {
+        return "Failed to write the log file, logging to standard output only: "
+                + reason(failure)
+                + "; free up disk space, or set LOG_DIR to a directory that this node"
+                + " can write to";
     }
 
     private static String reason(IOException failure) {
@@ -123,7 +128,7 @@ final class LogFiles {
             try {
                 target.file.close();
             } catch (IOException e) {
-                complaints.accept("Failed to close " + target.file.path() + ": " + reason(e));
+                warnings.accept("Failed to close " + target.file.path() + ": " + reason(e));
             }
         }
     }

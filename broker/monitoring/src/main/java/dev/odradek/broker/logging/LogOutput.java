@@ -16,20 +16,20 @@ import org.jspecify.annotations.Nullable;
 /// Writes all log records to standard output and to files. Each line is written immediately, so
 /// that nothing is lost if the process crashes.
 final class LogOutput extends Handler {
-    private final LogLines lines = new LogLines();
-    private final PrintStream standard;
+    private final LogLineFormatter lines = new LogLineFormatter();
+    private final PrintStream stdout;
     private @Nullable LogFiles files;
 
-    LogOutput(PrintStream standard) {
-        this.standard = standard;
+    LogOutput(PrintStream stdout) {
+        this.stdout = stdout;
     }
 
-    /// Also writes all further lines to the files in `folder`.
+    /// Also writes all further lines to the files in `directory`.
     ///
     /// @return a one-line warning if the files cannot be written; otherwise empty
-    synchronized List<String> addFiles(Path folder, ZoneId zone, Instant now) {
+    synchronized List<String> addFiles(Path directory, ZoneId zone, Instant now) {
         List<String> problems = new ArrayList<>();
-        files = new LogFiles(folder, zone, this::complain);
+        files = new LogFiles(directory, zone, this::warn);
         files.open(now, problems::add);
         return problems;
     }
@@ -47,23 +47,23 @@ final class LogOutput extends Handler {
         String logger = entry.getLoggerName() == null ? "" : entry.getLoggerName();
         synchronized (this) {
             if (files == null || files.write(logger, line, entry.getInstant())) {
-                standard.write(line, 0, line.length);
-                standard.flush();
+                stdout.write(line, 0, line.length);
+                stdout.flush();
             }
         }
     }
 
-    private void complain(String what) {
-        var entry = new LogRecord(Level.WARNING, what);
+    private void warn(String message) {
+        var entry = new LogRecord(Level.WARNING, message);
         entry.setLoggerName(LogFiles.class.getName());
         byte[] line = lines.format(entry).getBytes(StandardCharsets.UTF_8);
-        standard.write(line, 0, line.length);
-        standard.flush();
+        stdout.write(line, 0, line.length);
+        stdout.flush();
     }
 
     @Override
     public void flush() {
-        standard.flush();
+        stdout.flush();
     }
 
     @Override

@@ -21,7 +21,7 @@ public final class NodeLog {
     private static final String PROVIDER_PROPERTY = "slf4j.provider";
 
     /// The directory for the log files, set by the start script.
-    private static final String FOLDER_PROPERTY = "kafka.logs.dir";
+    private static final String DIRECTORY_PROPERTY = "kafka.logs.dir";
 
     /// The default threshold of each logger.
     private static final Map<String, Level> LEVELS =
@@ -39,14 +39,14 @@ public final class NodeLog {
 
     /// The loggers that have their own level. Referenced here because the JDK discards unreferenced
     /// loggers.
-    private static final List<Logger> levelled = new ArrayList<>();
+    private static final List<Logger> configuredLoggers = new ArrayList<>();
 
     private NodeLog() {}
 
     /// Makes the JDK use [NodeLogManager], and SLF4J use the JDK's logging. Must be called before
     /// the first logger is created. The class is referenced only by name, because loading it would
     /// make the JDK choose its log manager first.
-    public static void claim() {
+    public static void install() {
         if (System.getProperty(MANAGER_PROPERTY) == null) {
             System.setProperty(MANAGER_PROPERTY, "dev.odradek.broker.logging.NodeLogManager");
         }
@@ -74,29 +74,32 @@ public final class NodeLog {
         toStandardOutput();
         List<String> warnings = new ArrayList<>();
         LogConfiguration configuration = LogConfiguration.ofThisProcess();
-        boolean isFollowed =
+        boolean isCustom =
                 configuration != null
                         && !configuration.isDefault()
-                        && follow(configuration, opener, warnings);
-        String folder = System.getProperty(FOLDER_PROPERTY, "");
-        if (!isFollowed && !folder.isEmpty()) {
+                        && applyConfiguration(configuration, opener, warnings);
+        String directory = System.getProperty(DIRECTORY_PROPERTY, "");
+        if (!isCustom && !directory.isEmpty()) {
             try {
                 var output = new LogOutput(System.out);
                 warnings.addAll(
                         output.addFiles(
-                                Path.of(folder),
+                                Path.of(directory),
                                 ZoneId.systemDefault(),
                                 Instant.ofEpochMilli(clock.wallMs())));
                 replaceBy(output);
             } catch (InvalidPathException e) {
                 warnings.add(
-                        "Logging to standard output only, because " + folder + " is not a valid path in the locale of this process. Use a" + " UTF-8 locale, such as LC_ALL=C.UTF-8");
+                        "Logging to standard output only, because "
+                                + directory
+                                + " is not a valid path in the locale of this process. Use a"
+                                + " UTF-8 locale, such as LC_ALL=C.UTF-8");
             }
         }
         return warnings;
     }
 
-    private static boolean follow(
+    private static boolean applyConfiguration(
             LogConfiguration configuration, ConfiguredLog.Opener opener, List<String> warnings) {
         try {
             if (configuration.isMissing()) {
@@ -107,12 +110,19 @@ public final class NodeLog {
             replaceBy(output);
             if (!output.ignored().isEmpty()) {
                 warnings.add(
-                        "Using logging configuration " + configuration.location() + ", but " + String.join("; ", output.ignored()));
+                        "Using logging configuration "
+                                + configuration.location()
+                                + ", but "
+                                + String.join("; ", output.ignored()));
             }
             return true;
         } catch (UnusableConfigurationException e) {
             warnings.add(
-                    "Using the default logging configuration, because " + configuration.location() + " cannot be used: " + e.getMessage() + configuration.advice());
+                    "Using the default logging configuration, because "
+                            + configuration.location()
+                            + " cannot be used: "
+                            + e.getMessage()
+                            + configuration.hint());
             return false;
         }
     }
@@ -133,16 +143,16 @@ public final class NodeLog {
 
     /// Sets the given levels. All other loggers inherit their parent's level.
     static synchronized void setLevels(Map<String, Level> levels) {
-        for (Logger logger : levelled) {
+        for (Logger logger : configuredLoggers) {
             if (!levels.containsKey(logger.getName())) {
                 logger.setLevel(null);
             }
         }
-        levelled.clear();
+        configuredLoggers.clear();
         levels.forEach((name, level) -> {
             Logger logger = Logger.getLogger(name);
             logger.setLevel(level);
-            levelled.add(logger);
+            configuredLoggers.add(logger);
         });
     }
 

@@ -4,7 +4,7 @@ import java.util.logging.LogManager;
 
 /// A log manager that keeps its handlers when the JVM starts to shut down, so that the node's
 /// shutdown messages are still logged. The JDK instantiates it from the system property set by
-/// [NodeLog#claim()].
+/// [NodeLog#install()].
 public final class NodeLogManager extends LogManager {
     /// Called by the JDK.
     public NodeLogManager() {}

@@ -38,58 +38,58 @@ import org.jspecify.annotations.Nullable;
 final class MetricMBeanServer implements InvocationHandler {
     private static final String CLASS_NAME = Metric.class.getName();
 
-    private final MBeanServer others;
+    private final MBeanServer delegate;
     private final Supplier<Metrics> metrics;
 
-    private MetricMBeanServer(MBeanServer others, Supplier<Metrics> metrics) {
-        this.others = others;
+    private MetricMBeanServer(MBeanServer delegate, Supplier<Metrics> metrics) {
+        this.delegate = delegate;
         this.metrics = metrics;
     }
 
-    static MBeanServer around(MBeanServer others, Supplier<Metrics> metrics) {
+    static MBeanServer wrap(MBeanServer delegate, Supplier<Metrics> metrics) {
         return (MBeanServer)
                 Proxy.newProxyInstance(
                         MetricMBeanServer.class.getClassLoader(),
                         new Class<?>[] {MBeanServer.class},
-                        new MetricMBeanServer(others, metrics));
+                        new MetricMBeanServer(delegate, metrics));
     }
 
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
             throws Throwable {
-        Object[] given = arguments == null ? new Object[0] : arguments;
+        Object[] args = arguments == null ? new Object[0] : arguments;
         switch (method.getName()) {
             case "equals" -> {
-                return isSame(proxy, given[0]);
+                return isSame(proxy, args[0]);
             }
             case "queryNames" -> {
-                var names = new HashSet<Object>((Set<?>) call(method, given));
-                query((MBeanServer) proxy, given, names::add);
+                var names = new HashSet<Object>((Set<?>) call(method, args));
+                query((MBeanServer) proxy, args, names::add);
                 return names;
             }
             case "queryMBeans" -> {
-                var found = new HashSet<Object>((Set<?>) call(method, given));
+                var found = new HashSet<Object>((Set<?>) call(method, args));
                 query(
                         (MBeanServer) proxy,
-                        given,
+                        args,
                         name -> found.add(new ObjectInstance(name, CLASS_NAME)));
                 return found;
             }
             case "getMBeanCount" -> {
-                return others.getMBeanCount() + (int) metrics.get().count();
+                return delegate.getMBeanCount() + (int) metrics.get().count();
             }
             case "getDomains" -> {
-                var domains = new TreeSet<>(Arrays.asList((String[]) call(method, given)));
+                var domains = new TreeSet<>(Arrays.asList((String[]) call(method, args)));
                 metrics.get().forEach((name, _) -> domains.add(name.domain()));
                 return domains.toArray(new String[0]);
             }
             default -> {
-                Object answer = null;
-                if (given.length > 0 && given[0] instanceof ObjectName name && !name.isPattern()) {
+                Object resultOf = null;
+                if (args.length > 0 && args[0] instanceof ObjectName name && !name.isPattern()) {
                     Metric metric = metrics.get().find(name);
-                    answer = metric == null ? null : answer(name, metric, method, given);
+                    resultOf = metric == null ? null : resultOf(name, metric, method, args);
                 }
-                return answer != null ? answer : call(method, given);
+                return resultOf != null ? resultOf : call(method, args);
             }
         }
     }
@@ -101,7 +101,7 @@ final class MetricMBeanServer implements InvocationHandler {
 
     private @Nullable Object call(Method method, Object[] arguments) throws Throwable {
         try {
-            return method.invoke(others, arguments);
+            return method.invoke(delegate, arguments);
         } catch (InvocationTargetException e) {
             throw e.getTargetException();
         }
@@ -109,7 +109,7 @@ final class MetricMBeanServer implements InvocationHandler {
 
     /// Performs an MBean server call on a metric. Returns null for unsupported calls, which then
     /// behave as for an unregistered MBean, since a metric can be neither modified nor listened to.
-    private static @Nullable Object answer(
+    private static @Nullable Object resultOf(
             ObjectName name, Metric metric, Method method, Object[] arguments)
             throws AttributeNotFoundException {
         return switch (method.getName()) {
@@ -122,7 +122,11 @@ final class MetricMBeanServer implements InvocationHandler {
                 String attribute = String.valueOf(arguments[1]);
                 if (!metric.attributes().contains(attribute)) {
                     throw new AttributeNotFoundException(
-                            name + " has no attribute " + attribute + "; its attributes are " + metric.attributes());
+                            name
+                                    + " has no attribute "
+                                    + attribute
+                                    + "; its attributes are "
+                                    + metric.attributes());
                 }
                 yield metric.read(attribute);
             }
@@ -184,11 +188,11 @@ final class MetricMBeanServer implements InvocationHandler {
     /// metric.
     private static boolean mayMatch(ObjectName pattern, MetricName kind) {
         return (pattern.isDomainPattern() || pattern.getDomain().equals(kind.domain()))
-                && mayBe(pattern, "type", kind.type())
-                && mayBe(pattern, "name", kind.name());
+                && mayMatchKey(pattern, "type", kind.type())
+                && mayMatchKey(pattern, "name", kind.name());
     }
 
-    private static boolean mayBe(ObjectName pattern, String key, String value) {
+    private static boolean mayMatchKey(ObjectName pattern, String key, String value) {
         String wanted = pattern.getKeyProperty(key);
         return wanted == null || pattern.isPropertyValuePattern(key) || wanted.equals(value);
     }

@@ -29,7 +29,11 @@ public final class NodeMBeans extends MBeanServerBuilder {
             System.setProperty(BUILDER_PROPERTY, NodeMBeans.class.getName());
         } else if (!NodeMBeans.class.getName().equals(builder)) {
             log().warn(
-                            "The node's metrics are not available over JMX because the MBean" + " server was created by another builder. Start Java with" + " -D{}={}, as bin/kafka-server-start.sh does", BUILDER_PROPERTY, NodeMBeans.class.getName());
+                            "The node's metrics are not available over JMX because the MBean"
+                                    + " server was created by another builder. Start Java with"
+                                    + " -D{}={}, as bin/kafka-server-start.sh does",
+                            BUILDER_PROPERTY,
+                            NodeMBeans.class.getName());
         }
         letAttachedAgentsFindThisClass();
     }
@@ -60,6 +64,6 @@ public final class NodeMBeans extends MBeanServerBuilder {
     public MBeanServer newMBeanServer(
             String defaultDomain, MBeanServer outer, MBeanServerDelegate delegate) {
         MBeanServer own = super.newMBeanServer(defaultDomain, outer, delegate);
-        return MetricMBeanServer.around(own, PUBLISHED::get);
+        return MetricMBeanServer.wrap(own, PUBLISHED::get);
     }
 }

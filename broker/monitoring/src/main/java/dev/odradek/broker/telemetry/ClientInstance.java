@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 final class ClientInstance {
     private static final long NEVER_MS = Long.MIN_VALUE / 2;
 
-    private static final long KEPT_MS_MIN = 60_000;
+    private static final long EXPIRY_MS_MIN = 60_000;
 
-    private static final int INTERVALS_KEPT = 3;
+    private static final int EXPIRY_INTERVALS = 3;
 
     final PushingClient client;
 
@@ -22,8 +22,8 @@ final class ClientInstance {
     String connectionId;
 
     private Subscriptions subscriptions;
-    private Subscriptions.Wanted wanted;
-    private long askedAtMs = NEVER_MS;
+    private Subscriptions.Effective subscription;
+    private long subscribedAtMs = NEVER_MS;
     private long pushedAtMs = NEVER_MS;
     private long seenAtMs;
     private boolean terminating;
@@ -37,46 +37,46 @@ final class ClientInstance {
     ClientInstance(PushingClient client, Subscriptions subscriptions, String connectionId) {
         this.client = client;
         this.subscriptions = subscriptions;
-        this.wanted = subscriptions.of(client);
+        this.subscription = subscriptions.of(client);
         this.connectionId = connectionId;
     }
 
-    Subscriptions.Wanted wanted() {
-        return wanted;
+    Subscriptions.Effective subscription() {
+        return subscription;
     }
 
     /// Resets the state if the subscriptions have changed, so that the client may request its
     /// subscription and push immediately.
-    void follow(Subscriptions now) {
+    void refreshSubscription(Subscriptions now) {
         if (now != subscriptions) {
             subscriptions = now;
-            wanted = now.of(client);
-            askedAtMs = NEVER_MS;
+            subscription = now.of(client);
+            subscribedAtMs = NEVER_MS;
             pushedAtMs = NEVER_MS;
             terminating = false;
             lastError = ErrorCode.NONE;
         }
     }
 
-    void seen(String throughConnection, long nowMs) {
+    void touch(String throughConnection, long nowMs) {
         connectionId = throughConnection;
         seenAtMs = nowMs;
     }
 
     /// Returns how long a client may be inactive before it and its metrics expire.
-    static long keptMs(int intervalMs) {
-        return Math.max(KEPT_MS_MIN, (long) INTERVALS_KEPT * intervalMs);
+    static long expiryMs(int intervalMs) {
+        return Math.max(EXPIRY_MS_MIN, (long) EXPIRY_INTERVALS * intervalMs);
     }
 
-    boolean isGone(long nowMs) {
-        return nowMs - seenAtMs >= keptMs(wanted.intervalMs());
+    boolean isExpired(long nowMs) {
+        return nowMs - seenAtMs >= expiryMs(subscription.intervalMs());
     }
 
     /// Whether a subscription request is allowed: once per interval, and after errors that only a
     /// new subscription can fix.
-    boolean mayAsk(long nowMs) {
-        if (nowMs - Math.max(askedAtMs, pushedAtMs) >= wanted.intervalMs()) {
-            askedAtMs = nowMs;
+    boolean tryGetSubscription(long nowMs) {
+        if (nowMs - Math.max(subscribedAtMs, pushedAtMs) >= subscription.intervalMs()) {
+            subscribedAtMs = nowMs;
         } else if (lastError != ErrorCode.UNKNOWN_SUBSCRIPTION_ID
                 && lastError != ErrorCode.UNSUPPORTED_COMPRESSION_TYPE) {
             throttled++;
@@ -88,8 +88,8 @@ final class ClientInstance {
 
     /// Whether a push is allowed: once per interval, and once after a subscription request, since
     /// clients start after a fraction of the interval. A terminating push is allowed at any time.
-    boolean mayPush(boolean isLast, long nowMs) {
-        if (askedAtMs > pushedAtMs || nowMs - pushedAtMs >= wanted.intervalMs()) {
+    boolean tryPush(boolean isLast, long nowMs) {
+        if (subscribedAtMs > pushedAtMs || nowMs - pushedAtMs >= subscription.intervalMs()) {
             pushedAtMs = nowMs;
             return true;
         }
@@ -107,13 +107,13 @@ final class ClientInstance {
         terminating = last;
     }
 
-    void answered(ErrorCode error) {
+    void recordResult(ErrorCode error) {
         lastError = error;
     }
 
     /// Counts a push as exported or failed.
-    void exported(boolean taken, long nanos) {
-        if (taken) {
+    void recordExport(boolean succeeded, long nanos) {
+        if (succeeded) {
             exports++;
             exportNanos += nanos;
             exportNanosMax = Math.max(exportNanosMax, nanos);

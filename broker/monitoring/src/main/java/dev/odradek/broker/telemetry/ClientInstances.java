@@ -63,49 +63,51 @@ final class ClientInstances {
     }
 
     /// Returns a client's subscription.
-    synchronized GetTelemetrySubscriptionsResponse ask(
+    synchronized GetTelemetrySubscriptionsResponse getSubscriptions(
             RequestContext context, GetTelemetrySubscriptionsRequest request) {
-        Uuid asked = request.clientInstanceId();
+        Uuid requestedId = request.clientInstanceId();
         long nowMs = clock.monotonicMs();
-        ClientInstance instance = instance(asked.isZero() ? newId() : asked, context, nowMs);
-        if (!instance.mayAsk(nowMs)) {
+        ClientInstance instance =
+                instance(requestedId.isZero() ? newId() : requestedId, context, nowMs);
+        if (!instance.tryGetSubscription(nowMs)) {
             return new GetTelemetrySubscriptionsResponse()
                     .errorCode(ErrorCode.THROTTLING_QUOTA_EXCEEDED.code());
         }
-        Subscriptions.Wanted wanted = instance.wanted();
+        Subscriptions.Effective subscription = instance.subscription();
         return new GetTelemetrySubscriptionsResponse()
                 .clientInstanceId(instance.client.instanceId())
-                .subscriptionId(wanted.id())
-                .requestedMetrics(wanted.metrics())
+                .subscriptionId(subscription.id())
+                .requestedMetrics(subscription.metrics())
                 .acceptedCompressionTypes(CODECS)
-                .pushIntervalMs(wanted.intervalMs())
+                .pushIntervalMs(subscription.intervalMs())
                 .telemetryMaxBytes(pushBytesMax)
                 .deltaTemporality(true);
     }
 
     /// Decides whether a client may push now, and which of its metrics are kept.
-    synchronized Admission admit(RequestContext context, PushTelemetryRequest request) {
+    synchronized PushAdmission admit(RequestContext context, PushTelemetryRequest request) {
         Uuid id = request.clientInstanceId();
         if (id.isZero() || id.equals(Uuid.METADATA_TOPIC)) {
-            return new Admission(ErrorCode.INVALID_REQUEST, null, 0, List.of());
+            return new PushAdmission(ErrorCode.INVALID_REQUEST, null, 0, List.of());
         }
         long nowMs = clock.monotonicMs();
         ClientInstance instance = instance(id, context, nowMs);
-        ErrorCode error = judge(instance, request, nowMs);
-        instance.answered(error);
+        ErrorCode error = validate(instance, request, nowMs);
+        instance.recordResult(error);
         instance.terminating(request.terminating());
-        Subscriptions.Wanted wanted = instance.wanted();
-        return new Admission(error, instance.client, wanted.intervalMs(), wanted.metrics());
+        Subscriptions.Effective subscription = instance.subscription();
+        return new PushAdmission(
+                error, instance.client, subscription.intervalMs(), subscription.metrics());
     }
 
-    private ErrorCode judge(ClientInstance instance, PushTelemetryRequest request, long nowMs) {
+    private ErrorCode validate(ClientInstance instance, PushTelemetryRequest request, long nowMs) {
         if (instance.isTerminating()) {
             return ErrorCode.INVALID_REQUEST;
         }
-        if (!instance.mayPush(request.terminating(), nowMs)) {
+        if (!instance.tryPush(request.terminating(), nowMs)) {
             return ErrorCode.THROTTLING_QUOTA_EXCEEDED;
         }
-        if (request.subscriptionId() != instance.wanted().id()) {
+        if (request.subscriptionId() != instance.subscription().id()) {
             unknownSubscriptions.mark(1);
             return ErrorCode.UNKNOWN_SUBSCRIPTION_ID;
         }
@@ -118,11 +120,11 @@ final class ClientInstances {
     }
 
     /// Records the result of exporting an admitted push.
-    synchronized void exported(Uuid id, boolean taken, long nanos) {
+    synchronized void recordExport(Uuid id, boolean succeeded, long nanos) {
         ClientInstance instance = instances.get(id);
         if (instance != null) {
-            instance.exported(taken, nanos);
-            instance.answered(taken ? ErrorCode.NONE : ErrorCode.INVALID_RECORD);
+            instance.recordExport(succeeded, nanos);
+            instance.recordResult(succeeded ? ErrorCode.NONE : ErrorCode.INVALID_RECORD);
         }
     }
 
@@ -130,7 +132,7 @@ final class ClientInstances {
         sweep(nowMs);
         String connectionId = context.connection().id();
         ClientInstance instance = instances.get(id);
-        if (instance == null || instance.isGone(nowMs)) {
+        if (instance == null || instance.isExpired(nowMs)) {
             if (instances.size() >= INSTANCES_MAX && instance == null) {
                 instances.remove(instances.keySet().iterator().next());
             }
@@ -139,15 +141,15 @@ final class ClientInstances {
             instances.put(id, instance);
         }
         connections.replace(connectionId, id);
-        instance.follow(subscriptions);
-        instance.seen(connectionId, nowMs);
+        instance.refreshSubscription(subscriptions);
+        instance.touch(connectionId, nowMs);
         return instance;
     }
 
     private void sweep(long nowMs) {
         if (nowMs - sweptAtMs >= SWEEP_MS) {
             sweptAtMs = nowMs;
-            instances.values().removeIf(each -> each.isGone(nowMs));
+            instances.values().removeIf(each -> each.isExpired(nowMs));
         }
     }
 

@@ -38,7 +38,7 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
 
     private final Clock clock;
     private final int pushBytesMax;
-    private final Supplier<@Nullable PluggedReceivers> receivers;
+    private final Supplier<@Nullable ReceiverPlugins> receivers;
     private final ClientInstances instances;
     private final LatestValues values;
 
@@ -66,7 +66,7 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
             RandomGenerator random,
             int pushBytesMax,
             long valueBytesMax,
-            Supplier<@Nullable PluggedReceivers> receivers) {
+            Supplier<@Nullable ReceiverPlugins> receivers) {
         this.clock = clock;
         this.pushBytesMax = pushBytesMax;
         this.receivers = receivers;
@@ -83,25 +83,25 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
     }
 
     /// Returns a client's subscription. Called on the event loop of its connection.
-    public GetTelemetrySubscriptionsResponse ask(
+    public GetTelemetrySubscriptionsResponse getSubscriptions(
             RequestContext context, GetTelemetrySubscriptionsRequest request) {
-        follow(context.connection());
-        return instances.ask(context, request);
+        trackConnection(context.connection());
+        return instances.getSubscriptions(context, request);
     }
 
     /// Decides whether a client may push. Called on the event loop of its connection. If it may,
-    /// any metrics are then passed to [#take].
-    public Admission admit(RequestContext context, PushTelemetryRequest request) {
-        follow(context.connection());
+    /// any metrics are then passed to [#export].
+    public PushAdmission admit(RequestContext context, PushTelemetryRequest request) {
+        trackConnection(context.connection());
         return instances.admit(context, request);
     }
 
-    private void follow(ConnectionState connection) {
+    private void trackConnection(ConnectionState connection) {
         if (instances.connected(connection.id())) {
             connection.whenClosed(() -> {
-                Uuid left = instances.disconnected(connection.id());
-                if (left != null) {
-                    values.left(left);
+                Uuid instanceId = instances.disconnected(connection.id());
+                if (instanceId != null) {
+                    values.onClientLeft(instanceId);
                 }
             });
         }
@@ -111,23 +111,24 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
     ///
     /// @return INVALID_RECORD if the metrics cannot be decoded or a plug-in rejects them, as in
     ///   Kafka; clients then stop pushing
-    public ErrorCode take(
-            RequestContext context, PushTelemetryRequest request, Admission admission) {
+    public ErrorCode export(
+            RequestContext context, PushTelemetryRequest request, PushAdmission admission) {
         long fromNanos = clock.nanoTime();
-        boolean isTaken = isTaken(context, request, admission);
-        instances.exported(request.clientInstanceId(), isTaken, clock.nanoTime() - fromNanos);
-        return isTaken ? ErrorCode.NONE : ErrorCode.INVALID_RECORD;
+        boolean isExported = isExported(context, request, admission);
+        instances.recordExport(
+                request.clientInstanceId(), isExported, clock.nanoTime() - fromNanos);
+        return isExported ? ErrorCode.NONE : ErrorCode.INVALID_RECORD;
     }
 
-    private boolean isTaken(
-            RequestContext context, PushTelemetryRequest request, Admission admission) {
+    private boolean isExported(
+            RequestContext context, PushTelemetryRequest request, PushAdmission admission) {
         byte[] metrics;
         try {
             metrics = decompressed(request);
         } catch (MalformedCompressionException
                 | DecompressionLimitException
                 | CodecUnavailableException e) {
-            unreadable(context, e);
+            logDecodeFailure(context, e);
             return false;
         }
         var push =
@@ -137,16 +138,16 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
                         request.terminating(),
                         admission.intervalMs(),
                         metrics);
-        PluggedReceivers plugged = receivers.get();
-        if (plugged != null && !plugged.take(push)) {
+        ReceiverPlugins plugins = receivers.get();
+        if (plugins != null && !plugins.export(push)) {
             return false;
         }
         try {
-            keep(push, admission);
+            store(push, admission);
         } catch (MalformedMetricsException e) {
             // A plug-in may understand the format.
-            if (plugged == null) {
-                unreadable(context, e);
+            if (plugins == null) {
+                logDecodeFailure(context, e);
                 return false;
             }
         }
@@ -154,25 +155,30 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
     }
 
     /// Pushing requires no permission, so only metrics that a subscription requests are kept.
-    private void keep(Push push, Admission admission) {
+    private void store(Push push, PushAdmission admission) {
         List<MetricsReader.Point> points =
                 MetricsReader.read(push.metrics()).stream()
                         .filter(point -> admission.isRequested(point.name()))
                         .toList();
         PushingClient client = admission.client();
         if (client != null) {
-            values.put(client, points, ClientInstance.keptMs(push.intervalMs()));
+            values.put(client, points, ClientInstance.expiryMs(push.intervalMs()));
             if (push.terminating()) {
-                values.left(client.instanceId());
+                values.onClientLeft(client.instanceId());
             }
         }
     }
 
-    private static void unreadable(RequestContext context, RuntimeException cause) {
+    private static void logDecodeFailure(RequestContext context, RuntimeException cause) {
         failures.error(
                 RateLimitedLog.failureKey("reading pushed metrics", cause),
                 () ->
-                        "Failed to decode metrics pushed by client " + LogText.quoted(context.clientId()) + " at " + context.connection() + ": " + LogText.line(String.valueOf(cause.getMessage())));
+                        "Failed to decode metrics pushed by client "
+                                + LogText.quoted(context.clientId())
+                                + " at "
+                                + context.connection()
+                                + ": "
+                                + LogText.line(String.valueOf(cause.getMessage())));
     }
 
     private byte[] decompressed(PushTelemetryRequest request) {

@@ -1,8 +1,8 @@
 package dev.odradek.broker.telemetry;
 
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.GetTelemetrySubscriptionsRequest;
@@ -28,7 +28,7 @@ public final class GetTelemetrySubscriptionsHandler
     public void handle(
             RequestContext context,
             GetTelemetrySubscriptionsRequest request,
-            Reply<GetTelemetrySubscriptionsResponse> reply) {
-        reply.send(metrics.ask(context, request));
+            Responder<GetTelemetrySubscriptionsResponse> responder) {
+        responder.send(metrics.getSubscriptions(context, request));
     }
 }

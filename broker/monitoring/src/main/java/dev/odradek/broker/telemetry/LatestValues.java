@@ -22,7 +22,7 @@ final class LatestValues {
     private static final Logger log = LoggerFactory.getLogger(LatestValues.class);
 
     /// Leaves time to scrape the final values of a disconnected client.
-    private static final long KEPT_AFTER_END_MS = 60_000;
+    private static final long EXPIRY_AFTER_DISCONNECT_MS = 60_000;
 
     /// One client may use at most the memory limit divided by this number.
     private static final int SHARES = 8;
@@ -36,7 +36,7 @@ final class LatestValues {
     private final long bytesMax;
 
     /// Ordered by last push, oldest first.
-    private final Map<Uuid, OfClient> clients = new LinkedHashMap<>();
+    private final Map<Uuid, ClientValues> clients = new LinkedHashMap<>();
 
     private long bytes;
     private final RateLimitedLog warnOnce = RateLimitedLog.once(log);
@@ -53,17 +53,17 @@ final class LatestValues {
 
     private record Value(double value, long atMs) {}
 
-    private static final class OfClient {
+    private static final class ClientValues {
         private final PushingClient client;
         private final Map<Series, Value> values = new HashMap<>();
         private long bytes = CLIENT_BYTES;
-        private long untilMs;
+        private long expiresAtMs;
 
-        OfClient(PushingClient client) {
+        ClientValues(PushingClient client) {
             this.client = client;
         }
 
-        void forgetBefore(long atMs) {
+        void expireBefore(long atMs) {
             values.entrySet()
                     .removeIf(each -> {
                         boolean isOld = each.getValue().atMs() < atMs;
@@ -96,64 +96,67 @@ final class LatestValues {
         this.bytesMax = bytesMax;
     }
 
-    /// @param keptMs how long a value stays valid without being refreshed
-    synchronized void put(PushingClient client, List<MetricsReader.Point> points, long keptMs) {
+    /// @param expiryMs how long a value stays valid without being refreshed
+    synchronized void put(PushingClient client, List<MetricsReader.Point> points, long expiryMs) {
         long nowMs = clock.monotonicMs();
-        OfClient known = clients.remove(client.instanceId());
+        ClientValues known = clients.remove(client.instanceId());
         if (known == null) {
-            known = new OfClient(client);
+            known = new ClientValues(client);
         } else {
             bytes -= known.bytes;
         }
-        known.forgetBefore(nowMs - keptMs);
+        known.expireBefore(nowMs - expiryMs);
         for (MetricsReader.Point point : points) {
             known.add(point, nowMs, bytesMax / SHARES);
         }
-        known.untilMs = nowMs + keptMs;
+        known.expiresAtMs = nowMs + expiryMs;
         clients.put(client.instanceId(), known);
         bytes += known.bytes;
         sweep(nowMs);
-        makeRoom();
+        evictOverLimit();
     }
 
     private void sweep(long nowMs) {
         clients.values()
                 .removeIf(each -> {
-                    boolean isOver = each.untilMs <= nowMs;
-                    if (isOver) {
+                    boolean isExpired = each.expiresAtMs <= nowMs;
+                    if (isExpired) {
                         bytes -= each.bytes;
                     }
-                    return isOver;
+                    return isExpired;
                 });
     }
 
-    private void makeRoom() {
-        Iterator<OfClient> oldest = clients.values().iterator();
+    private void evictOverLimit() {
+        Iterator<ClientValues> oldest = clients.values().iterator();
         while (bytes > bytesMax && oldest.hasNext()) {
             bytes -= oldest.next().bytes;
             oldest.remove();
             warnOnce.warn(() ->
-                    ("Client metrics exceed the limit of %s MiB, so only those of the %s" + " most recent clients are kept. Subscribe to fewer" + " metrics, or give the broker more heap")
+                    ("Client metrics exceed the limit of %s MiB, so only those of the %s"
+                                    + " most recent clients are kept. Subscribe to fewer"
+                                    + " metrics, or give the broker more heap")
                             .formatted(bytesMax >> 20, clients.size()));
         }
     }
 
     /// Records that a client will not push again.
-    synchronized void left(Uuid instanceId) {
-        OfClient known = clients.get(instanceId);
+    synchronized void onClientLeft(Uuid instanceId) {
+        ClientValues known = clients.get(instanceId);
         if (known != null) {
-            known.untilMs = Math.min(known.untilMs, clock.monotonicMs() + KEPT_AFTER_END_MS);
+            known.expiresAtMs =
+                    Math.min(known.expiresAtMs, clock.monotonicMs() + EXPIRY_AFTER_DISCONNECT_MS);
         }
     }
 
     void forEach(Consumer<ClientMetric> visitor) {
-        now().forEach(visitor);
+        snapshot().forEach(visitor);
     }
 
-    private synchronized List<ClientMetric> now() {
+    private synchronized List<ClientMetric> snapshot() {
         sweep(clock.monotonicMs());
         List<ClientMetric> all = new ArrayList<>();
-        for (OfClient each : clients.values()) {
+        for (ClientValues each : clients.values()) {
             each.values.forEach((series, value) ->
                     all.add(
                             new ClientMetric(

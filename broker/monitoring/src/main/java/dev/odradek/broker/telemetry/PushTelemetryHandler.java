@@ -1,10 +1,10 @@
 package dev.odradek.broker.telemetry;
 
 import dev.odradek.base.task.WorkerPool;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
-import dev.odradek.broker.dispatch.WorkerAnswer;
+import dev.odradek.broker.dispatch.Responder;
+import dev.odradek.broker.dispatch.WorkerResponses;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
@@ -32,22 +32,22 @@ public final class PushTelemetryHandler
     public void handle(
             RequestContext context,
             PushTelemetryRequest request,
-            Reply<PushTelemetryResponse> reply) {
-        Admission admission = metrics.admit(context, request);
+            Responder<PushTelemetryResponse> responder) {
+        PushAdmission admission = metrics.admit(context, request);
         if (admission.error() != ErrorCode.NONE || request.metrics().length == 0) {
-            reply.send(answer(admission.error()));
+            responder.send(response(admission.error()));
             return;
         }
-        WorkerAnswer.give(
+        WorkerResponses.respond(
                 workers,
                 this,
                 context,
                 request,
-                reply,
-                () -> answer(metrics.take(context, request, admission)));
+                responder,
+                () -> response(metrics.export(context, request, admission)));
     }
 
-    private static PushTelemetryResponse answer(ErrorCode error) {
+    private static PushTelemetryResponse response(ErrorCode error) {
         return new PushTelemetryResponse().errorCode(error.code());
     }
 }

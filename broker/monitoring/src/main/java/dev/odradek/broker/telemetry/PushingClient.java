@@ -1,6 +1,6 @@
 package dev.odradek.broker.telemetry;
 
-import dev.odradek.base.text.PatientText;
+import dev.odradek.base.text.BoundedRegexMatcher;
 import dev.odradek.broker.config.ClientMetricsConfig;
 import dev.odradek.broker.dispatch.ClientSoftware;
 import dev.odradek.broker.dispatch.RequestContext;
@@ -24,27 +24,27 @@ public record PushingClient(
         ClientSoftware software = request.connection().software();
         return new PushingClient(
                 instanceId,
-                cut(request.clientId()),
-                new ClientSoftware(cut(software.name()), cut(software.version())),
+                truncate(request.clientId()),
+                new ClientSoftware(truncate(software.name()), truncate(software.version())),
                 request.clientAddress().getHostAddress(),
                 request.connection().clientPort());
     }
 
-    private static String cut(String text) {
+    private static String truncate(String text) {
         return text.length() > TEXT_CHARS_MAX ? text.substring(0, TEXT_CHARS_MAX) : text;
     }
 
     /// Whether this client satisfies all match patterns. A pattern that exceeds its evaluation
     /// limit does not match.
-    boolean isMeantBy(Map<String, Pattern> match) {
-        var patient = new PatientText();
+    boolean matches(Map<String, Pattern> match) {
+        var matcher = new BoundedRegexMatcher();
         for (Map.Entry<String, Pattern> condition : match.entrySet()) {
             String attribute = attribute(condition.getKey());
             try {
-                if (attribute == null || !patient.matches(condition.getValue(), attribute)) {
+                if (attribute == null || !matcher.matches(condition.getValue(), attribute)) {
                     return false;
                 }
-            } catch (PatientText.OverException _) {
+            } catch (BoundedRegexMatcher.BudgetExceededException _) {
                 return false;
             }
         }

@@ -34,18 +34,18 @@ final class Subscriptions {
     ///
     /// @param id changes with the subscription's content; the same on every broker
     /// @param metrics the metric name prefixes; empty for none
-    record Wanted(int id, List<String> metrics, int intervalMs) {}
+    record Effective(int id, List<String> metrics, int intervalMs) {}
 
     /// Merges all subscriptions that match a client.
     ///
     /// Source: Kafka 4.3.1 ClientMetricsManager.createClientInstance, computeSubscriptionId.
-    Wanted of(PushingClient client) {
+    Effective of(PushingClient client) {
         // The ID depends on HashSet iteration order, and must match Kafka's so that a client can
         // switch to a Kafka broker.
         Set<String> metrics = new HashSet<>();
         int intervalMs = ClientMetricsSettings.INTERVAL_MS.defaultValue();
         for (ClientMetricsConfig each : all) {
-            if (client.isMeantBy(each.match())) {
+            if (client.matches(each.match())) {
                 metrics.addAll(each.metrics());
                 intervalMs = Math.min(intervalMs, each.intervalMs());
             }
@@ -53,7 +53,7 @@ final class Subscriptions {
         if (metrics.contains(ClientMetricsConfig.ALL_METRICS)) {
             metrics = Set.of(ClientMetricsConfig.ALL_METRICS);
         }
-        return new Wanted(
+        return new Effective(
                 id(metrics, intervalMs, client.instanceId()), List.copyOf(metrics), intervalMs);
     }
 

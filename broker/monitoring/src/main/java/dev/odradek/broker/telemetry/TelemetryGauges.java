@@ -16,7 +16,7 @@ public final class TelemetryGauges {
         values.put("instance-count", clients::instanceCount);
         Meter unknown = clients.unknownSubscriptionRequests();
         values.put("unknown-subscription-request-count", unknown::count);
-        values.put("unknown-subscription-request-rate", unknown::perSecondInMinute);
+        values.put("unknown-subscription-request-rate", unknown::oneMinuteRate);
         metrics.add("kafka.server:type=client-metrics", new Metric.Group(values));
     }
 }

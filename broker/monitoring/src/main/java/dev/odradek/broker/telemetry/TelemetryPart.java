@@ -20,7 +20,7 @@ public final class TelemetryPart implements NodePart {
     private final WorkerPool workers;
 
     /// @param receivers the plug-ins that receive each push, if any; they may block
-    public TelemetryPart(NodeContext node, Supplier<@Nullable PluggedReceivers> receivers) {
+    public TelemetryPart(NodeContext node, Supplier<@Nullable ReceiverPlugins> receivers) {
         this.clients =
                 new ClientMetrics(
                         node.clock(),
@@ -54,6 +54,6 @@ public final class TelemetryPart implements NodePart {
 
     @Override
     public void close(Shutdown shutdown) {
-        workers.close(WorkerPool.OTHERS_MS_MAX);
+        workers.close(WorkerPool.CLOSE_TIMEOUT_MS);
     }
 }

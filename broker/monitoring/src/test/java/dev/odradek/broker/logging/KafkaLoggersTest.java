@@ -36,30 +36,34 @@ class KafkaLoggersTest {
         "org.example.Mine, ''"
     })
     void eachLoggerFollowsTheOneOfKafkasFileThatDoesItsWork(String ours, String expected) {
-        assertThat(KafkaLoggers.nearest(ours, OF_KAFKAS_FILE::contains)).isEqualTo(expected);
+        assertThat(KafkaLoggers.nearestConfigured(ours, OF_KAFKAS_FILE::contains))
+                .isEqualTo(expected);
     }
 
     @Test
     void allOfKafkasFileAreKnown() {
         for (String name : OF_KAFKAS_FILE) {
-            assertThat(name.isEmpty() || !KafkaLoggers.oursFor(name).isEmpty()).as(name).isTrue();
+            assertThat(name.isEmpty() || !KafkaLoggers.equivalentsOf(name).isEmpty())
+                    .as(name)
+                    .isTrue();
         }
     }
 
     @Test
     void theNearestCountsWhoeverNamedIt() {
         Set<String> named = Set.of("kafka.server.KafkaApis", "dev.odradek.broker", "kafka");
-        assertThat(KafkaLoggers.nearest("dev.odradek.broker.request.X", named::contains))
+        assertThat(KafkaLoggers.nearestConfigured("dev.odradek.broker.request.X", named::contains))
                 .isEqualTo("kafka.server.KafkaApis");
-        assertThat(KafkaLoggers.nearest("dev.odradek.broker.net.X", named::contains))
+        assertThat(KafkaLoggers.nearestConfigured("dev.odradek.broker.net.X", named::contains))
                 .isEqualTo("dev.odradek.broker");
-        assertThat(KafkaLoggers.nearest("dev.odradek.raft.X", named::contains)).isEqualTo("kafka");
+        assertThat(KafkaLoggers.nearestConfigured("dev.odradek.raft.X", named::contains))
+                .isEqualTo("kafka");
     }
 
     @Test
     void aNameOfKafkasStandsForLoggersOfOurs() {
-        assertThat(KafkaLoggers.oursFor("kafka.controller"))
+        assertThat(KafkaLoggers.equivalentsOf("kafka.controller"))
                 .isEqualTo(List.of("dev.odradek.controller"));
-        assertThat(KafkaLoggers.oursFor("kafka.no.such")).isEmpty();
+        assertThat(KafkaLoggers.equivalentsOf("kafka.no.such")).isEmpty();
     }
 }

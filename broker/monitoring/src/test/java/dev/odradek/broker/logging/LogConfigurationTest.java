@@ -69,11 +69,11 @@ class LogConfigurationTest {
         for (String marked :
                 List.of("\u00ff\u00fea\u0000", "\u00fe\u00ff\u0000a", "\u00ef\u00bb\u00bfa")) {
             Files.write(file, marked.getBytes(ISO_8859_1));
-            assertThat(new LogConfiguration(file.toString()).advice()).contains("save it as UTF-8");
+            assertThat(new LogConfiguration(file.toString()).hint()).contains("save it as UTF-8");
         }
         Files.writeString(file, "a");
-        assertThat(new LogConfiguration(file.toString()).advice()).isEmpty();
-        assertThat(new LogConfiguration("classpath:a.yaml").advice()).isEmpty();
+        assertThat(new LogConfiguration(file.toString()).hint()).isEmpty();
+        assertThat(new LogConfiguration("classpath:a.yaml").hint()).isEmpty();
     }
 
     @Test

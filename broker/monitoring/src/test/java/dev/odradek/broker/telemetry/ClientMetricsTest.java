@@ -36,7 +36,7 @@ class ClientMetricsTest {
     private final RequestContext context = TestPushes.request(connection, "app");
     private ClientMetrics clients = of(1 << 20, null);
 
-    private ClientMetrics of(long valueBytes, @Nullable PluggedReceivers receivers) {
+    private ClientMetrics of(long valueBytes, @Nullable ReceiverPlugins receivers) {
         var made =
                 new ClientMetrics(
                         world.clock, new Random(1), BYTES_MAX, valueBytes, () -> receivers);
@@ -47,7 +47,8 @@ class ClientMetricsTest {
     }
 
     private GetTelemetrySubscriptionsResponse ask(RequestContext from, Uuid id) {
-        return clients.ask(from, new GetTelemetrySubscriptionsRequest().clientInstanceId(id));
+        return clients.getSubscriptions(
+                from, new GetTelemetrySubscriptionsRequest().clientInstanceId(id));
     }
 
     /// Has a client push as the handler does.
@@ -59,9 +60,9 @@ class ClientMetricsTest {
                         .subscriptionId(told.subscriptionId())
                         .compressionType(codec.id)
                         .metrics(metrics);
-        Admission admission = clients.admit(context, request);
+        PushAdmission admission = clients.admit(context, request);
         return admission.error() == ErrorCode.NONE
-                ? clients.take(context, request, admission)
+                ? clients.export(context, request, admission)
                 : admission.error();
     }
 

@@ -20,25 +20,25 @@ import org.slf4j.LoggerFactory;
 /// affected.
 final class Acceptor extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(Acceptor.class);
-    private static final long REST_MS = 1000;
+    private static final long PAUSE_MS = 1000;
 
     private final ListenerBinding listener;
     private final ConnectionAdmission admission;
     private final ConnectionTable connections;
     private final CloseLog closeLog;
     private final RateLimitedLog failures;
-    private final Runnable onEnded;
+    private final Runnable onClosed;
     private final ReadGate gate;
     private final Channel server;
     private final TaskQueue loop;
     private final Clock clock;
-    private final NetworkMeters.OfListener meters;
-    private long limitedNanos;
-    private volatile boolean waitsForPlace;
-    private volatile boolean serves;
+    private final NetworkMeters.ListenerMeters meters;
+    private long blockedSinceNanos;
+    private volatile boolean awaitsCapacity;
+    private volatile boolean isAccepting;
 
     /// @param loop the event loop of `server`
-    /// @param onEnded called on any thread when a connection of this listener has closed
+    /// @param onClosed called on any thread when a connection of this listener has closed
     Acceptor(
             Channel server,
             TaskQueue loop,
@@ -47,8 +47,8 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
             ConnectionTable connections,
             CloseLog closeLog,
             Clock clock,
-            NetworkMeters.OfListener meters,
-            Runnable onEnded) {
+            NetworkMeters.ListenerMeters meters,
+            Runnable onClosed) {
         this.server = server;
         this.loop = loop;
         this.clock = clock;
@@ -58,7 +58,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
         this.connections = connections;
         this.closeLog = closeLog;
         this.failures = ConnectionLogs.limited(log, clock);
-        this.onEnded = onEnded;
+        this.onClosed = onClosed;
         this.gate = new ReadGate(server, clock, _ -> {});
     }
 
@@ -72,26 +72,26 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
 
     /// Called about once a second on the event loop of [#server()].
     void tick() {
-        meters.arrivals().tick(clock.nanoTime());
+        meters.acceptorCounters().tick(clock.nanoTime());
     }
 
     /// Starts accepting connections. Until then, clients wait in the backlog. May be called on any
     /// thread.
     void accept() {
-        serves = true; // Set immediately, so that no later connection is rejected.
+        isAccepting = true; // Set immediately, so that no later connection is rejected.
         loop.execute(this::open);
     }
 
     /// Closes the connections in the backlog, and all new ones until [#accept] is called. Has no
     /// effect after [#accept]. May be called on any thread.
-    void turnAway() {
+    void rejectConnections() {
         loop.offer(this::open); // The task is dropped during shutdown.
     }
 
     /// Closes the listener's connections, and all new ones until [#accept] is called. May be called
     /// on any thread.
     void suspend() {
-        serves = false;
+        isAccepting = false;
         // The task runs after any accept in progress. It is dropped during shutdown.
         loop.offer(() -> connections.closeAll(listener, "the broker has fenced itself"));
     }
@@ -102,32 +102,32 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
 
     /// Rechecks the connection limits if the acceptor is waiting for capacity. May be called on any
     /// thread.
-    void onPlace() {
-        if (waitsForPlace) {
-            loop.offer(this::review); // The task is dropped during shutdown.
+    void onCapacityAvailable() {
+        if (awaitsCapacity) {
+            loop.offer(this::checkLimits); // The task is dropped during shutdown.
         }
     }
 
-    private void review() {
-        waitsForPlace = true; // Set before the check, so that no released capacity is missed.
-        long waitMs = admission.hasPlace(listener) ? admission.waitMs(listener) : -1;
+    private void checkLimits() {
+        awaitsCapacity = true; // Set before the check, so that no released capacity is missed.
+        long waitMs = admission.hasCapacity(listener) ? admission.waitMs(listener) : -1;
         boolean waited = gate.isHeld(ReadGate.Hold.LIMIT);
         if (waitMs == 0) {
-            waitsForPlace = false;
+            awaitsCapacity = false;
             if (waited) {
                 long nowNanos = clock.nanoTime();
-                meters.blocked().mark(nowNanos - limitedNanos, nowNanos);
+                meters.blocked().mark(nowNanos - blockedSinceNanos, nowNanos);
             }
             gate.lift(ReadGate.Hold.LIMIT);
         } else {
             if (!waited) {
-                limitedNanos = clock.nanoTime();
-                meters.arrivals().add(Arrivals.WAITS, waitMs > 0 ? 1 : 0);
-                meters.arrivals().add(Arrivals.WAIT_MS, Math.max(0, waitMs));
+                blockedSinceNanos = clock.nanoTime();
+                meters.acceptorCounters().add(AcceptorCounter.THROTTLES, waitMs > 0 ? 1 : 0);
+                meters.acceptorCounters().add(AcceptorCounter.THROTTLE_MS, Math.max(0, waitMs));
             }
             gate.hold(ReadGate.Hold.LIMIT);
             if (waitMs > 0) {
-                loop.schedule(waitMs, this::review);
+                loop.schedule(waitMs, this::checkLimits);
             }
         }
     }
@@ -144,61 +144,67 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
             child.unsafe().closeForcibly(); // The client disconnected before it was accepted.
             return;
         }
-        if (!serves) {
+        if (!isAccepting) {
             child.unsafe().closeForcibly();
             return;
         }
         InetAddress ip = remote.getAddress();
-        meters.arrivals().add(Arrivals.ACCEPTED, 1);
+        meters.acceptorCounters().add(AcceptorCounter.ACCEPTED, 1);
         switch (admission.admit(listener, ip)) {
-            case ADMITTED -> take(context, child, ip);
-            case ADMITTED_IN_PLACE_OF_ANOTHER -> {
+            case ADMITTED -> register(context, child, ip);
+            case ADMITTED_WITH_EVICTION -> {
                 connections.closeLongestIdle(listener.role());
-                take(context, child, ip);
+                register(context, child, ip);
             }
-            case TOO_MANY_OF_IP -> {
-                refuse(remote, "its address has reached the maximum number of connections");
+            case IP_LIMIT_EXCEEDED -> {
+                logRejection(remote, "its address has reached the maximum number of connections");
                 child.unsafe().closeForcibly();
-                admission.ended(listener, ip);
+                admission.onClosed(listener, ip);
             }
-            case TOO_FAST_OF_IP -> {
-                refuse(remote, "its address has exceeded the connection creation rate");
-                meters.arrivals().add(Arrivals.WAITS_OF_IP, 1);
-                meters.arrivals().add(Arrivals.WAIT_OF_IP_MS, REST_MS);
+            case IP_RATE_EXCEEDED -> {
+                logRejection(remote, "its address has exceeded the connection creation rate");
+                meters.acceptorCounters().add(AcceptorCounter.IP_THROTTLES, 1);
+                meters.acceptorCounters().add(AcceptorCounter.IP_THROTTLE_MS, PAUSE_MS);
                 loop.schedule(
-                        REST_MS,
+                        PAUSE_MS,
                         () -> {
                             child.unsafe().closeForcibly();
-                            ended(ip);
+                            onConnectionClosed(ip);
                         });
             }
         }
-        review();
+        checkLimits();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         failures.warn(() ->
-                "Error while accepting connections on listener " + listener.name() + ", retrying in " + REST_MS + " ms (" + cause.getMessage() + "); if file descriptors are exhausted, raise the open file limit");
+                "Error while accepting connections on listener "
+                        + listener.name()
+                        + ", retrying in "
+                        + PAUSE_MS
+                        + " ms ("
+                        + cause.getMessage()
+                        + "); if file descriptors are exhausted, raise the open file limit");
         gate.hold(ReadGate.Hold.FAILED);
-        loop.schedule(REST_MS, () -> gate.lift(ReadGate.Hold.FAILED));
+        loop.schedule(PAUSE_MS, () -> gate.lift(ReadGate.Hold.FAILED));
     }
 
-    private void take(ChannelHandlerContext context, Channel child, InetAddress ip) {
-        child.closeFuture().addListener(_ -> ended(ip));
+    private void register(ChannelHandlerContext context, Channel child, InetAddress ip) {
+        child.closeFuture().addListener(_ -> onConnectionClosed(ip));
         context.fireChannelRead(child);
     }
 
-    private void ended(InetAddress ip) {
-        admission.ended(listener, ip);
-        onEnded.run();
+    private void onConnectionClosed(InetAddress ip) {
+        admission.onClosed(listener, ip);
+        onClosed.run();
     }
 
-    private void refuse(InetSocketAddress remote, String why) {
+    private void logRejection(InetSocketAddress remote, String reason) {
         closeLog.closing(
                 remote.getAddress().getHostAddress() + ":" + remote.getPort(),
                 listener.name(),
                 CloseReason.CONNECTION_LIMIT,
-                why);
+                reason);
     }
 }

@@ -25,7 +25,7 @@ public final class AuthenticationLog {
     /// Logs that a re-authentication failed.
     ///
     /// @param reason may contain text from the client
-    static void failedAgain(ConnectionState connection, String reason) {
+    static void reauthenticationFailed(ConnectionState connection, String reason) {
         write("re-authentication", connection, reason);
     }
 
@@ -37,12 +37,12 @@ public final class AuthenticationLog {
                 client.getHostAddress(),
                 connection.id(),
                 connection.listener(),
-                defused(LogText.line(reason)));
+                sanitize(LogText.line(reason)));
     }
 
     /// Prevents a user name from looking like a second log entry, which could get another address
     /// blocked.
-    private static String defused(String reason) {
+    private static String sanitize(String reason) {
         return reason.replaceAll("(?i)(authentication) +(with)", "$1_$2");
     }
 }

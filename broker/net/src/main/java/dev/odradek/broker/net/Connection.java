@@ -7,7 +7,7 @@ import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.net.frame.FrameAssembler;
 import dev.odradek.broker.net.frame.ReadGate;
 import dev.odradek.broker.net.listener.ListenerBinding;
-import dev.odradek.broker.net.loop.LoopChoice;
+import dev.odradek.broker.net.loop.EventLoopChooser;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ final class Connection {
     private final Channel channel;
     private final ConnectionState state;
     private final ListenerBinding listener;
-    private final LoopChoice.Stay stay;
+    private final EventLoopChooser.Assignment assignment;
     private final ReadGate gate;
     private final FrameAssembler assembler;
     private final RequestFlow flow;
@@ -33,14 +33,14 @@ final class Connection {
             Channel channel,
             ConnectionState state,
             ListenerBinding listener,
-            LoopChoice.Stay stay,
+            EventLoopChooser.Assignment assignment,
             ReadGate gate,
             FrameAssembler assembler,
             RequestFlow flow) {
         this.channel = channel;
         this.state = state;
         this.listener = listener;
-        this.stay = stay;
+        this.assignment = assignment;
         this.gate = gate;
         this.assembler = assembler;
         this.flow = flow;
@@ -74,15 +74,17 @@ final class Connection {
     /// @param idleMs the maximum idle time; -1 for no limit
     void check(long nowNanos, long idleMs) {
         noteActivity(nowNanos);
-        stay.busy(nowNanos - lastActivityNanos < BUSY_NANOS);
-        String complaint = assembler.complaint(nowNanos);
-        if (complaint != null) {
-            close(CloseReason.TOO_SLOW, complaint);
+        assignment.busy(nowNanos - lastActivityNanos < BUSY_NANOS);
+        String stallReason = assembler.stallReason(nowNanos);
+        if (stallReason != null) {
+            close(CloseReason.TOO_SLOW, stallReason);
         } else if (nowNanos - lastActivityNanos > UNREAD_SECONDS * 1000 * NANOS_PER_MS
                 && holdsScarceMemory()) {
             close(
                     CloseReason.MEMORY,
-                    ("the client has not read a response for %d s, and other connections need" + " the memory that it holds").formatted(UNREAD_SECONDS));
+                    ("the client has not read a response for %d s, and other connections need"
+                                    + " the memory that it holds")
+                            .formatted(UNREAD_SECONDS));
         } else if (idleMs >= 0 && nowNanos - lastActivityNanos > idleMs * NANOS_PER_MS) {
             close(CloseReason.IDLE, "idle for " + idleMs + " ms");
         }
@@ -95,12 +97,12 @@ final class Connection {
 
     /// Stops reading requests, so that the connection can be closed once the pending responses are
     /// sent.
-    void finish() {
+    void stopReading() {
         gate.hold(ReadGate.Hold.STOPPED);
     }
 
     /// Whether every request has completed and every response has been sent.
-    boolean isQuiet() {
+    boolean isDrained() {
         return !flow.isWaiting() && flow.isWritten() && unsentBytes() == 0;
     }
 
@@ -110,7 +112,7 @@ final class Connection {
         return flow.holdsScarceMemory()
                 || (gate.isHeld(ReadGate.Hold.UNSENT)
                         && assembler.holdsMemory()
-                        && assembler.isMemoryShort());
+                        && assembler.isMemoryExhausted());
     }
 
     /// Whether the connection is waiting for the broker. Requests queued behind an unread response

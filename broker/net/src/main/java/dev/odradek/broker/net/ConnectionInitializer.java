@@ -1,7 +1,7 @@
 package dev.odradek.broker.net;
 
 import dev.odradek.base.disk.ColdReads;
-import dev.odradek.base.measure.Tally;
+import dev.odradek.base.measure.WindowedCounters;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.Authenticator;
@@ -9,11 +9,11 @@ import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.net.frame.FrameAssembler;
 import dev.odradek.broker.net.frame.FrameBudget;
-import dev.odradek.broker.net.frame.FrameBuffers;
+import dev.odradek.broker.net.frame.FrameBufferAllocator;
 import dev.odradek.broker.net.frame.FrameClass;
 import dev.odradek.broker.net.frame.ReadGate;
 import dev.odradek.broker.net.listener.ListenerBinding;
-import dev.odradek.broker.net.loop.LoopChoice;
+import dev.odradek.broker.net.loop.EventLoopChooser;
 import dev.odradek.broker.net.response.ResponseBudget;
 import dev.odradek.broker.net.tls.TlsEngines;
 import io.netty.buffer.ByteBufAllocator;
@@ -37,7 +37,7 @@ import java.util.function.Function;
 /// socket <- ResponseStream <- RequestFlow
 /// ```
 ///
-/// On a TLS listener, [TlsClient] adds the TLS handler next to the socket.
+/// On a TLS listener, [TlsAuthenticator] adds the TLS handler next to the socket.
 final class ConnectionInitializer extends ChannelInitializer<Channel> {
     private final ListenerBinding listener;
     private final Shared shared;
@@ -45,9 +45,9 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
     /// The dependencies that all connections share.
     ///
     /// @param loops returns the task queue of an event loop
-    /// @param stays returns the tracker that records how long a connection is busy
-    /// @param watches returns the request metrics recorder of an event loop
-    /// @param numbers the sequence number for connection IDs
+    /// @param assignments returns the tracker that records how long a connection is busy
+    /// @param requestRecorders returns the request metrics recorder of an event loop
+    /// @param connectionCounter the sequence number for connection IDs
     record Shared(
             Clock clock,
             RequestDispatcher dispatcher,
@@ -58,9 +58,9 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
             ColdReads coldReads,
             CloseLog closeLog,
             Function<EventLoop, TaskQueue> loops,
-            Function<EventLoop, LoopChoice.Stay> stays,
-            Function<EventLoop, RequestWatch> watches,
-            AtomicLong numbers,
+            Function<EventLoop, EventLoopChooser.Assignment> assignments,
+            Function<EventLoop, RequestRecorder> requestRecorders,
+            AtomicLong connectionCounter,
             NetworkMeters meters,
             int requestBytesMax) {}
 
@@ -72,27 +72,30 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
     @Override
     protected void initChannel(Channel channel) {
         EventLoop loop = channel.eventLoop();
-        LoopChoice.Stay stay = shared.stays().apply(loop);
-        channel.closeFuture().addListener(_ -> stay.end());
+        EventLoopChooser.Assignment assignment = shared.assignments().apply(loop);
+        channel.closeFuture().addListener(_ -> assignment.end());
         // The gate, assembler and flow refer to each other, so the first two get callbacks that are
         // resolved later.
-        var wired = new Wired();
+        var bindings = new LateBindings();
         FrameBudget.Share share =
                 shared.budget()
                         .share(
                                 FrameClass.Origin.of(listener),
-                                () -> wakeUp(loop, () -> wired.gate().lift(ReadGate.Hold.MEMORY)));
+                                () ->
+                                        wakeUp(
+                                                loop,
+                                                () -> bindings.gate().lift(ReadGate.Hold.MEMORY)));
         var gate =
                 new ReadGate(
                         channel,
                         shared.clock(),
-                        heldNanos -> wired.assembler().resume(channel.alloc(), heldNanos));
+                        heldNanos -> bindings.assembler().resume(channel.alloc(), heldNanos));
         ConnectionState state = state(channel);
-        Tally<ConnectionTraffic> traffic =
+        WindowedCounters<ConnectionTraffic> traffic =
                 shared.meters()
                         .listener(listener.name())
                         .traffic()
-                        .get(shared.watches().apply(loop).loop());
+                        .get(shared.requestRecorders().apply(loop).loop());
         traffic.add(ConnectionTraffic.OPENED, 1);
         var flow =
                 new RequestFlow(
@@ -107,7 +110,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
                                 listener.tls() == null,
                                 shared.coldReads(),
                                 shared.closeLog(),
-                                shared.watches().apply(loop),
+                                shared.requestRecorders().apply(loop),
                                 traffic));
         Authenticator.Factory authenticators = shared.dispatcher().authenticators(listener.name());
         int requestBytesMax = shared.requestBytesMax();
@@ -118,23 +121,25 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
                         gate,
                         flow,
                         authenticators == null ? requestBytesMax : authenticators.frameBytesMax(),
-                        FrameAssembler.PROVEN_BYTES_MAX);
+                        FrameAssembler.MAX_PREALLOCATED_BYTES);
         if (authenticators != null) {
             flow.authenticate(authenticators, () -> assembler.frameBytesMax(requestBytesMax));
         }
-        wired.gate = gate;
-        wired.assembler = assembler;
+        bindings.gate = gate;
+        bindings.assembler = assembler;
 
         TlsEngines tls = listener.tls();
-        channel.config().setRecvByteBufAllocator(new FrameBuffers(assembler, tls != null));
+        channel.config().setRecvByteBufAllocator(new FrameBufferAllocator(assembler, tls != null));
         if (tls != null) {
-            TlsClient.meet(channel, tls, state, shared.closeLog(), traffic, authenticators == null);
+            TlsAuthenticator.install(
+                    channel, tls, state, shared.closeLog(), traffic, authenticators == null);
         }
         channel.pipeline()
                 .addLast("flow", flow)
                 .addLast("frames", assembler)
-                .addLast("failures", new Failures(flow));
-        var connection = new Connection(channel, state, listener, stay, gate, assembler, flow);
+                .addLast("failures", new ExceptionHandler(flow));
+        var connection =
+                new Connection(channel, state, listener, assignment, gate, assembler, flow);
         shared.table().add(connection);
         channel.closeFuture()
                 .addListener(_ -> {
@@ -152,7 +157,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
                         + "-"
                         + loop.name()
                         + "-"
-                        + shared.numbers().getAndIncrement(),
+                        + shared.connectionCounter().getAndIncrement(),
                 listener.name(),
                 listener.role(),
                 address(channel.remoteAddress()),
@@ -180,10 +185,10 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
     }
 
     /// The last handler in the pipeline. It receives the exceptions of all earlier handlers.
-    private static final class Failures extends ChannelInboundHandlerAdapter {
+    private static final class ExceptionHandler extends ChannelInboundHandlerAdapter {
         private final RequestFlow flow;
 
-        Failures(RequestFlow flow) {
+        ExceptionHandler(RequestFlow flow) {
             this.flow = flow;
         }
 
@@ -194,7 +199,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
     }
 
     @SuppressWarnings("NullAway.Init") // set before the channel is registered for reading
-    private static final class Wired {
+    private static final class LateBindings {
         private ReadGate gate;
         private FrameAssembler assembler;
 

@@ -38,7 +38,7 @@ final class ConnectionQuotas {
     /// Applies a dynamic config update.
     void settings(ConnectionLimits changed) {
         settings = changed;
-        tell();
+        publish();
     }
 
     void onImage(ImageDelta delta, ClusterImage image) {
@@ -61,7 +61,7 @@ final class ConnectionQuotas {
         }
         rateMax = defaultMax;
         rates = byAddress;
-        tell();
+        publish();
     }
 
     /// @return the IP address, or an empty string for the default entity
@@ -83,7 +83,7 @@ final class ConnectionQuotas {
         }
     }
 
-    private void tell() {
+    private void publish() {
         network.accept(
                 new ConnectionLimits(
                         settings.connectionsMax(),

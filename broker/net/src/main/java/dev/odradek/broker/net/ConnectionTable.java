@@ -25,11 +25,11 @@ final class ConnectionTable {
     }
 
     void add(Connection connection) {
-        ofLoop(connection.channel().eventLoop()).add(connection);
+        connectionsOf(connection.channel().eventLoop()).add(connection);
     }
 
     void remove(Connection connection) {
-        ofLoop(connection.channel().eventLoop()).remove(connection);
+        connectionsOf(connection.channel().eventLoop()).remove(connection);
     }
 
     int size() {
@@ -42,13 +42,13 @@ final class ConnectionTable {
 
     /// Visits all connections of an event loop. May be called on any thread.
     void forEach(EventLoop loop, Consumer<Connection> visitor) {
-        ofLoop(loop).forEach(visitor);
+        connectionsOf(loop).forEach(visitor);
     }
 
     /// Runs the periodic check of each connection of `loop`. Must be called on that loop.
     void sweep(EventLoop loop) {
         long now = clock.nanoTime();
-        for (Connection connection : ofLoop(loop)) {
+        for (Connection connection : connectionsOf(loop)) {
             connection.check(now, idleMs);
         }
     }
@@ -74,20 +74,21 @@ final class ConnectionTable {
                     .execute(() ->
                             victim.close(
                                     CloseReason.CONNECTION_LIMIT,
-                                    "max.connections was reached, and an inter-broker" + " connection takes priority"));
+                                    "max.connections was reached, and an inter-broker"
+                                            + " connection takes priority"));
         }
     }
 
     /// Stops reading requests from the connections of `loop`. Must be called on that loop.
-    void finish(EventLoop loop) {
-        ofLoop(loop).forEach(Connection::finish);
+    void stopReading(EventLoop loop) {
+        connectionsOf(loop).forEach(Connection::stopReading);
     }
 
     /// Whether all connections of `loop` have sent all their responses. Must be called on that
     /// loop.
-    boolean isQuiet(EventLoop loop) {
-        for (Connection connection : ofLoop(loop)) {
-            if (!connection.isQuiet()) {
+    boolean isDrained(EventLoop loop) {
+        for (Connection connection : connectionsOf(loop)) {
+            if (!connection.isDrained()) {
                 return false;
             }
         }
@@ -96,25 +97,25 @@ final class ConnectionTable {
 
     /// Closes the connections of `loop`. Must be called on that loop.
     void closeAll(EventLoop loop) {
-        for (Connection connection : ofLoop(loop)) {
+        for (Connection connection : connectionsOf(loop)) {
             connection.close(CloseReason.SHUTDOWN, "the node is shutting down");
         }
     }
 
     /// Closes the connections of a listener because of a storage failure. May be called on any
     /// thread.
-    void closeAll(ListenerBinding listener, String why) {
+    void closeAll(ListenerBinding listener, String reason) {
         byLoop.forEach((loop, connections) ->
                 loop.execute(() -> {
                     for (Connection connection : connections) {
                         if (connection.listener().equals(listener)) {
-                            connection.close(CloseReason.STORAGE, why);
+                            connection.close(CloseReason.STORAGE, reason);
                         }
                     }
                 }));
     }
 
-    private Set<Connection> ofLoop(EventLoop loop) {
+    private Set<Connection> connectionsOf(EventLoop loop) {
         return byLoop.computeIfAbsent(loop, _ -> ConcurrentHashMap.newKeySet());
     }
 

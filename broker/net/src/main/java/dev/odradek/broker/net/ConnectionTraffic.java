@@ -11,21 +11,21 @@ public enum ConnectionTraffic {
     /// The total size of these requests.
     REQUEST_BYTES,
     /// Responses written to the socket.
-    ANSWERS,
+    RESPONSES,
     /// The total and the maximum size of these responses.
-    ANSWER_BYTES,
+    RESPONSE_BYTES,
     /// Successful authentications: with SASL, or with a TLS handshake on listeners without SASL.
-    LOGINS,
+    AUTHENTICATIONS,
     /// Successful authentications of clients that cannot re-authenticate on the same connection.
-    LAST_LOGINS,
+    AUTHENTICATIONS_NO_REAUTH,
     /// Failed authentications.
-    FAILED_LOGINS,
+    FAILED_AUTHENTICATIONS,
     /// Successful re-authentications.
-    REPEATED_LOGINS,
+    REAUTHENTICATIONS,
     /// The time that re-authentications took, in milliseconds.
-    REPEATED_LOGIN_MS,
+    REAUTHENTICATION_MS,
     /// Failed re-authentications.
-    FAILED_REPEATED_LOGINS,
+    FAILED_REAUTHENTICATIONS,
     /// Connections that were closed because their session expired.
     EXPIRED
 }

@@ -1,6 +1,6 @@
 package dev.odradek.broker.net;
 
-import dev.odradek.base.measure.Tally;
+import dev.odradek.base.measure.WindowedCounters;
 import dev.odradek.base.time.Clock;
 
 /// Counts the authentications on the HTTP port.
@@ -8,19 +8,19 @@ import dev.odradek.base.time.Clock;
 /// Thread-safe: writes are guarded by this object's monitor.
 public final class HttpMeters {
     private final Clock clock;
-    private final Tally<ConnectionTraffic> traffic;
+    private final WindowedCounters<ConnectionTraffic> traffic;
 
     public HttpMeters(Clock clock) {
         this.clock = clock;
-        this.traffic = new Tally<>(ConnectionTraffic.class, clock.nanoTime());
+        this.traffic = new WindowedCounters<>(ConnectionTraffic.class, clock.nanoTime());
     }
 
     public synchronized void succeeded() {
-        traffic.add(ConnectionTraffic.LOGINS, 1);
+        traffic.add(ConnectionTraffic.AUTHENTICATIONS, 1);
     }
 
     public synchronized void failed() {
-        traffic.add(ConnectionTraffic.FAILED_LOGINS, 1);
+        traffic.add(ConnectionTraffic.FAILED_AUTHENTICATIONS, 1);
     }
 
     /// Called about once a second.
@@ -29,7 +29,7 @@ public final class HttpMeters {
     }
 
     /// Returns the counters. Callers must not modify them.
-    public Tally<ConnectionTraffic> traffic() {
+    public WindowedCounters<ConnectionTraffic> traffic() {
         return traffic;
     }
 }

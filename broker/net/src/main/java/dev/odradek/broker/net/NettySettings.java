@@ -9,25 +9,25 @@ public final class NettySettings {
     public static void apply() {
         // Initializing Netty's flight recorder events takes longer than the rest of the time until
         // the node listens.
-        propose("io.netty.jfr.enabled", "false");
+        setDefault("io.netty.jfr.enabled", "false");
         // Both are only used in channel IDs, which the node does not need. Netty would query every
         // network interface and use reflection to determine them.
-        propose("io.netty.machineId", "00:00:00:00:00:00:00:01");
-        propose("io.netty.processId", "1");
+        setDefault("io.netty.machineId", "00:00:00:00:00:00:00:01");
+        setDefault("io.netty.processId", "1");
         // The default allocator is only used for scratch buffers, and a second allocator type would
         // load more classes.
-        propose("io.netty.allocator.type", "pooled");
+        setDefault("io.netty.allocator.type", "pooled");
         // Use chunks of 2 MiB instead of 4 MiB: each event loop keeps one fully resident from its
         // first connection on. Frames of 1 MiB still fit.
-        propose("io.netty.allocator.maxOrder", "8");
+        setDefault("io.netty.allocator.maxOrder", "8");
         // Use one timer that is re-armed when the next deadline changes, instead of a new timer for
         // each wait of an event loop.
-        propose("io.netty.channel.epoll.epollWaitThreshold", "0");
+        setDefault("io.netty.channel.epoll.epollWaitThreshold", "0");
         // Disable client-initiated renegotiation in the JDK's TLS, as with BoringSSL and in Kafka.
-        propose("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+        setDefault("jdk.tls.rejectClientInitiatedRenegotiation", "true");
     }
 
-    private static void propose(String name, String value) {
+    private static void setDefault(String name, String value) {
         if (System.getProperty(name) == null) {
             System.setProperty(name, value);
         }

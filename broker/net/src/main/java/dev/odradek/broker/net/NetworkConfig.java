@@ -84,7 +84,7 @@ public record NetworkConfig(
 
     /// Returns a copy with epoll enabled or disabled. Epoll uses native code, for which the JVM
     /// prints a warning.
-    public NetworkConfig withNativeTransport(boolean wanted) {
+    public NetworkConfig withNativeTransport(boolean enabled) {
         return new NetworkConfig(
                 loops,
                 sendBufferBytes,
@@ -93,6 +93,6 @@ public record NetworkConfig(
                 requestBytesMax,
                 requestMemoryBytes,
                 idleMs,
-                wanted);
+                enabled);
     }
 }

@@ -1,7 +1,7 @@
 package dev.odradek.broker.net;
 
 import dev.odradek.base.measure.Metrics;
-import dev.odradek.base.measure.Tally;
+import dev.odradek.base.measure.WindowedCounters;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.wire.Api;
@@ -57,7 +57,7 @@ public final class NetworkGauges {
         metrics.gauge(
                 REQUEST_CHANNEL + "ResponseQueueSize",
                 () -> IntStream.range(0, loops).map(server::waitingTasks).sum());
-        metrics.gauge(SOCKET_SERVER + "NetworkProcessorAvgIdlePercent", () -> meters.idleShare());
+        metrics.gauge(SOCKET_SERVER + "NetworkProcessorAvgIdlePercent", () -> meters.idleRatio());
         for (int i = 0; i < loops; i++) {
             int loop = i;
             metrics.gauge(
@@ -65,7 +65,7 @@ public final class NetworkGauges {
                     () -> server.waitingTasks(loop));
             metrics.gauge(
                     "kafka.network:type=Processor,name=IdlePercent,networkProcessor=" + loop,
-                    () -> meters.idleShare(loop));
+                    () -> meters.idleRatio(loop));
         }
         meters.listeners()
                 .forEach((name, listener) ->
@@ -91,7 +91,7 @@ public final class NetworkGauges {
     private static double expired(NetworkMeters meters) {
         return meters.listeners().values().stream()
                 .flatMap(listener -> listener.traffic().stream())
-                .mapToLong((Tally<ConnectionTraffic> traffic) ->
+                .mapToLong((WindowedCounters<ConnectionTraffic> traffic) ->
                         traffic.total(ConnectionTraffic.EXPIRED))
                 .sum();
     }

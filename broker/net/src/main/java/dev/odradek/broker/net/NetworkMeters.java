@@ -3,7 +3,7 @@ package dev.odradek.broker.net;
 import static java.util.Objects.requireNonNull;
 
 import dev.odradek.base.measure.Meter;
-import dev.odradek.base.measure.Tally;
+import dev.odradek.base.measure.WindowedCounters;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.net.listener.ListenerBinding;
@@ -26,8 +26,8 @@ public final class NetworkMeters {
     private final Pool brokerPool;
     private final Pool controllerPool;
     private final boolean hasBrokerListener;
-    private final List<OfLoop> loops = new ArrayList<>();
-    private final Map<String, OfListener> listeners = new TreeMap<>();
+    private final List<LoopMeters> loops = new ArrayList<>();
+    private final Map<String, ListenerMeters> listeners = new TreeMap<>();
 
     /// The counters of one listener.
     ///
@@ -35,10 +35,10 @@ public final class NetworkMeters {
     /// @param blocked the nanoseconds during which the listener accepted no connections because a
     ///   limit was reached
     /// @param loops the indexes of the event loops that serve the listener
-    public record OfListener(
-            Tally<Arrivals> arrivals,
+    public record ListenerMeters(
+            WindowedCounters<AcceptorCounter> acceptorCounters,
             Meter blocked,
-            List<Tally<ConnectionTraffic>> traffic,
+            List<WindowedCounters<ConnectionTraffic>> traffic,
             List<Integer> loops) {}
 
     /// The event loops that correspond to one of Kafka's request handler pools.
@@ -50,24 +50,24 @@ public final class NetworkMeters {
         }
     }
 
-    private static final class OfLoop {
-        private final Tally<LoopWork> work;
+    private static final class LoopMeters {
+        private final WindowedCounters<LoopWork> work;
 
         // Guarded by the monitor, because the control loop does the accounting for a loop until
         // that loop starts.
-        private long lookedNanos;
+        private long sampledNanos;
         private boolean isStarted;
 
-        OfLoop(long nowNanos) {
-            work = new Tally<>(LoopWork.class, nowNanos);
-            lookedNanos = nowNanos;
+        LoopMeters(long nowNanos) {
+            work = new WindowedCounters<>(LoopWork.class, nowNanos);
+            sampledNanos = nowNanos;
         }
 
         /// Returns the time since the previous call.
         synchronized long advance(long nowNanos) {
-            long passedNanos = Math.max(0, nowNanos - lookedNanos);
-            lookedNanos += passedNanos;
-            return passedNanos;
+            long elapsedNanos = Math.max(0, nowNanos - sampledNanos);
+            sampledNanos += elapsedNanos;
+            return elapsedNanos;
         }
 
         synchronized long advanceUnlessStarted(long nowNanos) {
@@ -86,17 +86,17 @@ public final class NetworkMeters {
         hasBrokerListener = listeners.stream().anyMatch(each -> each.role() == ListenerRole.BROKER);
         int loops = eventLoops.all().size();
         for (int i = 0; i < loops; i++) {
-            this.loops.add(new OfLoop(clock.nanoTime()));
+            this.loops.add(new LoopMeters(clock.nanoTime()));
         }
         for (ListenerBinding listener : listeners) {
-            var traffic = new ArrayList<Tally<ConnectionTraffic>>();
+            var traffic = new ArrayList<WindowedCounters<ConnectionTraffic>>();
             for (int i = 0; i < loops; i++) {
-                traffic.add(new Tally<>(ConnectionTraffic.class, clock.nanoTime()));
+                traffic.add(new WindowedCounters<>(ConnectionTraffic.class, clock.nanoTime()));
             }
             this.listeners.put(
                     listener.name(),
-                    new OfListener(
-                            new Tally<>(Arrivals.class, clock.nanoTime()),
+                    new ListenerMeters(
+                            new WindowedCounters<>(AcceptorCounter.class, clock.nanoTime()),
                             new Meter("blocked time", TimeUnit.NANOSECONDS, clock),
                             List.copyOf(traffic),
                             numbers(eventLoops, LoopRole.of(listener))));
@@ -130,14 +130,14 @@ public final class NetworkMeters {
     /// Called on each event loop that has started, once a second.
     void tick(int loop) {
         long nowNanos = clock.nanoTime();
-        OfLoop own = loops.get(loop);
-        long passedNanos = own.advance(nowNanos);
-        long workedNanos = Math.clamp(BusyTime.sincePreviousCall(), 0, passedNanos);
-        own.work.add(LoopWork.BUSY_NANOS, workedNanos);
-        own.work.add(LoopWork.IDLE_NANOS, passedNanos - workedNanos);
-        own.work.tick(nowNanos);
-        brokerPool.addIdle(loop, passedNanos - workedNanos, nowNanos);
-        controllerPool.addIdle(loop, passedNanos - workedNanos, nowNanos);
+        LoopMeters loopMeters = loops.get(loop);
+        long elapsedNanos = loopMeters.advance(nowNanos);
+        long busyNanos = Math.clamp(BusyTime.sincePreviousCall(), 0, elapsedNanos);
+        loopMeters.work.add(LoopWork.BUSY_NANOS, busyNanos);
+        loopMeters.work.add(LoopWork.IDLE_NANOS, elapsedNanos - busyNanos);
+        loopMeters.work.tick(nowNanos);
+        brokerPool.addIdle(loop, elapsedNanos - busyNanos, nowNanos);
+        controllerPool.addIdle(loop, elapsedNanos - busyNanos, nowNanos);
         listeners.values().forEach(listener -> listener.traffic().get(loop).tick(nowNanos));
     }
 
@@ -147,25 +147,25 @@ public final class NetworkMeters {
     }
 
     /// Returns the work counters of the event loop with the given index.
-    public Tally<LoopWork> work(int loop) {
+    public WindowedCounters<LoopWork> work(int loop) {
         return loops.get(loop).work;
     }
 
     /// Returns the fraction of recent time during which an event loop was idle, from 0 to 1.
-    public double idleShare(int loop) {
-        Tally<LoopWork> work = work(loop);
+    public double idleRatio(int loop) {
+        WindowedCounters<LoopWork> work = work(loop);
         long idleNanos = work.recent(LoopWork.IDLE_NANOS);
         long nanos = idleNanos + work.recent(LoopWork.BUSY_NANOS);
         return nanos == 0 ? 1 : (double) idleNanos / nanos;
     }
 
-    /// Returns the average [#idleShare] of the client loops, or that of the control loop on a
+    /// Returns the average [#idleRatio] of the client loops, or that of the control loop on a
     /// controller-only node. Including loops of other roles would hide an overload.
-    public double idleShare() {
-        return mainPool().loops().stream().mapToDouble(this::idleShare).average().orElse(1);
+    public double idleRatio() {
+        return mainPool().loops().stream().mapToDouble(this::idleRatio).average().orElse(1);
     }
 
-    /// Returns the idle time of the same loops as [#idleShare()], as a rate per nanosecond.
+    /// Returns the idle time of the same loops as [#idleRatio()], as a rate per nanosecond.
     public Meter idle() {
         return mainPool().idle();
     }
@@ -180,11 +180,11 @@ public final class NetworkMeters {
     }
 
     /// Returns the counters of each listener, by name.
-    public Map<String, OfListener> listeners() {
+    public Map<String, ListenerMeters> listeners() {
         return listeners;
     }
 
-    OfListener listener(String name) {
+    ListenerMeters listener(String name) {
         return requireNonNull(listeners.get(name));
     }
 

@@ -22,8 +22,8 @@ import dev.odradek.broker.net.listener.ListenerBinding;
 import dev.odradek.broker.net.loop.EventLoops;
 import dev.odradek.broker.net.loop.LoopRole;
 import dev.odradek.broker.net.outbound.SocketPeers;
-import dev.odradek.broker.net.response.AnswerSizes;
 import dev.odradek.broker.net.response.ResponseBudget;
+import dev.odradek.broker.net.response.ResponseSizeEstimator;
 import dev.odradek.broker.net.tls.TlsEngines;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
@@ -57,25 +57,25 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Methods are called by the thread that starts and stops the node, unless documented otherwise.
 public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
-    private static final int UNSENT_BYTES_LOW = 256 * 1024;
-    private static final int UNSENT_BYTES_HIGH = 1024 * 1024;
+    private static final int WRITE_BUFFER_LOW_BYTES = 256 * 1024;
+    private static final int WRITE_BUFFER_HIGH_BYTES = 1024 * 1024;
     private static final long SWEEP_MS = 1000;
     private static final long CLOSE_POLL_MS = 10;
-    private static final long LOOPS_END_MS = 2000;
+    private static final long LOOP_SHUTDOWN_TIMEOUT_MS = 2000;
 
     private final NetworkConfig config;
     private final Clock clock;
     private final ByteBufAllocator allocator;
     private final EventLoops loops;
     private final FrameBudget budget;
-    private final ResponseBudget responses = ResponseBudget.ofThisJvm();
+    private final ResponseBudget responses = ResponseBudget.forThisJvm();
     private final ConnectionTable connections;
     private final Map<ListenerRole, ConnectionAdmission> admissions =
             new EnumMap<>(ListenerRole.class);
     private final CloseLog closeLog;
     private final RequestMeters requests;
     private final NetworkMeters meters;
-    private final SlowRequests slow;
+    private final SlowRequestLog slow;
     private final ConnectionInitializer.Shared shared;
     private final SocketPeers peers;
     private final List<Acceptor> acceptors = new CopyOnWriteArrayList<>();
@@ -104,11 +104,12 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
         this.peers = new SocketPeers(loops, allocator, clock);
         this.requests = new RequestMeters(clock, loops.all().size());
         this.meters = new NetworkMeters(clock, loops, listeners);
-        this.slow = new SlowRequests(clock);
-        Map<EventLoop, RequestWatch> watches = new IdentityHashMap<>();
+        this.slow = new SlowRequestLog(clock);
+        Map<EventLoop, RequestRecorder> recorders = new IdentityHashMap<>();
         for (EventLoop loop : loops.all()) {
             int number = loops.number(loop);
-            watches.put(loop, new RequestWatch(clock, requests, slow, meters.work(number), number));
+            recorders.put(
+                    loop, new RequestRecorder(clock, requests, slow, meters.work(number), number));
         }
         this.shared =
                 new ConnectionInitializer.Shared(
@@ -121,8 +122,8 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
                         coldReads,
                         closeLog,
                         loops::queue,
-                        loops::stay,
-                        loop -> requireNonNull(watches.get(loop)),
+                        loops::assignment,
+                        loop -> requireNonNull(recorders.get(loop)),
                         new AtomicLong(),
                         meters,
                         config.requestBytesMax());
@@ -206,8 +207,8 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
     }
 
     @Override
-    public void turnAway(ListenerRole role) {
-        acceptors(role).forEach(Acceptor::turnAway);
+    public void rejectConnections(ListenerRole role) {
+        acceptors(role).forEach(Acceptor::rejectConnections);
     }
 
     @Override
@@ -222,7 +223,7 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
     @Override
     public void limits(ConnectionLimits changed) {
         admissions.values().forEach(admission -> admission.limits(changed));
-        onPlace();
+        onCapacityAvailable();
     }
 
     @Override
@@ -232,7 +233,7 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
 
     @Override
     public Peers peers(TlsEngines tls) {
-        return peers.by(tls);
+        return peers.withTls(tls);
     }
 
     /// May be called on any thread.
@@ -252,7 +253,7 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
     }
 
     @Override
-    public void slowAfterMs(long ms) {
+    public void slowRequestThresholdMs(long ms) {
         slow.limitMs(ms);
     }
 
@@ -352,14 +353,14 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
             acceptor.server().close().awaitUninterruptibly();
         }
         http.forEach(listening -> listening.close().awaitUninterruptibly());
-        onEachLoop(connections::finish);
+        onEachLoop(connections::stopReading);
         long untilNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(graceMs);
-        while (clock.nanoTime() - untilNanos < 0 && !allLoops(connections::isQuiet)) {
+        while (clock.nanoTime() - untilNanos < 0 && !allLoops(connections::isDrained)) {
             pause();
         }
         onEachLoop(connections::closeAll);
         peers.close();
-        loops.close(LOOPS_END_MS);
+        loops.close(LOOP_SHUTDOWN_TIMEOUT_MS);
     }
 
     private void bind(ListenerBinding listener) throws BindFailedException {
@@ -375,7 +376,7 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
                     listener, "the host name could not be resolved; correct `listeners`", e);
         }
         ConnectionAdmission admission = requireNonNull(admissions.get(listener.role()));
-        var wired = new @Nullable Acceptor[1];
+        var holder = new @Nullable Acceptor[1];
         ServerBootstrap bootstrap = bootstrap(LoopRole.of(listener));
         bootstrap.childHandler(new ConnectionInitializer(listener, shared));
         bootstrap.handler(
@@ -393,13 +394,13 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
                                         closeLog,
                                         clock,
                                         meters.listener(listener.name()),
-                                        NetworkServer.this::onPlace);
-                        wired[0] = acceptor;
+                                        NetworkServer.this::onCapacityAvailable);
+                        holder[0] = acceptor;
                         server.pipeline().addLast("acceptor", acceptor);
                     }
                 });
         ChannelFuture future = bootstrap.bind(address).awaitUninterruptibly();
-        Acceptor acceptor = wired[0];
+        Acceptor acceptor = holder[0];
         Throwable failure = future.cause();
         if (failure != null || acceptor == null) {
             throw new BindFailedException(listener, BindAdvice.of(listener, failure), failure);
@@ -416,11 +417,11 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
                 .option(ChannelOption.SO_BACKLOG, config.backlog())
                 .option(ChannelOption.AUTO_READ, false)
                 .childOption(ChannelOption.ALLOCATOR, allocator)
-                .childOption(ChannelOption.MESSAGE_SIZE_ESTIMATOR, AnswerSizes.INSTANCE)
+                .childOption(ChannelOption.MESSAGE_SIZE_ESTIMATOR, ResponseSizeEstimator.INSTANCE)
                 .childOption(
                         ChannelOption.WRITE_BUFFER_WATER_MARK,
-                        new WriteBufferWaterMark(UNSENT_BYTES_LOW, UNSENT_BYTES_HIGH));
-        ClientSockets.configure(bootstrap, config, loops.isNative());
+                        new WriteBufferWaterMark(WRITE_BUFFER_LOW_BYTES, WRITE_BUFFER_HIGH_BYTES));
+        ClientSocketOptions.configure(bootstrap, config, loops.isNative());
         return bootstrap;
     }
 
@@ -454,8 +455,8 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
         }
     }
 
-    private void onPlace() {
-        acceptors.forEach(Acceptor::onPlace);
+    private void onCapacityAvailable() {
+        acceptors.forEach(Acceptor::onCapacityAvailable);
     }
 
     private void onEachLoop(Consumer<EventLoop> task) {
@@ -467,11 +468,11 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
         Invariant.check(done, "an event loop did not respond");
     }
 
-    private boolean allLoops(Predicate<EventLoop> question) {
+    private boolean allLoops(Predicate<EventLoop> condition) {
         boolean all = true;
         for (EventLoop loop : loops.used()) {
             try {
-                all &= loop.submit(() -> question.test(loop)).get();
+                all &= loop.submit(() -> condition.test(loop)).get();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return all;

@@ -11,7 +11,7 @@ import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.net.listener.BindFailedException;
 import dev.odradek.broker.net.listener.ConnectionLimits;
 import dev.odradek.broker.peer.PeerChannels;
-import dev.odradek.broker.security.assembly.NodeLogins;
+import dev.odradek.broker.security.assembly.NodeSasl;
 import dev.odradek.broker.security.assembly.SecurityPlugins;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
@@ -38,7 +38,7 @@ public final class NodeConnections {
             NodeEnvironment environment,
             NodeNetwork.Opener opener,
             SecurityPlugins plugins,
-            NodeLogins logins,
+            NodeSasl logins,
             RequestDispatcher dispatcher,
             ColdReads coldReads)
             throws BindFailedException {
@@ -50,7 +50,7 @@ public final class NodeConnections {
                 opener.open(
                         NodeListeners.network(config, environment.threads(config)),
                         limits,
-                        tls.by(NodeListeners.bindings(config)),
+                        tls.withEngines(NodeListeners.bindings(config)),
                         dispatcher,
                         coldReads,
                         clock);
@@ -59,13 +59,13 @@ public final class NodeConnections {
 
         Peers toBrokers = tls.peers(network, config.listeners().interBroker());
         Peers toControllers = tls.peers(network, config.listeners().controllerNames().getFirst());
-        this.brokers = new PeerChannels(toBrokers, clock, config.nodeId(), logins.atBrokers());
+        this.brokers = new PeerChannels(toBrokers, clock, config.nodeId(), logins.brokerLogin());
         this.controllers =
                 toControllers.equals(toBrokers)
-                                && Objects.equals(logins.atBrokers(), logins.atControllers())
+                                && Objects.equals(logins.brokerLogin(), logins.controllerLogin())
                         ? brokers
                         : new PeerChannels(
-                                toControllers, clock, config.nodeId(), logins.atControllers());
+                                toControllers, clock, config.nodeId(), logins.controllerLogin());
     }
 
     public NodeNetwork network() {
@@ -96,7 +96,7 @@ public final class NodeConnections {
     }
 
     private void limitSlowRequests(BrokerConfig current) {
-        network.slowAfterMs(current.get(OwnSettings.SLOW_REQUEST_MS));
+        network.slowRequestThresholdMs(current.get(OwnSettings.SLOW_REQUEST_MS));
     }
 
     /// Applies the connection rate quotas of a metadata image. Called on the metadata queue.

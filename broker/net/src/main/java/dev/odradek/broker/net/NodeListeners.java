@@ -27,7 +27,7 @@ public final class NodeListeners {
     /// Returns the listeners to open. The inter-broker listener is privileged, unless it is the
     /// only broker listener. Source: Kafka's ConnectionQuotas.
     public static List<ListenerBinding> bindings(BrokerConfig config) {
-        boolean apart = config.listeners().boundForBroker().size() > 1;
+        boolean hasSeveralListeners = config.listeners().boundForBroker().size() > 1;
         List<ListenerBinding> bindings = new ArrayList<>();
         for (Listener listener : config.servedListeners()) {
             boolean controller = config.listeners().isController(listener);
@@ -37,7 +37,8 @@ public final class NodeListeners {
                             listener.host() == null ? "" : listener.host(),
                             listener.port(),
                             controller ? ListenerRole.CONTROLLER : ListenerRole.BROKER,
-                            apart && listener.name().equals(config.listeners().interBroker())));
+                            hasSeveralListeners
+                                    && listener.name().equals(config.listeners().interBroker())));
         }
         return bindings;
     }
@@ -92,7 +93,9 @@ public final class NodeListeners {
                 }
             } catch (UnknownHostException e) {
                 log.warn(
-                        "Ignoring the max.connections.per.ip.overrides entry for {}: the host" + " name could not be resolved", host);
+                        "Ignoring the max.connections.per.ip.overrides entry for {}: the host"
+                                + " name could not be resolved",
+                        host);
             }
         });
         return byAddress;

@@ -37,7 +37,7 @@ public interface NodeNetwork extends ListenerControl, AutoCloseable {
 
     /// Sets the threshold above which requests are logged as slow; 0 disables the log. May be
     /// called on any thread.
-    void slowAfterMs(long ms);
+    void slowRequestThresholdMs(long ms);
 
     /// Returns plaintext connections to other nodes. They are closed with the network.
     Peers peers();

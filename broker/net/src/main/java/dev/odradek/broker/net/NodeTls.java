@@ -10,8 +10,8 @@ import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.net.listener.ListenerBinding;
 import dev.odradek.broker.net.tls.TlsEngines;
 import dev.odradek.broker.security.assembly.SecurityPlugins;
-import dev.odradek.broker.security.tls.Credentials;
-import dev.odradek.broker.security.tls.PluggedEngines;
+import dev.odradek.broker.security.tls.TlsCredentials;
+import dev.odradek.broker.security.tls.TlsEnginePlugin;
 import dev.odradek.broker.security.tls.TlsListener;
 import dev.odradek.broker.security.tls.TlsSettings;
 import java.util.ArrayList;
@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
 /// listener uses TLS, this object is empty and no TLS class is loaded.
 public final class NodeTls implements AutoCloseable {
     private static final int QUEUE_CAPACITY = 1_000;
-    private static final long FILES_MS = 1_000;
+    private static final long FILE_POLL_INTERVAL_MS = 1_000;
 
     private final Map<String, TlsEngines> engines = new HashMap<>();
     private final List<TlsListener> listeners = new ArrayList<>();
-    private final List<PluggedEngines> plugged = new ArrayList<>();
+    private final List<TlsEnginePlugin> enginePlugins = new ArrayList<>();
     private final List<WorkerPool> handshakes = new ArrayList<>();
     private final @Nullable TaskQueue certificates;
     private final @Nullable String httpListener;
@@ -68,42 +68,42 @@ public final class NodeTls implements AutoCloseable {
                                     environment.threads(config).networkWork(name));
             handshakes.add(workers);
             var settings = new TlsSettings(config, name);
-            if (settings.hasOwnEngines()) {
-                PluggedEngines own = plugins.tlsEngines(config, settings);
-                plugged.add(own);
-                engines.put(name, new TlsEngines(own, workers, environment.clock()));
+            if (settings.hasCustomEngineFactory()) {
+                TlsEnginePlugin plugin = plugins.tlsEngines(config, settings);
+                enginePlugins.add(plugin);
+                engines.put(name, new TlsEngines(plugin, workers, environment.clock()));
                 continue;
             }
-            boolean amongBrokers = config.isBroker() && name.equals(brokers);
+            boolean isInterBroker = config.isBroker() && name.equals(brokers);
             var listener =
                     new TlsListener(
                             settings,
-                            new Credentials.Use(
+                            new TlsCredentials.Use(
                                     served.contains(name),
-                                    amongBrokers || name.equals(controllers),
-                                    amongBrokers),
+                                    isInterBroker || name.equals(controllers),
+                                    isInterBroker),
                             environment.disk(),
                             environment.clock());
             listeners.add(listener);
             engines.put(name, new TlsEngines(listener, workers, environment.clock()));
         }
         certificates = environment.tasks().queue("certificates", QUEUE_CAPACITY);
-        lookAtFiles(certificates);
+        schedulePoll(certificates);
     }
 
-    private void lookAtFiles(TaskQueue queue) {
+    private void schedulePoll(TaskQueue queue) {
         var _ =
                 queue.schedule(
-                        FILES_MS,
+                        FILE_POLL_INTERVAL_MS,
                         () -> {
-                            listeners.forEach(TlsListener::lookAtFiles);
-                            lookAtFiles(queue);
+                            listeners.forEach(TlsListener::pollFiles);
+                            schedulePoll(queue);
                         });
     }
 
     /// Returns the same bindings, with TLS engines attached to those that use TLS.
-    List<ListenerBinding> by(List<ListenerBinding> bindings) {
-        return bindings.stream().map(each -> each.by(engines.get(each.name()))).toList();
+    List<ListenerBinding> withEngines(List<ListenerBinding> bindings) {
+        return bindings.stream().map(each -> each.withTls(engines.get(each.name()))).toList();
     }
 
     /// Returns the name of the listener whose TLS settings the HTTP port uses, or null if HTTPS is
@@ -138,9 +138,9 @@ public final class NodeTls implements AutoCloseable {
     ///
     /// @throws dev.odradek.broker.config.setting.InvalidSettingException if a listener would not
     ///   apply the update, with a one-line reason
-    public void check(BrokerConfig wanted) {
-        listeners.forEach(listener -> listener.check(wanted));
-        plugged.forEach(own -> own.check(wanted));
+    public void check(BrokerConfig proposed) {
+        listeners.forEach(listener -> listener.check(proposed));
+        enginePlugins.forEach(plugin -> plugin.check(proposed));
     }
 
     /// Applies a dynamic config update.
@@ -148,7 +148,7 @@ public final class NodeTls implements AutoCloseable {
         if (certificates != null) {
             certificates.execute(() -> {
                 listeners.forEach(listener -> listener.settings(changed));
-                plugged.forEach(own -> own.settings(changed));
+                enginePlugins.forEach(plugin -> plugin.reconfigure(changed));
             });
         }
     }

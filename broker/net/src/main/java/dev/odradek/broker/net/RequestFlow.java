@@ -3,17 +3,17 @@ package dev.odradek.broker.net;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.logging.BugLog;
-import dev.odradek.base.measure.Tally;
-import dev.odradek.broker.dispatch.Answer;
+import dev.odradek.base.measure.WindowedCounters;
 import dev.odradek.broker.dispatch.Authenticator;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.net.frame.FrameBudget;
 import dev.odradek.broker.net.frame.FrameSink;
 import dev.odradek.broker.net.frame.ReadGate;
-import dev.odradek.broker.net.response.AnswerStream;
 import dev.odradek.broker.net.response.ResponseBudget;
+import dev.odradek.broker.net.response.ResponseStream;
 import dev.odradek.broker.net.response.SendWindow;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -39,11 +39,11 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
     private static final BugLog bugs = new BugLog(log);
 
     /// The maximum number of outstanding requests per connection.
-    static final int OUTSTANDING_MAX = 100;
+    static final int MAX_OUTSTANDING = 100;
 
     /// The maximum total size of outstanding requests per connection. A single request is always
     /// allowed.
-    static final long OUTSTANDING_BYTES_MAX = 16L * 1024 * 1024;
+    static final long MAX_OUTSTANDING_BYTES = 16L * 1024 * 1024;
 
     /// Requests up to this size are not charged to the budget.
     static final int FREE_BYTES = FrameBudget.FREE_BYTES;
@@ -53,13 +53,13 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
     private final EventLoop loop;
     private final FrameBudget.Share share;
     private final ReadGate gate;
-    private final AnswerStream answers;
+    private final ResponseStream responseStream;
     private final CloseLog closeLog;
-    private final RequestWatch watch;
-    private final Tally<ConnectionTraffic> traffic;
-    private final UnsentAnswers unsent;
+    private final RequestRecorder recorder;
+    private final WindowedCounters<ConnectionTraffic> traffic;
+    private final UnsentResponses unsent;
 
-    private final ArrayDeque<PendingReply> outstanding = new ArrayDeque<>();
+    private final ArrayDeque<PendingResponse> outstanding = new ArrayDeque<>();
     private final RequestStarter starter = new RequestStarter(this::mayStart, this::start);
     private long outstandingBytes;
     private boolean reading;
@@ -67,9 +67,9 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
     private long lastReceivedNanos;
 
     /// The start time of the authentication in progress, or 0 if none is in progress.
-    private long loginNanos;
+    private long authenticationStartNanos;
 
-    private @Nullable PendingReply starting;
+    private @Nullable PendingResponse starting;
     private boolean needsFlush;
     private boolean flushScheduled;
     private boolean closing;
@@ -80,7 +80,7 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
 
     /// The dependencies of a flow.
     ///
-    /// @param takesFiles whether the channel supports zero-copy transfer from files
+    /// @param supportsZeroCopy whether the channel supports zero-copy transfer from files
     record Parts(
             ConnectionState connection,
             RequestDispatcher dispatcher,
@@ -89,11 +89,11 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
             FrameBudget.Share share,
             ReadGate gate,
             ByteBufAllocator allocator,
-            boolean takesFiles,
+            boolean supportsZeroCopy,
             ColdReads coldReads,
             CloseLog closeLog,
-            RequestWatch watch,
-            Tally<ConnectionTraffic> traffic) {}
+            RequestRecorder recorder,
+            WindowedCounters<ConnectionTraffic> traffic) {}
 
     RequestFlow(Parts parts) {
         this.connection = parts.connection();
@@ -101,34 +101,34 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         this.loop = parts.loop();
         this.share = parts.share();
         this.gate = parts.gate();
-        this.answers =
-                new AnswerStream(
+        this.responseStream =
+                new ResponseStream(
                         parts.allocator(),
-                        parts.takesFiles(),
+                        parts.supportsZeroCopy(),
                         new SendWindow(parts.responses()),
                         parts.coldReads(),
                         this::onLoop,
                         this::nanoTime);
         this.closeLog = parts.closeLog();
-        this.watch = parts.watch();
+        this.recorder = parts.recorder();
         this.traffic = parts.traffic();
-        this.unsent = new UnsentAnswers(watch, answers);
+        this.unsent = new UnsentResponses(recorder, responseStream);
     }
 
     /// Requires the client to authenticate before any other request.
     ///
-    /// @param onAdmitted run after each successful authentication
-    void authenticate(Authenticator.Factory authenticators, Runnable onAdmitted) {
-        connection.awaitsLogin(true);
+    /// @param onAuthenticated run after each successful authentication
+    void authenticate(Authenticator.Factory authenticators, Runnable onAuthenticated) {
+        connection.awaitsAuthentication(true);
         authenticator =
                 authenticators.begin(
                         connection,
                         new Authenticator.Gate() {
                             @Override
                             public void open() {
-                                countLogin();
-                                connection.awaitsLogin(false);
-                                onAdmitted.run();
+                                recordAuthentication();
+                                connection.awaitsAuthentication(false);
+                                onAuthenticated.run();
                             }
 
                             @Override
@@ -137,23 +137,23 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
                             }
 
                             @Override
-                            public void refuse(String detail) {
-                                onBroken(CloseReason.AUTHENTICATION, detail);
+                            public void reject(String detail) {
+                                onFatalError(CloseReason.AUTHENTICATION, detail);
                                 starter.dropWaiting();
                             }
                         });
     }
 
-    private void countLogin() {
-        if (connection.awaitsLogin()) {
-            traffic.add(ConnectionTraffic.LOGINS, 1);
+    private void recordAuthentication() {
+        if (connection.awaitsAuthentication()) {
+            traffic.add(ConnectionTraffic.AUTHENTICATIONS, 1);
         } else {
-            traffic.add(ConnectionTraffic.REPEATED_LOGINS, 1);
+            traffic.add(ConnectionTraffic.REAUTHENTICATIONS, 1);
             traffic.peak(
-                    ConnectionTraffic.REPEATED_LOGIN_MS,
-                    TimeUnit.NANOSECONDS.toMillis(nanoTime() - loginNanos));
+                    ConnectionTraffic.REAUTHENTICATION_MS,
+                    TimeUnit.NANOSECONDS.toMillis(nanoTime() - authenticationStartNanos));
         }
-        loginNanos = 0;
+        authenticationStartNanos = 0;
     }
 
     /// Logs and counts at most one failure per connection.
@@ -162,35 +162,35 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
             return;
         }
         hasFailedAuthentication = true;
-        if (connection.awaitsLogin()) {
-            traffic.add(ConnectionTraffic.FAILED_LOGINS, 1);
+        if (connection.awaitsAuthentication()) {
+            traffic.add(ConnectionTraffic.FAILED_AUTHENTICATIONS, 1);
             AuthenticationLog.failed(connection, detail);
         } else {
-            traffic.add(ConnectionTraffic.FAILED_REPEATED_LOGINS, 1);
-            AuthenticationLog.failedAgain(connection, detail);
+            traffic.add(ConnectionTraffic.FAILED_REAUTHENTICATIONS, 1);
+            AuthenticationLog.reauthenticationFailed(connection, detail);
         }
     }
 
     /// Whether the client is waiting for the node. This is false while the next response is waiting
     /// for the client to read.
     boolean isWaiting() {
-        PendingReply first = outstanding.peek();
-        return first != null && !first.awaitsTurn();
+        PendingResponse first = outstanding.peek();
+        return first != null && !first.isDeferred();
     }
 
     /// Whether every response has been written to the channel.
     boolean isWritten() {
-        return answers.isEmpty();
+        return responseStream.isEmpty();
     }
 
     /// Returns the bytes of the current response that have not been written to the channel yet.
     long unwrittenBytes() {
-        return answers.leftBytes();
+        return responseStream.remainingBytes();
     }
 
     /// Whether unsent responses hold memory that other connections lack.
     boolean holdsScarceMemory() {
-        return answers.holdsScarceMemory();
+        return responseStream.holdsScarceMemory();
     }
 
     @Override
@@ -200,22 +200,22 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
 
     @Override
     public void onFrame(ByteBuf frame, long receivedNanos) {
-        var pending = new PendingReply(this, frame, receivedNanos, startNanos(receivedNanos));
+        var pending = new PendingResponse(this, frame, receivedNanos, startNanos(receivedNanos));
         outstanding.add(pending);
         traffic.add(ConnectionTraffic.REQUESTS, 1);
         traffic.add(ConnectionTraffic.REQUEST_BYTES, Integer.BYTES + pending.frameBytes());
         charge(pending);
         starter.add(pending);
         if (!closing
-                && (outstanding.size() >= OUTSTANDING_MAX
-                        || outstandingBytes >= OUTSTANDING_BYTES_MAX)) {
+                && (outstanding.size() >= MAX_OUTSTANDING
+                        || outstandingBytes >= MAX_OUTSTANDING_BYTES)) {
             gate.hold(ReadGate.Hold.OUTSTANDING);
         }
     }
 
-    private void start(PendingReply pending) {
+    private void start(PendingResponse pending) {
         ByteBuf frame = pending.start();
-        if (authenticator == null || !authenticator.takes(frame, pending)) {
+        if (authenticator == null || !authenticator.intercept(frame, pending)) {
             starting = pending;
             dispatcher.dispatch(connection, frame, pending.receivedNanos(), pending);
             starting = null;
@@ -223,9 +223,12 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
                 pending.outlivesHandler(nanoTime());
             }
         } else {
-            loginNanos = loginNanos == 0 ? pending.receivedNanos() : loginNanos;
+            authenticationStartNanos =
+                    authenticationStartNanos == 0
+                            ? pending.receivedNanos()
+                            : authenticationStartNanos;
             if (pending.outcome() == null) {
-                gate.hold(ReadGate.Hold.LOGIN);
+                gate.hold(ReadGate.Hold.AUTHENTICATION);
             }
         }
     }
@@ -233,13 +236,13 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
     /// Requests from a client that has disconnected are still started, because with acks=0 it
     /// considers them written.
     private boolean mayStart() {
-        return !gate.isHeld(ReadGate.Hold.LOGIN)
+        return !gate.isHeld(ReadGate.Hold.AUTHENTICATION)
                 && (closing
                         || !(gate.isHeld(ReadGate.Hold.THROTTLED)
                                 || gate.isHeld(ReadGate.Hold.UNSENT)));
     }
 
-    private void liftAndStart(ReadGate.Hold hold) {
+    private void resumeAndStart(ReadGate.Hold hold) {
         if (gate.isHeld(hold)) {
             gate.lift(hold);
             if (!starter.isIdle()) {
@@ -248,16 +251,16 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         }
     }
 
-    private void charge(PendingReply request) {
+    private void charge(PendingResponse request) {
         request.charge();
         outstandingBytes += request.frameBytes();
         if (request.frameBytes() > FREE_BYTES) {
-            share.takeAnyway(request.frameBytes());
+            share.forceAcquire(request.frameBytes());
         }
     }
 
-    private void discharge(PendingReply request) {
-        int bytes = request.discharge();
+    private void uncharge(PendingResponse request) {
+        int bytes = request.uncharge();
         outstandingBytes -= bytes;
         if (bytes > FREE_BYTES) {
             share.release(bytes);
@@ -273,17 +276,17 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
 
     /// Called when a request releases its frame before it has a response. A request that does so
     /// while it is starting has copied the data, and remains charged for the copy.
-    void onFrameReleased(PendingReply request) {
+    void onFrameReleased(PendingResponse request) {
         released(request);
         if (!starter.isStarting()) {
             request.outlivesHandler(nanoTime());
-            discharge(request);
+            uncharge(request);
             resume();
         }
     }
 
     /// @return whether the other requests were waiting for this one
-    private boolean released(PendingReply request) {
+    private boolean released(PendingResponse request) {
         boolean wasCurrent = starter.released(request);
         if (wasCurrent) {
             gate.lift(ReadGate.Hold.DISK);
@@ -295,13 +298,13 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
     /// ready responses unless more appends follow in this loop iteration.
     private void resume() {
         starter.startWaiting();
-        reviewOutstanding();
-        ChannelHandlerContext here = context;
-        if (here != null && needsFlush) {
+        resumeIfBelowLimits();
+        ChannelHandlerContext ctx = context;
+        if (ctx != null && needsFlush) {
             if (starter.isIdle() && !reading) {
-                flush(here);
+                flush(ctx);
             } else {
-                scheduleFlush(here);
+                scheduleFlush(ctx);
             }
         }
     }
@@ -315,13 +318,13 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
     }
 
     long nanoTime() {
-        return watch.nanoTime();
+        return recorder.nanoTime();
     }
 
     @Override
-    public void onBroken(CloseReason reason, String detail) {
+    public void onFatalError(CloseReason reason, String detail) {
         long nowNanos = nanoTime();
-        var pending = new PendingReply(this, Unpooled.EMPTY_BUFFER, nowNanos, nowNanos);
+        var pending = new PendingResponse(this, Unpooled.EMPTY_BUFFER, nowNanos, nowNanos);
         outstanding.add(pending);
         gate.hold(ReadGate.Hold.STOPPED);
         pending.close(reason, detail);
@@ -345,9 +348,9 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
     }
 
     /// Called when a slot is completed. Sends all responses that no earlier request holds back.
-    void onOutcome(PendingReply ended) {
-        discharge(ended);
-        if (released(ended) && !starter.isStarting()) {
+    void onOutcome(PendingResponse completed) {
+        uncharge(completed);
+        if (released(completed) && !starter.isStarting()) {
             isResuming = true;
             deliverReady();
             isResuming = false;
@@ -358,12 +361,12 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
     }
 
     private void deliverReady() {
-        PendingReply first = outstanding.peek();
+        PendingResponse first = outstanding.peek();
         if (first != null && first.outcome() != null) {
             // A response that the handler produced synchronously, and that is first in the queue,
             // has not waited.
             boolean isFresh = first.equals(starting);
-            long nowNanos = isFresh ? first.repliedNanos() : nanoTime();
+            long nowNanos = isFresh ? first.respondedNanos() : nanoTime();
             while (first != null && first.outcome() != null) {
                 outstanding.remove();
                 deliver(first, first.outcome(), nowNanos);
@@ -371,26 +374,26 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
             }
         }
         if (first == null || !first.hasStarted()) {
-            liftAndStart(ReadGate.Hold.LOGIN);
+            resumeAndStart(ReadGate.Hold.AUTHENTICATION);
         }
-        reviewOutstanding();
+        resumeIfBelowLimits();
         beginNextResponse();
     }
 
     /// Lets a deferred large response be built if it is next and the channel has room for it.
     void beginNextResponse() {
-        PendingReply first = outstanding.peek();
+        PendingResponse first = outstanding.peek();
         if (first != null
-                && first.awaitsTurn()
+                && first.isDeferred()
                 && (closing || !gate.isHeld(ReadGate.Hold.UNSENT))) {
-            first.takeTurn();
+            first.runDeferred();
         }
     }
 
-    private void reviewOutstanding() {
+    private void resumeIfBelowLimits() {
         if (gate.isHeld(ReadGate.Hold.OUTSTANDING)
-                && outstanding.size() <= OUTSTANDING_MAX / 2
-                && outstandingBytes <= OUTSTANDING_BYTES_MAX / 2) {
+                && outstanding.size() <= MAX_OUTSTANDING / 2
+                && outstandingBytes <= MAX_OUTSTANDING_BYTES / 2) {
             gate.lift(ReadGate.Hold.OUTSTANDING);
         }
     }
@@ -406,7 +409,9 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         gate.hold(ReadGate.Hold.THROTTLED);
         throttled =
                 loop.schedule(
-                        () -> liftAndStart(ReadGate.Hold.THROTTLED), timeMs, TimeUnit.MILLISECONDS);
+                        () -> resumeAndStart(ReadGate.Hold.THROTTLED),
+                        timeMs,
+                        TimeUnit.MILLISECONDS);
     }
 
     private void endThrottling() {
@@ -417,50 +422,50 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
 
     /// Closes the connection immediately, discarding unsent responses.
     void close(CloseReason reason, String detail) {
-        ChannelHandlerContext here = context;
-        if (here == null || !here.channel().isOpen()) {
+        ChannelHandlerContext ctx = context;
+        if (ctx == null || !ctx.channel().isOpen()) {
             return;
         }
         stop(reason, detail);
-        var _ = here.close();
+        var _ = ctx.close();
     }
 
     @Override
-    public void channelRead(ChannelHandlerContext here, Object message) {
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
         reading = true;
-        here.fireChannelRead(message);
+        ctx.fireChannelRead(message);
     }
 
     @Override
-    public void channelReadComplete(ChannelHandlerContext here) {
+    public void channelReadComplete(ChannelHandlerContext ctx) {
         reading = false;
-        watch.turned();
-        flush(here);
-        here.fireChannelReadComplete();
+        recorder.onReadComplete();
+        flush(ctx);
+        ctx.fireChannelReadComplete();
     }
 
     @Override
-    public void channelWritabilityChanged(ChannelHandlerContext here) {
-        if (here.channel().isWritable()) {
-            pump(here);
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (ctx.channel().isWritable()) {
+            pump(ctx);
         } else {
             gate.hold(ReadGate.Hold.UNSENT);
         }
-        here.fireChannelWritabilityChanged();
+        ctx.fireChannelWritabilityChanged();
     }
 
     @Override
-    public void channelInactive(ChannelHandlerContext here) {
+    public void channelInactive(ChannelHandlerContext ctx) {
         closing = true;
         endThrottling();
-        answers.close();
+        responseStream.close();
         unsent.close();
         connection.closed();
         gate.lift(ReadGate.Hold.OUTSTANDING);
         gate.lift(ReadGate.Hold.DISK);
         starter.startWaiting();
         beginNextResponse();
-        here.fireChannelInactive();
+        ctx.fireChannelInactive();
     }
 
     /// Closes the connection after an exception in the inbound pipeline or a failed write.
@@ -469,96 +474,101 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
             log.debug("Connection {} failed: {}", connection, cause.toString());
             close(CloseReason.LOST, cause.toString());
         } else if (cause instanceof OutOfMemoryError) {
-            close(CloseReason.MEMORY, "out of memory while receiving a request: " + cause.getMessage());
+            close(
+                    CloseReason.MEMORY,
+                    "out of memory while receiving a request: " + cause.getMessage());
         } else {
             bugs.report("serving connection ", connection.toString(), cause);
             close(CloseReason.BUG, cause.toString());
         }
     }
 
-    private void deliver(PendingReply request, PendingReply.Outcome outcome, long nowNanos) {
+    private void deliver(PendingResponse request, PendingResponse.Outcome outcome, long nowNanos) {
         request.written(nowNanos, 0);
-        request.forgetResponse();
+        request.releaseResponse();
         switch (outcome) {
-            case PendingReply.Outcome.Answered(Answer answer) -> send(request, answer);
-            case PendingReply.Outcome.Nothing _ -> watch.ended(request, nowNanos);
-            case PendingReply.Outcome.Closed(CloseReason reason, String detail) -> {
-                watch.ended(request, nowNanos);
-                closeAfterAnswers(reason, detail);
+            case PendingResponse.Outcome.Responded(OutgoingResponse response) ->
+                    send(request, response);
+            case PendingResponse.Outcome.NoResponse _ -> recorder.onCompleted(request, nowNanos);
+            case PendingResponse.Outcome.Closed(CloseReason reason, String detail) -> {
+                recorder.onCompleted(request, nowNanos);
+                closeAfterResponses(reason, detail);
             }
         }
     }
 
-    private void send(PendingReply request, Answer answer) {
-        ChannelHandlerContext here = context;
-        if (closing || here == null) {
-            answers.discard(answer);
-            watch.ended(request, request.writtenNanos());
+    private void send(PendingResponse request, OutgoingResponse response) {
+        ChannelHandlerContext ctx = context;
+        if (closing || ctx == null) {
+            responseStream.discard(response);
+            recorder.onCompleted(request, request.writtenNanos());
             return;
         }
         try {
-            answers.add(answer);
-            unsent.add(request, answer);
-            traffic.add(ConnectionTraffic.ANSWERS, 1);
-            traffic.peak(ConnectionTraffic.ANSWER_BYTES, answer.sizeBytes());
+            responseStream.add(response);
+            unsent.add(request, response);
+            traffic.add(ConnectionTraffic.RESPONSES, 1);
+            traffic.peak(ConnectionTraffic.RESPONSE_BYTES, response.sizeBytes());
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
             // If this response were skipped, the client would match every later response to the
             // wrong request.
-            unwritable(e);
+            onWriteFailure(e);
         }
-        pump(here);
+        pump(ctx);
     }
 
     /// Writes as much of the queued responses as the channel accepts.
-    private void pump(ChannelHandlerContext here) {
+    private void pump(ChannelHandlerContext ctx) {
         try {
-            answers.pump(here, this::onReady);
+            responseStream.pump(ctx, this::onReady);
         } catch (IOException e) {
-            unreadable(e);
+            onReadFailure(e);
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
-            unwritable(e);
+            onWriteFailure(e);
         }
-        if (here.channel().isWritable() && answers.isEmpty()) {
-            liftAndStart(ReadGate.Hold.UNSENT);
+        if (ctx.channel().isWritable() && responseStream.isEmpty()) {
+            resumeAndStart(ReadGate.Hold.UNSENT);
             beginNextResponse();
         } else {
             gate.hold(ReadGate.Hold.UNSENT);
         }
-        scheduleFlush(here);
+        scheduleFlush(ctx);
     }
 
     /// Called when a wait for disk I/O or for the socket has ended.
     private void onReady(@Nullable IOException failure) {
-        ChannelHandlerContext here = context;
+        ChannelHandlerContext ctx = context;
         if (failure != null) {
-            unreadable(failure);
-        } else if (here != null) {
-            pump(here);
+            onReadFailure(failure);
+        } else if (ctx != null) {
+            pump(ctx);
         }
     }
 
-    private void unreadable(IOException cause) {
+    private void onReadFailure(IOException cause) {
         close(CloseReason.STORAGE, "failed to read records: " + cause.getMessage());
     }
 
-    private void unwritable(Throwable cause) {
+    private void onWriteFailure(Throwable cause) {
         if (cause instanceof OutOfMemoryError) {
-            close(CloseReason.MEMORY, "out of memory while writing a response: " + cause.getMessage());
+            close(
+                    CloseReason.MEMORY,
+                    "out of memory while writing a response: " + cause.getMessage());
         } else {
             bugs.report("writing a response to ", connection.toString(), cause);
             close(CloseReason.BUG, "failed to write a response");
         }
     }
 
-    private void closeAfterAnswers(CloseReason reason, String detail) {
-        ChannelHandlerContext here = context;
-        if (closing || here == null) {
+    private void closeAfterResponses(CloseReason reason, String detail) {
+        ChannelHandlerContext ctx = context;
+        if (closing || ctx == null) {
             return;
         }
         stop(reason, detail);
-        answers.whenWritten(() ->
-                here.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE));
-        pump(here);
+        responseStream.whenWritten(() ->
+                ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE));
+        pump(ctx);
     }
 
     private void stop(CloseReason reason, String detail) {
@@ -570,7 +580,7 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
             } else if (reason == CloseReason.AUTHENTICATION
                     // Kafka also counts this as a failed authentication. It is typically a TLS
                     // client on a SASL_PLAINTEXT listener.
-                    || (reason == CloseReason.FRAME_SIZE && connection.awaitsLogin())) {
+                    || (reason == CloseReason.FRAME_SIZE && connection.awaitsAuthentication())) {
                 reportFailedAuthentication(detail);
             }
             closeLog.closing(connection.id(), connection.listener(), reason, detail);
@@ -582,7 +592,7 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
     }
 
     /// Schedules a single flush for all responses of one event loop iteration.
-    private void scheduleFlush(ChannelHandlerContext here) {
+    private void scheduleFlush(ChannelHandlerContext ctx) {
         needsFlush = true;
         if (reading || isResuming || flushScheduled) {
             return;
@@ -590,17 +600,17 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         flushScheduled = true;
         loop.execute(() -> {
             flushScheduled = false;
-            flush(here);
+            flush(ctx);
         });
     }
 
     /// Flushes only if something was written, because with TLS even an empty flush has a cost.
-    private void flush(ChannelHandlerContext here) {
+    private void flush(ChannelHandlerContext ctx) {
         if (needsFlush) {
             needsFlush = false;
-            here.flush();
-            unsent.flushed(here);
-            answers.flushed(here, this::onReady);
+            ctx.flush();
+            unsent.flushed(ctx);
+            responseStream.flushed(ctx, this::onReady);
         }
     }
 }

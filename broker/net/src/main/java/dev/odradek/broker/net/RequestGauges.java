@@ -3,7 +3,7 @@ package dev.odradek.broker.net;
 import dev.odradek.base.measure.KeyedMetrics;
 import dev.odradek.base.measure.Metric;
 import dev.odradek.base.measure.Metrics;
-import dev.odradek.broker.net.RequestMeters.Seen;
+import dev.odradek.broker.net.RequestMeters.KindView;
 import dev.odradek.broker.net.RequestMeters.Value;
 import dev.odradek.wire.Api;
 import java.util.HashMap;
@@ -14,17 +14,17 @@ import java.util.function.Supplier;
 /// Registers a node's request metrics under the names of Kafka's `RequestMetrics`.
 public final class RequestGauges {
     private static final String TYPE = "kafka.network:type=RequestMetrics,name=";
-    private static final double AS_IT_IS = 1;
+    private static final double UNSCALED = 1;
     private static final double MICROS_IN_MS = 1000;
 
     private RequestGauges() {}
 
     /// @param listeners the listener types that the node has
     public static void add(Metrics metrics, RequestMeters requests, Set<Api.Listener> listeners) {
-        List<Seen> kinds = requests.all(listeners);
+        List<KindView> kinds = requests.all(listeners);
         for (Value value : Value.values()) {
             var histograms = new HashMap<String, Supplier<Metric>>();
-            double unit = value == Value.REQUEST_BYTES ? AS_IT_IS : MICROS_IN_MS;
+            double unit = value == Value.REQUEST_BYTES ? UNSCALED : MICROS_IN_MS;
             kinds.forEach(kind -> histograms.put(kind.name(), () -> kind.histogram(value, unit)));
             metrics.addAll(TYPE + name(value) + ",request=*", new KeyedMetrics(histograms));
         }

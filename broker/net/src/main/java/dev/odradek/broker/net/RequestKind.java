@@ -24,7 +24,7 @@ final class RequestKind {
     private static final int LIST_CLIENT_METRICS = APIS + 3;
     static final int COUNT = APIS + 4;
 
-    private static final List<String> PARTS =
+    private static final List<String> SUBKIND_NAMES =
             List.of(
                     "FetchConsumer",
                     "FetchFollower",
@@ -33,7 +33,7 @@ final class RequestKind {
 
     /// The first AddPartitionsToTxn version that brokers send, with several transactions per
     /// request. Clients use earlier versions.
-    private static final int ADD_PARTITIONS_OF_BROKERS = 4;
+    private static final int FIRST_BROKER_ADD_PARTITIONS_VERSION = 4;
 
     private RequestKind() {}
 
@@ -45,7 +45,7 @@ final class RequestKind {
                     : FETCH_CONSUMER;
         }
         if (request instanceof AddPartitionsToTxnRequest add
-                && version >= ADD_PARTITIONS_OF_BROKERS
+                && version >= FIRST_BROKER_ADD_PARTITIONS_VERSION
                 && add.transactions().stream()
                         .allMatch(AddPartitionsToTxnTransaction::verifyOnly)) {
             return VERIFICATION;
@@ -55,12 +55,12 @@ final class RequestKind {
 
     /// Returns the kind under which the errors of `kind` are counted.
     static int api(int kind) {
-        return kind == VERIFICATION ? ApiKey.ADD_PARTITIONS_TO_TXN.id() : whole(kind);
+        return kind == VERIFICATION ? ApiKey.ADD_PARTITIONS_TO_TXN.id() : parent(kind);
     }
 
     /// Returns the enclosing kind under which `kind` is also counted, or `kind` itself if there is
     /// no such kind.
-    static int whole(int kind) {
+    static int parent(int kind) {
         if (kind < APIS || kind == VERIFICATION) {
             return kind;
         }
@@ -71,7 +71,7 @@ final class RequestKind {
     static List<Integer> parts(int kind) {
         var parts = new ArrayList<Integer>(List.of(kind));
         for (int part = APIS; part < COUNT; part++) {
-            if (part != kind && whole(part) == kind) {
+            if (part != kind && parent(part) == kind) {
                 parts.add(part);
             }
         }
@@ -96,7 +96,7 @@ final class RequestKind {
     static String name(int kind) {
         ApiKey key = ApiKey.of(kind);
         if (key == null) {
-            return PARTS.get(kind - APIS);
+            return SUBKIND_NAMES.get(kind - APIS);
         }
         var name = new StringBuilder();
         for (String word : key.name().split("_", -1)) {

@@ -2,8 +2,8 @@ package dev.odradek.broker.net;
 
 import dev.odradek.base.text.LogNames;
 import dev.odradek.broker.config.LoggableValue;
-import dev.odradek.broker.dispatch.Answer;
 import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.codec.Message;
@@ -34,7 +34,7 @@ final class RequestLog {
         this.request = request;
     }
 
-    static boolean isOn() {
+    static boolean isEnabled() {
         return log.isDebugEnabled();
     }
 
@@ -48,7 +48,7 @@ final class RequestLog {
         }
         var json = new JsonText();
         var hidden = new ArrayList<Runnable>();
-        hide(request, hidden);
+        maskSecrets(request, hidden);
         MessageJson.request(request, context.apiVersion(), json);
         hidden.forEach(Runnable::run);
         return new RequestLog(context, json.toString());
@@ -57,7 +57,7 @@ final class RequestLog {
     /// Masks the values of sensitive configs.
     ///
     /// @param restore receives the actions that restore the values
-    private static void hide(Message request, List<Runnable> restore) {
+    private static void maskSecrets(Message request, List<Runnable> restore) {
         if (request instanceof AlterConfigsRequest alter) {
             for (var resource : alter.resources()) {
                 for (var config : resource.configs()) {
@@ -77,37 +77,37 @@ final class RequestLog {
         }
     }
 
-    void answered(Answer answer) {
+    void onResponse(OutgoingResponse encoded) {
         var json = new JsonText();
-        MessageJson.response(answer.body(), answer.bodyVersion(), json);
+        MessageJson.response(encoded.body(), encoded.bodyVersion(), json);
         response = json.toString();
     }
 
-    void write(PendingReply done, long nowNanos) {
-        log.debug("Completed request:{}", line(done, nowNanos));
+    void write(PendingResponse completed, long nowNanos) {
+        log.debug("Completed request:{}", line(completed, nowNanos));
     }
 
-    private JsonText line(PendingReply done, long nowNanos) {
+    private JsonText line(PendingResponse completed, long nowNanos) {
         ConnectionState connection = context.connection();
         var line = new JsonText().open().field("isForwarded", connection.isForwarded());
         line.name("requestHeader")
                 .open()
-                .field("requestApiKey", done.api())
+                .field("requestApiKey", completed.api())
                 .field("requestApiVersion", context.apiVersion())
                 .field("correlationId", context.correlationId())
                 .field("clientId", context.clientId())
-                .field("requestApiKeyName", ApiKey.of(done.api()))
+                .field("requestApiKeyName", ApiKey.of(completed.api()))
                 .close();
         return line.json("request", request)
                 .json("response", response)
                 .field("connection", connection.id())
-                .field("totalTimeMs", ms(nowNanos - done.receivedNanos()))
-                .field("requestQueueTimeMs", ms(done.queuedNanos()))
-                .field("localTimeMs", ms(done.localNanos()))
-                .field("remoteTimeMs", ms(done.remoteNanos()))
-                .field("throttleTimeMs", done.throttledMs())
-                .field("responseQueueTimeMs", ms(done.heldBackNanos()))
-                .field("sendTimeMs", ms(nowNanos - done.writtenNanos()))
+                .field("totalTimeMs", ms(nowNanos - completed.receivedNanos()))
+                .field("requestQueueTimeMs", ms(completed.queuedNanos()))
+                .field("localTimeMs", ms(completed.localNanos()))
+                .field("remoteTimeMs", ms(completed.remoteNanos()))
+                .field("throttleTimeMs", completed.throttledMs())
+                .field("responseQueueTimeMs", ms(completed.responseQueueNanos()))
+                .field("sendTimeMs", ms(nowNanos - completed.writtenNanos()))
                 .field("securityProtocol", protocol(connection))
                 .field("principal", connection.principal())
                 .field("listener", connection.listener())
@@ -121,7 +121,7 @@ final class RequestLog {
 
     private static String protocol(ConnectionState connection) {
         String transport = connection.tls() == null ? "PLAINTEXT" : "SSL";
-        return connection.hasLoggedIn() ? "SASL_" + transport : transport;
+        return connection.isSaslAuthenticated() ? "SASL_" + transport : transport;
     }
 
     /// Converts to milliseconds with microsecond precision, as Kafka does.

@@ -1,10 +1,10 @@
 package dev.odradek.broker.net;
 
 import dev.odradek.base.measure.Histogram;
+import dev.odradek.base.measure.HistogramBuckets;
 import dev.odradek.base.measure.Meter;
-import dev.odradek.base.measure.Spread;
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.dispatch.Answer;
+import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import java.util.ArrayList;
@@ -54,46 +54,46 @@ public final class RequestMeters {
     }
 
     /// Greater than the number of versions of any API.
-    private static final int VERSIONS_MAX = 32;
+    private static final int MAX_VERSIONS = 32;
 
     private static final ErrorCode[] ERRORS = ErrorCode.values();
 
     private final Clock clock;
     private final int loops;
-    private final AtomicReferenceArray<@Nullable OfKind> kinds =
+    private final AtomicReferenceArray<@Nullable KindMeters> kinds =
             new AtomicReferenceArray<>(RequestKind.COUNT);
 
     /// The empty histogram shared by all kinds that have had no request, which is most of them.
-    private final Histogram nothing;
+    private final Histogram emptyHistogram;
 
     /// @param loops the number of event loops
     RequestMeters(Clock clock, int loops) {
         this.clock = clock;
         this.loops = loops;
-        this.nothing = new Histogram(clock, 1);
+        this.emptyHistogram = new Histogram(clock, 1);
     }
 
     /// Records a completed request.
     ///
     /// @param loop the index of the calling event loop
-    void count(PendingReply done, int loop, long nowNanos) {
-        int kind = done.kind();
-        OfKind own = of(kind);
-        own.requests(done.version()).mark(1, nowNanos);
-        own.loop(loop).record(done, nowNanos);
-        int whole = RequestKind.whole(kind);
-        if (whole != kind) {
-            of(whole).requests(done.version()).mark(1, nowNanos);
+    void count(PendingResponse completed, int loop, long nowNanos) {
+        int kind = completed.kind();
+        KindMeters kindMeters = of(kind);
+        kindMeters.requests(completed.version()).mark(1, nowNanos);
+        kindMeters.loop(loop).record(completed, nowNanos);
+        int parent = RequestKind.parent(kind);
+        if (parent != kind) {
+            of(parent).requests(completed.version()).mark(1, nowNanos);
         }
     }
 
     /// Counts the errors in a response that has been encoded.
-    void countErrors(int kind, Answer answer, long nowNanos) {
-        OfKind api = of(RequestKind.api(kind));
-        if (answer.successes() > 0) {
-            api.errors(ErrorCode.NONE).mark(answer.successes(), nowNanos);
+    void countErrors(int kind, OutgoingResponse response, long nowNanos) {
+        KindMeters api = of(RequestKind.api(kind));
+        if (response.successes() > 0) {
+            api.errors(ErrorCode.NONE).mark(response.successes(), nowNanos);
         }
-        int[] failures = answer.failures();
+        int[] failures = response.failures();
         for (int i = 0; i < failures.length; i++) {
             if (failures[i] > 0) {
                 api.errors(ErrorCode.of((short) (i - 1))).mark(failures[i], nowNanos);
@@ -102,12 +102,12 @@ public final class RequestMeters {
     }
 
     /// A read-only view of the metrics of one request kind.
-    public final class Seen {
+    public final class KindView {
         private final int kind;
         private final List<Integer> parts;
         private final String name;
 
-        private Seen(int kind) {
+        private KindView(int kind) {
             this.kind = kind;
             this.parts = RequestKind.parts(kind);
             this.name = RequestKind.name(kind);
@@ -120,19 +120,19 @@ public final class RequestMeters {
 
         /// @param unit as in [Histogram]
         public Histogram histogram(Value value, double unit) {
-            return isAnyThere()
+            return hasRequests()
                     ? new Histogram(
                             clock,
                             unit,
                             total -> {
                                 for (int part : parts) {
-                                    ifThere(part, each -> each.addTo(value, total));
+                                    ifPresent(part, each -> each.addTo(value, total));
                                 }
                             })
-                    : nothing;
+                    : emptyHistogram;
         }
 
-        private boolean isAnyThere() {
+        private boolean hasRequests() {
             for (int part : parts) {
                 if (kinds.get(part) != null) {
                     return true;
@@ -143,21 +143,22 @@ public final class RequestMeters {
 
         /// Visits the request meter of each version.
         public void requests(BiConsumer<Integer, Meter> visitor) {
-            ifThere(kind, there -> visit(there.requests, visitor));
+            ifPresent(kind, present -> visit(present.requests, visitor));
         }
 
         /// Visits the meter of each error code that responses have contained.
         public void errors(BiConsumer<ErrorCode, Meter> visitor) {
-            ifThere(
+            ifPresent(
                     kind,
-                    there -> visit(there.errors, (i, meter) -> visitor.accept(ERRORS[i], meter)));
+                    present ->
+                            visit(present.errors, (i, meter) -> visitor.accept(ERRORS[i], meter)));
         }
     }
 
     /// Returns all kinds that the given listener types serve, including those that have had no
     /// request.
-    public List<Seen> all(Set<Api.Listener> listeners) {
-        return RequestKind.all(listeners).stream().map(Seen::new).toList();
+    public List<KindView> all(Set<Api.Listener> listeners) {
+        return RequestKind.all(listeners).stream().map(KindView::new).toList();
     }
 
     private static void visit(
@@ -170,39 +171,39 @@ public final class RequestMeters {
         }
     }
 
-    private void ifThere(int kind, Consumer<OfKind> reader) {
-        OfKind there = kinds.get(kind);
-        if (there != null) {
-            reader.accept(there);
+    private void ifPresent(int kind, Consumer<KindMeters> reader) {
+        KindMeters present = kinds.get(kind);
+        if (present != null) {
+            reader.accept(present);
         }
     }
 
-    private OfKind of(int kind) {
-        OfKind known = kinds.get(kind);
-        return known != null ? known : begin(kind);
+    private KindMeters of(int kind) {
+        KindMeters existing = kinds.get(kind);
+        return existing != null ? existing : create(kind);
     }
 
-    private synchronized OfKind begin(int kind) {
-        OfKind known = kinds.get(kind);
-        if (known == null) {
-            known = new OfKind(clock, loops);
-            kinds.set(kind, known);
+    private synchronized KindMeters create(int kind) {
+        KindMeters existing = kinds.get(kind);
+        if (existing == null) {
+            existing = new KindMeters(clock, loops);
+            kinds.set(kind, existing);
         }
-        return known;
+        return existing;
     }
 
-    private static final class OfKind {
+    private static final class KindMeters {
         private final Clock clock;
         private final AtomicReferenceArray<@Nullable Meter> requests =
-                new AtomicReferenceArray<>(VERSIONS_MAX);
+                new AtomicReferenceArray<>(MAX_VERSIONS);
         private final AtomicReferenceArray<@Nullable Meter> errors =
                 new AtomicReferenceArray<>(ERRORS.length);
-        private final List<OfLoop> loops = new ArrayList<>();
+        private final List<LoopHistograms> loops = new ArrayList<>();
 
-        OfKind(Clock clock, int loops) {
+        KindMeters(Clock clock, int loops) {
             this.clock = clock;
             for (int i = 0; i < loops; i++) {
-                this.loops.add(new OfLoop(clock.nanoTime()));
+                this.loops.add(new LoopHistograms(clock.nanoTime()));
             }
         }
 
@@ -215,9 +216,9 @@ public final class RequestMeters {
         }
 
         private Meter meter(AtomicReferenceArray<@Nullable Meter> meters, int index) {
-            Meter known = meters.get(index);
-            if (known != null) {
-                return known;
+            Meter existing = meters.get(index);
+            if (existing != null) {
+                return existing;
             }
             synchronized (this) {
                 Meter other = meters.get(index);
@@ -227,46 +228,46 @@ public final class RequestMeters {
             }
         }
 
-        OfLoop loop(int number) {
+        LoopHistograms loop(int number) {
             return loops.get(number);
         }
 
-        void addTo(Value value, Spread total) {
+        void addTo(Value value, HistogramBuckets total) {
             long nowNanos = clock.nanoTime();
             loops.forEach(loop -> loop.addTo(value, total, nowNanos));
         }
     }
 
     /// The values recorded by one event loop. Its monitor is only contended while metrics are read.
-    private static final class OfLoop {
-        private final Spread[] values = new Spread[Value.COUNT];
+    private static final class LoopHistograms {
+        private final HistogramBuckets[] values = new HistogramBuckets[Value.COUNT];
 
-        OfLoop(long nowNanos) {
+        LoopHistograms(long nowNanos) {
             for (int i = 0; i < values.length; i++) {
-                values[i] = new Spread(nowNanos);
+                values[i] = new HistogramBuckets(nowNanos);
             }
         }
 
-        synchronized void record(PendingReply done, long nowNanos) {
-            note(Value.REQUEST_BYTES, done.frameBytes(), nowNanos);
-            note(Value.THROTTLE_TIME, done.throttledMs() * 1_000L, nowNanos);
-            noteTime(Value.REQUEST_QUEUE_TIME, done.queuedNanos(), nowNanos);
-            noteTime(Value.LOCAL_TIME, done.localNanos(), nowNanos);
-            noteTime(Value.REMOTE_TIME, done.remoteNanos(), nowNanos);
-            noteTime(Value.RESPONSE_QUEUE_TIME, done.heldBackNanos(), nowNanos);
-            noteTime(Value.RESPONSE_SEND_TIME, nowNanos - done.writtenNanos(), nowNanos);
-            noteTime(Value.TOTAL_TIME, nowNanos - done.receivedNanos(), nowNanos);
+        synchronized void record(PendingResponse completed, long nowNanos) {
+            recordValue(Value.REQUEST_BYTES, completed.frameBytes(), nowNanos);
+            recordValue(Value.THROTTLE_TIME, completed.throttledMs() * 1_000L, nowNanos);
+            recordTime(Value.REQUEST_QUEUE_TIME, completed.queuedNanos(), nowNanos);
+            recordTime(Value.LOCAL_TIME, completed.localNanos(), nowNanos);
+            recordTime(Value.REMOTE_TIME, completed.remoteNanos(), nowNanos);
+            recordTime(Value.RESPONSE_QUEUE_TIME, completed.responseQueueNanos(), nowNanos);
+            recordTime(Value.RESPONSE_SEND_TIME, nowNanos - completed.writtenNanos(), nowNanos);
+            recordTime(Value.TOTAL_TIME, nowNanos - completed.receivedNanos(), nowNanos);
         }
 
-        private void noteTime(Value value, long nanos, long nowNanos) {
-            note(value, nanos / 1_000, nowNanos);
+        private void recordTime(Value value, long nanos, long nowNanos) {
+            recordValue(value, nanos / 1_000, nowNanos);
         }
 
-        private void note(Value value, long amount, long nowNanos) {
+        private void recordValue(Value value, long amount, long nowNanos) {
             values[value.ordinal()].record(amount, nowNanos);
         }
 
-        synchronized void addTo(Value value, Spread total, long nowNanos) {
+        synchronized void addTo(Value value, HistogramBuckets total, long nowNanos) {
             values[value.ordinal()].addTo(total, nowNanos);
         }
     }

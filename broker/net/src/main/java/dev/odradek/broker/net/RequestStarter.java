@@ -11,19 +11,19 @@ import org.jspecify.annotations.Nullable;
 @OwnedBy("the connection's event loop")
 final class RequestStarter {
     private final BooleanSupplier mayStart;
-    private final Consumer<PendingReply> start;
-    private final ArrayDeque<PendingReply> waiting = new ArrayDeque<>(1);
-    private @Nullable PendingReply current;
+    private final Consumer<PendingResponse> start;
+    private final ArrayDeque<PendingResponse> waiting = new ArrayDeque<>(1);
+    private @Nullable PendingResponse current;
     private boolean isStarting;
 
     /// @param mayStart whether a queued request may start now; when that changes, the caller must
     ///   call [#startWaiting]
-    RequestStarter(BooleanSupplier mayStart, Consumer<PendingReply> start) {
+    RequestStarter(BooleanSupplier mayStart, Consumer<PendingResponse> start) {
         this.mayStart = mayStart;
         this.start = start;
     }
 
-    void add(PendingReply request) {
+    void add(PendingResponse request) {
         if (isIdle()) {
             start(request);
         } else {
@@ -44,7 +44,7 @@ final class RequestStarter {
     /// Records that the request has released its frame. Call [#startWaiting] next.
     ///
     /// @return whether the other requests were waiting for it
-    boolean released(PendingReply request) {
+    boolean released(PendingResponse request) {
         boolean wasCurrent = request.equals(current);
         if (wasCurrent) {
             current = null;
@@ -54,20 +54,20 @@ final class RequestStarter {
 
     void startWaiting() {
         while (!isStarting && current == null && !waiting.isEmpty() && mayStart.getAsBoolean()) {
-            PendingReply next = waiting.remove();
-            next.startsLate();
+            PendingResponse next = waiting.remove();
+            next.markLateStart();
             start(next);
         }
     }
 
     /// Completes the requests that have not started, without a response.
     void dropWaiting() {
-        for (PendingReply next = waiting.poll(); next != null; next = waiting.poll()) {
-            next.nothing();
+        for (PendingResponse next = waiting.poll(); next != null; next = waiting.poll()) {
+            next.completeWithoutResponse();
         }
     }
 
-    private void start(PendingReply request) {
+    private void start(PendingResponse request) {
         current = request;
         isStarting = true;
         try {

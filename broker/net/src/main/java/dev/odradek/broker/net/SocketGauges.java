@@ -2,7 +2,7 @@ package dev.odradek.broker.net;
 
 import dev.odradek.base.measure.Metric;
 import dev.odradek.base.measure.Metrics;
-import dev.odradek.base.measure.Tally;
+import dev.odradek.base.measure.WindowedCounters;
 import dev.odradek.broker.net.loop.LoopWork;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -30,12 +30,15 @@ final class SocketGauges {
                 "broker-connection-accept-rate",
                 () ->
                         meters.listeners().values().stream()
-                                .mapToDouble(listener -> acceptRate(meters, listener.arrivals()))
+                                .mapToDouble(
+                                        listener -> acceptRate(meters, listener.acceptorCounters()))
                                 .sum());
         metrics.add(TYPE, new Metric.Group(node));
         meters.listeners()
                 .forEach((name, listener) -> {
-                    metrics.add(TYPE + ",listener=" + name, arrivals(meters, listener.arrivals()));
+                    metrics.add(
+                            TYPE + ",listener=" + name,
+                            acceptor(meters, listener.acceptorCounters()));
                     for (int loop = 0; loop < meters.loops(); loop++) {
                         if (loop >= networkThreads && !listener.loops().contains(loop)) {
                             continue;
@@ -75,13 +78,13 @@ final class SocketGauges {
                 "successful-authentication",
                 meters,
                 http.traffic(),
-                ConnectionTraffic.LOGINS);
+                ConnectionTraffic.AUTHENTICATIONS);
         meter(
                 values,
                 "failed-authentication",
                 meters,
                 http.traffic(),
-                ConnectionTraffic.FAILED_LOGINS);
+                ConnectionTraffic.FAILED_AUTHENTICATIONS);
         metrics.add(TYPE + ",listener=http,networkProcessor=0", new Metric.Group(values));
     }
 
@@ -89,24 +92,32 @@ final class SocketGauges {
         return new Metric.Group(Map.of("connections", () -> (double) connections));
     }
 
-    private static double acceptRate(NetworkMeters meters, Tally<Arrivals> arrivals) {
-        return arrivals.rate(Arrivals.ACCEPTED, meters.nanoTime());
+    private static double acceptRate(
+            NetworkMeters meters, WindowedCounters<AcceptorCounter> acceptor) {
+        return acceptor.rate(AcceptorCounter.ACCEPTED, meters.nanoTime());
     }
 
-    private static Metric arrivals(NetworkMeters meters, Tally<Arrivals> arrivals) {
+    private static Metric acceptor(
+            NetworkMeters meters, WindowedCounters<AcceptorCounter> acceptor) {
         var values = new LinkedHashMap<String, Supplier<?>>();
-        values.put("connection-accept-rate", () -> acceptRate(meters, arrivals));
+        values.put("connection-accept-rate", () -> acceptRate(meters, acceptor));
         values.put(
                 "connection-accept-throttle-time",
-                () -> average(arrivals, Arrivals.WAIT_MS, Arrivals.WAITS));
+                () -> average(acceptor, AcceptorCounter.THROTTLE_MS, AcceptorCounter.THROTTLES));
         values.put(
                 "ip-connection-accept-throttle-time",
-                () -> average(arrivals, Arrivals.WAIT_OF_IP_MS, Arrivals.WAITS_OF_IP));
+                () ->
+                        average(
+                                acceptor,
+                                AcceptorCounter.IP_THROTTLE_MS,
+                                AcceptorCounter.IP_THROTTLES));
         return new Metric.Group(values);
     }
 
     private static Metric connections(
-            NetworkMeters meters, Tally<ConnectionTraffic> traffic, Tally<LoopWork> work) {
+            NetworkMeters meters,
+            WindowedCounters<ConnectionTraffic> traffic,
+            WindowedCounters<LoopWork> work) {
         var values = new LinkedHashMap<String, Supplier<?>>();
         values.put(
                 "connection-count",
@@ -117,49 +128,63 @@ final class SocketGauges {
         meter(values, "connection-close", meters, traffic, ConnectionTraffic.CLOSED);
         meter(values, "response", meters, traffic, ConnectionTraffic.REQUESTS);
         meter(values, "incoming-byte", meters, traffic, ConnectionTraffic.REQUEST_BYTES);
-        meter(values, "request", meters, traffic, ConnectionTraffic.ANSWERS);
-        meter(values, "outgoing-byte", meters, traffic, ConnectionTraffic.ANSWER_BYTES);
+        meter(values, "request", meters, traffic, ConnectionTraffic.RESPONSES);
+        meter(values, "outgoing-byte", meters, traffic, ConnectionTraffic.RESPONSE_BYTES);
         values.put(
                 "request-size-avg",
-                () -> average(traffic, ConnectionTraffic.ANSWER_BYTES, ConnectionTraffic.ANSWERS));
-        values.put("request-size-max", () -> highest(traffic, ConnectionTraffic.ANSWER_BYTES));
+                () ->
+                        average(
+                                traffic,
+                                ConnectionTraffic.RESPONSE_BYTES,
+                                ConnectionTraffic.RESPONSES));
+        values.put("request-size-max", () -> highest(traffic, ConnectionTraffic.RESPONSE_BYTES));
         values.put(
                 "network-io-total",
                 () ->
                         (double) traffic.total(ConnectionTraffic.REQUESTS)
-                                + traffic.total(ConnectionTraffic.ANSWERS));
+                                + traffic.total(ConnectionTraffic.RESPONSES));
         values.put(
                 "network-io-rate",
                 () ->
                         traffic.rate(ConnectionTraffic.REQUESTS, meters.nanoTime())
-                                + traffic.rate(ConnectionTraffic.ANSWERS, meters.nanoTime()));
-        meter(values, "successful-authentication", meters, traffic, ConnectionTraffic.LOGINS);
+                                + traffic.rate(ConnectionTraffic.RESPONSES, meters.nanoTime()));
+        meter(
+                values,
+                "successful-authentication",
+                meters,
+                traffic,
+                ConnectionTraffic.AUTHENTICATIONS);
         values.put(
                 "successful-authentication-no-reauth-total",
-                () -> (double) traffic.total(ConnectionTraffic.LAST_LOGINS));
-        meter(values, "failed-authentication", meters, traffic, ConnectionTraffic.FAILED_LOGINS);
+                () -> (double) traffic.total(ConnectionTraffic.AUTHENTICATIONS_NO_REAUTH));
+        meter(
+                values,
+                "failed-authentication",
+                meters,
+                traffic,
+                ConnectionTraffic.FAILED_AUTHENTICATIONS);
         meter(
                 values,
                 "successful-reauthentication",
                 meters,
                 traffic,
-                ConnectionTraffic.REPEATED_LOGINS);
+                ConnectionTraffic.REAUTHENTICATIONS);
         meter(
                 values,
                 "failed-reauthentication",
                 meters,
                 traffic,
-                ConnectionTraffic.FAILED_REPEATED_LOGINS);
+                ConnectionTraffic.FAILED_REAUTHENTICATIONS);
         values.put(
                 "reauthentication-latency-avg",
                 () ->
                         average(
                                 traffic,
-                                ConnectionTraffic.REPEATED_LOGIN_MS,
-                                ConnectionTraffic.REPEATED_LOGINS));
+                                ConnectionTraffic.REAUTHENTICATION_MS,
+                                ConnectionTraffic.REAUTHENTICATIONS));
         values.put(
                 "reauthentication-latency-max",
-                () -> highest(traffic, ConnectionTraffic.REPEATED_LOGIN_MS));
+                () -> highest(traffic, ConnectionTraffic.REAUTHENTICATION_MS));
         values.put(
                 "expired-connections-killed-count",
                 () -> (double) traffic.total(ConnectionTraffic.EXPIRED));
@@ -169,8 +194,10 @@ final class SocketGauges {
 
     /// Adds the utilization of the event loop, across all listeners.
     private static void addLoop(
-            Map<String, Supplier<?>> values, NetworkMeters meters, Tally<LoopWork> work) {
-        meter(values, "select", meters, work, LoopWork.TURNS);
+            Map<String, Supplier<?>> values,
+            NetworkMeters meters,
+            WindowedCounters<LoopWork> work) {
+        meter(values, "select", meters, work, LoopWork.READ_CYCLES);
         time(values, "io", meters, work, LoopWork.BUSY_NANOS);
         time(values, "io-wait", meters, work, LoopWork.IDLE_NANOS);
     }
@@ -179,29 +206,29 @@ final class SocketGauges {
             Map<String, Supplier<?>> values,
             String name,
             NetworkMeters meters,
-            Tally<LoopWork> work,
+            WindowedCounters<LoopWork> work,
             LoopWork nanos) {
         values.put(name + "-ratio", () -> work.rate(nanos, meters.nanoTime()) / 1e9);
         values.put(name + "-time-ns-total", () -> (double) work.total(nanos));
-        values.put(name + "-time-ns-avg", () -> average(work, nanos, LoopWork.TURNS));
+        values.put(name + "-time-ns-avg", () -> average(work, nanos, LoopWork.READ_CYCLES));
     }
 
     private static <C extends Enum<C>> void meter(
             Map<String, Supplier<?>> values,
             String name,
             NetworkMeters meters,
-            Tally<C> tally,
+            WindowedCounters<C> tally,
             C counter) {
         values.put(name + "-rate", () -> tally.rate(counter, meters.nanoTime()));
         values.put(name + "-total", () -> (double) tally.total(counter));
     }
 
     /// Returns the average over the last 30 seconds, or NaN if there were no samples, as in Kafka.
-    private static <C extends Enum<C>> double average(Tally<C> tally, C sum, C count) {
+    private static <C extends Enum<C>> double average(WindowedCounters<C> tally, C sum, C count) {
         return (double) tally.recent(sum) / tally.recent(count);
     }
 
-    private static <C extends Enum<C>> double highest(Tally<C> tally, C counter) {
+    private static <C extends Enum<C>> double highest(WindowedCounters<C> tally, C counter) {
         long highest = tally.highest(counter);
         return highest == 0 ? Double.NaN : highest;
     }

@@ -7,7 +7,7 @@ import dev.odradek.base.disk.FileLease;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.disk.RealDisk;
 import dev.odradek.broker.dispatch.CloseReason;
-import dev.odradek.broker.net.response.FileStretch;
+import dev.odradek.broker.net.response.FileRangeSender;
 import dev.odradek.broker.net.response.ResponseBudget;
 import dev.odradek.log.FileRecords;
 import dev.odradek.wire.codec.BufferedRecords;
@@ -68,8 +68,8 @@ class FileAnswersTest {
         stretches =
                 List.of(
                         new int[] {0, 100},
-                        new int[] {5_000, FileStretch.SENDFILE_BYTES_MIN},
-                        new int[] {77, FileStretch.SENDFILE_BYTES_MIN - 1},
+                        new int[] {5_000, FileRangeSender.MIN_SENDFILE_BYTES},
+                        new int[] {77, FileRangeSender.MIN_SENDFILE_BYTES - 1},
                         new int[] {1_000_000, 3_000_000},
                         new int[] {FILE_BYTES - 1, 1},
                         new int[] {0, FILE_BYTES});
@@ -113,7 +113,7 @@ class FileAnswersTest {
     void slowConsumersOfShortSlicesHoldLittleWhenTheBudgetIsUsedUp() throws IOException {
         stretches = IntStream.range(0, 500).mapToObj(i -> new int[] {i, 3000}).toList();
         ResponseBudget budget = node.server.responseBudget();
-        assertThat(budget.tryTake(budget.limitBytes(), true)).isTrue();
+        assertThat(budget.tryAcquire(budget.limitBytes(), true)).isTrue();
         List<RawClient> clients = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             clients.add(node.slowClient());

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.dispatch.CloseReason;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.MetadataRequest;
 import dev.odradek.wire.message.MetadataRequest.MetadataRequestTopic;
@@ -141,7 +141,7 @@ class LargeResponsesTest {
     }
 
     private void handle(
-            RequestContext context, MetadataRequest request, Reply<MetadataResponse> reply) {
+            RequestContext context, MetadataRequest request, Responder<MetadataResponse> reply) {
         var wanted = requireNonNull(request.topics()).getFirst();
         int entries = Integer.parseInt(String.valueOf(wanted.name()));
         reply.build(entries, () -> reply.send(build(context.correlationId(), entries)));

@@ -69,8 +69,8 @@ class ListenersTest {
     void clientsAreTurnedAwayFromANodeThatTakesLong() throws Exception {
         try (var server = open(listener("127.0.0.1", 0));
                 var waiting = new RawClient(server.port("A"))) {
-            server.turnAway(ListenerRole.CONTROLLER);
-            server.turnAway(ListenerRole.BROKER);
+            server.rejectConnections(ListenerRole.CONTROLLER);
+            server.rejectConnections(ListenerRole.BROKER);
 
             assertThat(waiting.isClosedByNode()).isTrue();
             try (var late = new RawClient(server.port("A"))) {
@@ -78,7 +78,7 @@ class ListenersTest {
             }
 
             server.serve(ListenerRole.BROKER);
-            server.turnAway(ListenerRole.BROKER);
+            server.rejectConnections(ListenerRole.BROKER);
             try (var client = new RawClient(server.port("A"))) {
                 client.send(Apis.METADATA, 9, 1, new MetadataRequest());
                 assertThat(client.receive(Apis.METADATA, 9, 1).clusterId()).isEqualTo("A");

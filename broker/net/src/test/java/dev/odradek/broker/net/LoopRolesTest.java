@@ -7,9 +7,9 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.net.listener.ConnectionLimits;
 import dev.odradek.broker.net.loop.LoopCounts;
+import dev.odradek.broker.peer.ChannelNames;
 import dev.odradek.broker.peer.PeerChannel;
 import dev.odradek.broker.peer.PeerChannels;
-import dev.odradek.broker.peer.Purposes;
 import dev.odradek.broker.peer.VersionCap;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.MetadataRequest;
@@ -71,13 +71,13 @@ class LoopRolesTest {
             var address = new PeerAddress("127.0.0.1", node.server.port("PEERS"));
             assertThat(
                             List.of(
-                                    Purposes.RAFT,
-                                    Purposes.HEARTBEAT,
-                                    Purposes.ALTER_PARTITION,
-                                    Purposes.FORWARDING))
+                                    ChannelNames.RAFT,
+                                    ChannelNames.HEARTBEAT,
+                                    ChannelNames.ALTER_PARTITION,
+                                    ChannelNames.FORWARDING))
                     .extracting(purpose -> channels.channel(purpose, address).loop().name())
                     .containsOnly("network-control-0");
-            assertThat(channels.channel(Purposes.TRANSACTIONS, address).loop().name())
+            assertThat(channels.channel(ChannelNames.TRANSACTIONS, address).loop().name())
                     .startsWith("network-replication-");
 
             List<PeerChannel> fetchers =

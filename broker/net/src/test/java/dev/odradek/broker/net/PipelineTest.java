@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.odradek.base.check.BrokenInvariantException;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.dispatch.CloseReason;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.net.frame.DirectMemory;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /// The order of requests and answers of a connection, and what holds them back.
 class PipelineTest {
-    private final List<Reply<MetadataResponse>> waiting = new CopyOnWriteArrayList<>();
+    private final List<Responder<MetadataResponse>> waiting = new CopyOnWriteArrayList<>();
     private final AtomicReference<@Nullable Throwable> thrown = new AtomicReference<>();
     private final List<Held> produced = new CopyOnWriteArrayList<>();
     private final TestNode node =
@@ -93,14 +93,14 @@ class PipelineTest {
 
         @Override
         public void handle(
-                RequestContext context, ProduceRequest request, Reply<ProduceResponse> reply) {
+                RequestContext context, ProduceRequest request, Responder<ProduceResponse> reply) {
             produce(context, request, reply);
         }
     }
 
-    private record Held(ByteBuf records, Reply<ProduceResponse> reply, TaskQueue loop) {
+    private record Held(ByteBuf records, Responder<ProduceResponse> reply, TaskQueue loop) {
         void finishReading() {
-            loop.execute(reply.frameReading()::finished);
+            loop.execute(reply.frameProgress()::finished);
         }
     }
 
@@ -135,7 +135,7 @@ class PipelineTest {
         TestNode.await("all have started", () -> waiting.size() == 3);
 
         waiting.get(2).send(new MetadataResponse());
-        waiting.get(0).none();
+        waiting.get(0).sendNothing();
         waiting.get(1).send(new MetadataResponse());
 
         client.receive(Apis.METADATA, 9, 1);
@@ -164,7 +164,7 @@ class PipelineTest {
         TestNode.await("it has started", () -> waiting.size() == 1);
         waiting.getFirst().send(new MetadataResponse());
 
-        assertThatThrownBy(() -> waiting.getFirst().none())
+        assertThatThrownBy(() -> waiting.getFirst().sendNothing())
                 .isInstanceOf(BrokenInvariantException.class)
                 .hasMessageContaining("METADATA");
     }
@@ -203,14 +203,14 @@ class PipelineTest {
     @Test
     void noMoreThanTheBoundOfRequestsWait() throws IOException {
         RawClient client = node.client();
-        int sent = 3 * RequestFlow.OUTSTANDING_MAX;
+        int sent = 3 * RequestFlow.MAX_OUTSTANDING;
         for (int id = 0; id < sent; id++) {
             client.send(Apis.METADATA, 9, id, new MetadataRequest());
         }
-        TestNode.await("as many as may", () -> waiting.size() == RequestFlow.OUTSTANDING_MAX);
+        TestNode.await("as many as may", () -> waiting.size() == RequestFlow.MAX_OUTSTANDING);
         node.server.sweep();
         node.server.sweep();
-        assertThat(waiting).hasSize(RequestFlow.OUTSTANDING_MAX);
+        assertThat(waiting).hasSize(RequestFlow.MAX_OUTSTANDING);
 
         for (int id = 0; id < sent; id++) {
             int next = id;
@@ -258,7 +258,7 @@ class PipelineTest {
     /// More requests than may be outstanding, so the connection is not being read when it closes.
     @Test
     void requestsOfAClientThatHasLeftStillStartInOrder() throws IOException {
-        int count = 2 * RequestFlow.OUTSTANDING_MAX;
+        int count = 2 * RequestFlow.MAX_OUTSTANDING;
         var frames = new ByteArrayOutputStream();
         for (int id = 0; id < count; id++) {
             frames.write(RawClient.frame(Apis.PRODUCE, 9, id, produceRequest(0, bytes(10, id))));
@@ -272,7 +272,7 @@ class PipelineTest {
             int started = id + 1;
             TestNode.await("the next has started", () -> produced.size() == started);
             assertThat(ByteBufUtil.getBytes(produced.get(id).records())).isEqualTo(bytes(10, id));
-            produced.get(id).reply().none();
+            produced.get(id).reply().sendNothing();
         }
     }
 
@@ -287,11 +287,11 @@ class PipelineTest {
         client.reset();
         TestNode.await("it is gone", () -> node.server.connectionCount() == 0);
 
-        produced.getFirst().reply().none();
+        produced.getFirst().reply().sendNothing();
 
         TestNode.await("the second has started", () -> produced.size() == 2);
         assertThat(ByteBufUtil.getBytes(produced.getLast().records())).isEqualTo(bytes(10, 2));
-        produced.getLast().reply().none();
+        produced.getLast().reply().sendNothing();
     }
 
     @Test
@@ -371,12 +371,12 @@ class PipelineTest {
     }
 
     private void produce(
-            RequestContext context, ProduceRequest request, Reply<ProduceResponse> reply) {
+            RequestContext context, ProduceRequest request, Responder<ProduceResponse> reply) {
         var records =
                 (BufferedRecords)
                         request.topicData().getFirst().partitionData().getFirst().records();
         if (records == null || records.sizeBytes() == 0) {
-            reply.frameReading().delayed();
+            reply.frameProgress().delayed();
             throw new IllegalStateException("planted");
         }
         produced.add(new Held(records.buffer(), reply, context.loop()));

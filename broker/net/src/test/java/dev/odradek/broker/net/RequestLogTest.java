@@ -3,7 +3,7 @@ package dev.odradek.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.text.LogNames;
-import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.fixture.CaughtLog;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FetchRequest;
@@ -27,7 +27,7 @@ class RequestLogTest {
     private static final int TOPIC = 2;
     private static final int BROKER = 4;
 
-    private final List<Reply<MetadataResponse>> waiting = new CopyOnWriteArrayList<>();
+    private final List<Responder<MetadataResponse>> waiting = new CopyOnWriteArrayList<>();
     private final List<String> values = new CopyOnWriteArrayList<>();
     private final TestNode node =
             new TestNode(
@@ -107,7 +107,7 @@ class RequestLogTest {
     void aSlowRequestIsLoggedWithWhereItsTimeWentAndOthersAreCounted() throws IOException {
         log.close();
         try (var warnings = new CaughtLog(LogNames.REQUESTS, Level.WARNING)) {
-            node.server.slowAfterMs(1000);
+            node.server.slowRequestThresholdMs(1000);
             RawClient client = node.client();
             for (int id = 0; id < 5; id++) {
                 slowMetadata(client, id);
@@ -129,7 +129,7 @@ class RequestLogTest {
     void aFetchMayWaitAsLongAsItSays() throws IOException {
         log.close();
         try (var warnings = new CaughtLog(LogNames.REQUESTS, Level.WARNING)) {
-            node.server.slowAfterMs(1000);
+            node.server.slowRequestThresholdMs(1000);
             RawClient client = node.client();
             client.send(Apis.FETCH, 12, 1, new FetchRequest().maxWaitMs(5_000));
             client.receive(Apis.FETCH, 12, 1);

@@ -3,7 +3,7 @@ package dev.odradek.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class RequestMetersTest {
     private static final Offset<Double> ROUNDING = Offset.offset(0.001);
 
-    private final List<Reply<MetadataResponse>> waiting = new CopyOnWriteArrayList<>();
+    private final List<Responder<MetadataResponse>> waiting = new CopyOnWriteArrayList<>();
     private final TestNode node =
             new TestNode(
                     new ToyHandler<>(
@@ -157,7 +157,7 @@ class RequestMetersTest {
         RawClient client = node.client();
         client.send(Apis.METADATA, 9, 1, new MetadataRequest());
         TestNode.await("it waits", () -> waiting.size() == 1);
-        waiting.getFirst().none();
+        waiting.getFirst().sendNothing();
         awaitCount("TotalTimeMs", "Metadata", 1);
 
         client.sendHex("00000004 0000 00ff");

@@ -1,9 +1,9 @@
 package dev.odradek.broker.net;
 
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.Message;
 import java.util.Set;
@@ -14,7 +14,7 @@ public record ToyHandler<Q extends Message, R extends Message>(
         implements RequestHandler<Q, R> {
     /// What is done with a request.
     public interface Action<Q extends Message, R extends Message> {
-        void run(RequestContext context, Q request, Reply<R> reply);
+        void run(RequestContext context, Q request, Responder<R> reply);
     }
 
     public ToyHandler(Api<Q, R> api, Action<Q, R> action) {
@@ -22,7 +22,7 @@ public record ToyHandler<Q extends Message, R extends Message>(
     }
 
     @Override
-    public void handle(RequestContext context, Q request, Reply<R> reply) {
+    public void handle(RequestContext context, Q request, Responder<R> reply) {
         action.run(context, request, reply);
     }
 }

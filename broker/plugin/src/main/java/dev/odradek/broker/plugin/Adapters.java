@@ -4,10 +4,10 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.file.ValueSource;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
-import dev.odradek.broker.security.acl.PluggedAuthorizer;
-import dev.odradek.broker.security.quota.PluggedQuotas;
-import dev.odradek.broker.security.sasl.PluggedSasl;
-import dev.odradek.broker.security.tls.PluggedEngines;
+import dev.odradek.broker.security.acl.AuthorizerPlugin;
+import dev.odradek.broker.security.quota.QuotaCallbackPlugin;
+import dev.odradek.broker.security.sasl.CustomSasl;
+import dev.odradek.broker.security.tls.TlsEnginePlugin;
 import dev.odradek.broker.security.tls.TlsSettings;
 import dev.odradek.controller.spi.ConfigPolicy;
 import dev.odradek.controller.spi.TopicPolicy;
@@ -19,40 +19,41 @@ import java.util.Map;
 /// interfaces and is loaded by another class loader, which is why this interface is public.
 public interface Adapters extends AutoCloseable {
     /// @param settings the properties file's settings, which are passed to the plug-in
-    TopicPolicy topicPolicy(PluginClass named, Map<String, String> settings);
+    TopicPolicy topicPolicy(PluginClass pluginClass, Map<String, String> settings);
 
     /// @param settings as for [#topicPolicy]
-    ConfigPolicy configPolicy(PluginClass named, Map<String, String> settings);
+    ConfigPolicy configPolicy(PluginClass pluginClass, Map<String, String> settings);
 
     /// @param role the role of the node that the authorizer serves
-    PluggedAuthorizer authorizer(PluginClass named, BrokerConfig config, ListenerRole role);
+    AuthorizerPlugin authorizer(PluginClass pluginClass, BrokerConfig config, ListenerRole role);
 
     /// Creates a principal builder instance for one listener.
-    PrincipalBuilder principalBuilder(PluginClass named, BrokerConfig config, String listener);
+    PrincipalBuilder principalBuilder(
+            PluginClass pluginClass, BrokerConfig config, String listener);
 
-    PluggedSasl sasl(BrokerConfig config);
+    CustomSasl sasl(BrokerConfig config);
 
-    PluggedQuotas quotas(PluginClass named, BrokerConfig config, String clusterId);
+    QuotaCallbackPlugin quotas(PluginClass pluginClass, BrokerConfig config, String clusterId);
 
-    PluggedEngines tlsEngines(BrokerConfig config, TlsSettings settings);
+    TlsEnginePlugin tlsEngines(BrokerConfig config, TlsSettings settings);
 
     /// Creates an assignor listed in `group.consumer.assignors`.
-    Assignor assignor(PluginClass named, Map<String, String> settings);
+    Assignor assignor(PluginClass pluginClass, Map<String, String> settings);
 
     /// Returns the metrics reporters, which are not started yet.
-    PluggedReporters reporters(ReportedNode node);
+    ReporterPlugins reporters(ReportedNode node);
 
     /// Checks that a reporter class can be loaded.
     ///
     /// @throws dev.odradek.broker.config.setting.InvalidSettingException if it cannot be loaded or
     ///   is not a reporter
-    void checkReporter(PluginClass named);
+    void checkReporter(PluginClass pluginClass);
 
     /// Registers the providers of `security.providers` in this JVM, in order of preference.
-    void addSecurityProviders(List<PluginClass> named, BrokerConfig config);
+    void addSecurityProviders(List<PluginClass> pluginClass, BrokerConfig config);
 
     /// @param parameters passed to the config provider
-    ValueSource valueSource(PluginClass named, Map<String, String> parameters);
+    ValueSource valueSource(PluginClass pluginClass, Map<String, String> parameters);
 
     /// Passes a dynamic config update to the reconfigurable plug-ins, except reporters.
     void settings(BrokerConfig changed);

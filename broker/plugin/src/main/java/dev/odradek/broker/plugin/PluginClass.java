@@ -48,7 +48,7 @@ public record PluginClass(String setting, String name) {
     }
 
     /// Returns the exception for a problem with this class that prevents startup.
-    public InvalidSettingException refusal(String problem) {
+    public InvalidSettingException invalid(String problem) {
         return InvalidSettingException.of(setting, name, problem);
     }
 

@@ -31,13 +31,14 @@ final class PluginLoader extends URLClassLoader {
     private static final String KAFKA_PACKAGE = "dev.odradek.broker.plugin.kafka.";
     private static final String LOG4J_PACKAGE = "dev.odradek.broker.plugin.log4j.";
 
-    private static final String FETCH_JARS =
-            ", which have not been downloaded yet: run bin/kafka-topics.sh --version once, then" + " restart";
+    private static final String MISSING_JARS_HINT =
+            ", which have not been downloaded yet: run bin/kafka-topics.sh --version once, then"
+                    + " restart";
 
     /// The packages that plug-ins share with the node: the interfaces between them and the
     /// persistent maps that those use, logging, and compression, whose native libraries a process
     /// can load only once.
-    private static final List<String> SHARED =
+    private static final List<String> SHARED_PACKAGES =
             List.of(
                     "dev.odradek.",
                     "org.pcollections.",
@@ -48,16 +49,16 @@ final class PluginLoader extends URLClassLoader {
 
     /// The packages of the metrics registry that agents for Apache Kafka's broker read. The JVM
     /// loads agents with the node's class loader, so they look for the registry on the class path.
-    private static final List<String> OF_AGENTS =
+    private static final List<String> AGENT_PACKAGES =
             List.of("com.yammer.metrics.", "org.apache.kafka.server.metrics.");
 
     private static final ClassLoader NODE = PluginLoader.class.getClassLoader();
 
     private final boolean hasAgents = hasAgentsForKafka();
 
-    /// @param places jars and class directories
-    PluginLoader(List<URL> places) {
-        super(places.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+    /// @param locations jars and class directories
+    PluginLoader(List<URL> locations) {
+        super(locations.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
     }
 
     /// Whether an in-process agent may be reading Apache Kafka's broker metrics. Operators who run
@@ -71,34 +72,34 @@ final class PluginLoader extends URLClassLoader {
     /// Returns a loader over Kafka's jars, followed by the class path entries that are not the
     /// node's own.
     static PluginLoader ofThisProcess() {
-        Path ours = Path.of(ownPlace());
-        Path oursAll = Files.isDirectory(ours) ? ours : ours.getParent();
-        List<URL> places = new ArrayList<>();
+        Path ownPath = Path.of(ownLocation());
+        Path ownDirectory = Files.isDirectory(ownPath) ? ownPath : ownPath.getParent();
+        List<URL> locations = new ArrayList<>();
         try {
-            places.add(ours.toUri().toURL());
+            locations.add(ownPath.toUri().toURL());
             String kafka = System.getProperty(KAFKA_PROPERTY);
             if (kafka != null && Files.isDirectory(Path.of(kafka))) {
                 for (Path jar : jars(Path.of(kafka))) {
-                    places.add(jar.toUri().toURL());
+                    locations.add(jar.toUri().toURL());
                 }
             }
             for (String entry :
                     System.getProperty("java.class.path", "").split(File.pathSeparator)) {
-                Path place = LocalPath.of(entry, "the class path");
-                if (Files.exists(place) && !place.toRealPath().startsWith(oursAll)) {
-                    places.add(place.toUri().toURL());
+                Path location = LocalPath.of(entry, "the class path");
+                if (Files.exists(location) && !location.toRealPath().startsWith(ownDirectory)) {
+                    locations.add(location.toUri().toURL());
                 }
             }
         } catch (IOException e) {
             throw new InvalidSettingException("Cannot read the class path: " + e);
         }
-        return new PluginLoader(places);
+        return new PluginLoader(locations);
     }
 
     /// Returns the jar or directory that contains this class. The code source is only a fallback
     /// for a class without its own file, as in the test broker, because with an AOT cache it names
     /// the location where the cache was built.
-    private static URI ownPlace() {
+    private static URI ownLocation() {
         String file = PluginLoader.class.getName().replace('.', '/') + ".class";
         URL found = NODE.getResource(file);
         if (found == null) {
@@ -106,16 +107,16 @@ final class PluginLoader extends URLClassLoader {
             return URI.create(source.getLocation().toString());
         }
         String url = found.toString();
-        String place = url.substring(0, url.length() - file.length());
+        String location = url.substring(0, url.length() - file.length());
         return URI.create(
-                place.startsWith("jar:")
-                        ? place.substring("jar:".length(), place.length() - "!/".length())
-                        : place);
+                location.startsWith("jar:")
+                        ? location.substring("jar:".length(), location.length() - "!/".length())
+                        : location);
     }
 
-    private static Iterable<Path> jars(Path folder) throws IOException {
+    private static Iterable<Path> jars(Path directory) throws IOException {
         var jars = new TreeSet<Path>();
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(folder, "*.jar")) {
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, "*.jar")) {
             found.forEach(jars::add);
         }
         return jars;
@@ -125,8 +126,8 @@ final class PluginLoader extends URLClassLoader {
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
         boolean isLinked = name.startsWith(KAFKA_PACKAGE) || name.startsWith(LOG4J_PACKAGE);
         if (!isLinked
-                && (SHARED.stream().anyMatch(name::startsWith)
-                        || (hasAgents && OF_AGENTS.stream().anyMatch(name::startsWith)))) {
+                && (SHARED_PACKAGES.stream().anyMatch(name::startsWith)
+                        || (hasAgents && AGENT_PACKAGES.stream().anyMatch(name::startsWith)))) {
             try {
                 return NODE.loadClass(name);
             } catch (ClassNotFoundException _) {
@@ -142,7 +143,8 @@ final class PluginLoader extends URLClassLoader {
         try {
             loadClass("org.apache.kafka.common.Configurable");
         } catch (ClassNotFoundException _) {
-            throw new InvalidSettingException(first + " needs Apache Kafka's jars" + FETCH_JARS);
+            throw new InvalidSettingException(
+                    first + " needs Apache Kafka's jars" + MISSING_JARS_HINT);
         }
         try {
             return (Adapters)
@@ -157,7 +159,7 @@ final class PluginLoader extends URLClassLoader {
     /// @param changed called whenever the configuration file changes
     ConfiguredLog log(Runnable changed) throws UnusableConfigurationException {
         Thread thread = Thread.currentThread();
-        ClassLoader usual = thread.getContextClassLoader();
+        ClassLoader previous = thread.getContextClassLoader();
         // Log4j finds its own components and custom appenders through the context class loader.
         thread.setContextClassLoader(this);
         try {
@@ -167,11 +169,11 @@ final class PluginLoader extends URLClassLoader {
                             loadClass(LOG4J_PACKAGE + "Log4jOpener").getConstructor().newInstance();
             return opener.open(changed);
         } catch (ClassNotFoundException _) {
-            throw new UnusableConfigurationException("it needs log4j's jars" + FETCH_JARS);
+            throw new UnusableConfigurationException("it needs log4j's jars" + MISSING_JARS_HINT);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("The broker's jar is incomplete", e);
         } finally {
-            thread.setContextClassLoader(usual);
+            thread.setContextClassLoader(previous);
         }
     }
 }

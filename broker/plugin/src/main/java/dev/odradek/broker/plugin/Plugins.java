@@ -16,15 +16,15 @@ import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
 import dev.odradek.broker.logging.ConfiguredLog;
 import dev.odradek.broker.logging.ConfiguredLog.UnusableConfigurationException;
-import dev.odradek.broker.security.acl.PluggedAuthorizer;
+import dev.odradek.broker.security.acl.AuthorizerPlugin;
 import dev.odradek.broker.security.assembly.SecurityPlugins;
-import dev.odradek.broker.security.quota.PluggedQuotas;
-import dev.odradek.broker.security.sasl.PluggedSasl;
+import dev.odradek.broker.security.quota.QuotaCallbackPlugin;
+import dev.odradek.broker.security.sasl.CustomSasl;
 import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
 import dev.odradek.broker.security.sasl.mechanism.ServerMechanism;
-import dev.odradek.broker.security.tls.PluggedEngines;
+import dev.odradek.broker.security.tls.TlsEnginePlugin;
 import dev.odradek.broker.security.tls.TlsSettings;
-import dev.odradek.broker.telemetry.PluggedReceivers;
+import dev.odradek.broker.telemetry.ReceiverPlugins;
 import dev.odradek.controller.spi.ConfigPolicy;
 import dev.odradek.controller.spi.TopicPolicy;
 import dev.odradek.groups.assignor.Assignor;
@@ -39,7 +39,7 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
     private @Nullable PluginLoader loader;
     private @Nullable Adapters adapters;
     private @Nullable ReportedNode reported;
-    private volatile @Nullable PluggedReporters reporters;
+    private volatile @Nullable ReporterPlugins reporters;
 
     /// Loads the logging configuration named by the system properties.
     ///
@@ -54,49 +54,51 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
 
     /// Creates the plug-in of `create.topic.policy.class.name`.
     public TopicPolicy topicPolicy(BrokerConfig config) {
-        PluginClass named = PluginClass.of(config, NodeSettings.CREATE_TOPIC_POLICY_CLASS_NAME);
-        return named == null
+        PluginClass pluginClass =
+                PluginClass.of(config, NodeSettings.CREATE_TOPIC_POLICY_CLASS_NAME);
+        return pluginClass == null
                 ? TopicPolicy.NONE
-                : adapters(named).topicPolicy(named, config.fileValues());
+                : adapters(pluginClass).topicPolicy(pluginClass, config.fileValues());
     }
 
     /// Creates the plug-in of `alter.config.policy.class.name`.
     public ConfigPolicy configPolicy(BrokerConfig config) {
-        PluginClass named = PluginClass.of(config, NodeSettings.ALTER_CONFIG_POLICY_CLASS_NAME);
-        return named == null
+        PluginClass pluginClass =
+                PluginClass.of(config, NodeSettings.ALTER_CONFIG_POLICY_CLASS_NAME);
+        return pluginClass == null
                 ? ConfigPolicy.NONE
-                : adapters(named).configPolicy(named, config.fileValues());
+                : adapters(pluginClass).configPolicy(pluginClass, config.fileValues());
     }
 
     /// Creates the plug-in of `authorizer.class.name`, which must be set.
     ///
     /// @param role the role of the node that the authorizer serves
     @Override
-    public PluggedAuthorizer authorizer(BrokerConfig config, ListenerRole role) {
-        var named =
+    public AuthorizerPlugin authorizer(BrokerConfig config, ListenerRole role) {
+        var pluginClass =
                 new PluginClass(
                         SecuritySettings.AUTHORIZER_CLASS_NAME.name(),
                         config.get(SecuritySettings.AUTHORIZER_CLASS_NAME));
-        return adapters(named).authorizer(named, config, role);
+        return adapters(pluginClass).authorizer(pluginClass, config, role);
     }
 
     /// Creates the plug-in of `principal.builder.class` for one listener.
     @Override
     public PrincipalBuilder principalBuilder(BrokerConfig config, String listener) {
-        var named =
+        var pluginClass =
                 new PluginClass(
                         SecuritySettings.PRINCIPAL_BUILDER_CLASS.name(),
                         config.getForListener(listener, SecuritySettings.PRINCIPAL_BUILDER_CLASS));
-        return adapters(named).principalBuilder(named, config, listener);
+        return adapters(pluginClass).principalBuilder(pluginClass, config, listener);
     }
 
     /// Returns the custom SASL classes, which are loaded on first use.
     @Override
-    public PluggedSasl sasl(BrokerConfig config) {
-        return new PluggedSasl() {
-            private @Nullable PluggedSasl loaded;
+    public CustomSasl sasl(BrokerConfig config) {
+        return new CustomSasl() {
+            private @Nullable CustomSasl loaded;
 
-            private synchronized PluggedSasl loaded(String mechanism) {
+            private synchronized CustomSasl loaded(String mechanism) {
                 if (loaded == null) {
                     loaded = adapters(new PluginClass("SASL", mechanism)).sasl(config);
                 }
@@ -114,46 +116,46 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
             }
 
             @Override
-            public void login(String listener, String mechanism) {
-                loaded(mechanism).login(listener, mechanism);
+            public void saslServer(String listener, String mechanism) {
+                loaded(mechanism).saslServer(listener, mechanism);
             }
         };
     }
 
     /// Creates a plug-in listed in `group.consumer.assignors`.
     public Assignor assignor(BrokerConfig config, String className) {
-        var named = new PluginClass(GroupSettings.GROUP_CONSUMER_ASSIGNORS.name(), className);
-        return adapters(named).assignor(named, config.fileValues());
+        var pluginClass = new PluginClass(GroupSettings.GROUP_CONSUMER_ASSIGNORS.name(), className);
+        return adapters(pluginClass).assignor(pluginClass, config.fileValues());
     }
 
     /// Creates the plug-in of `client.quota.callback.class`, which must be set.
     @Override
-    public PluggedQuotas quotas(BrokerConfig config, String clusterId) {
-        PluginClass named =
+    public QuotaCallbackPlugin quotas(BrokerConfig config, String clusterId) {
+        PluginClass pluginClass =
                 requireNonNull(PluginClass.of(config, QuotaSettings.CLIENT_QUOTA_CALLBACK_CLASS));
-        return adapters(named).quotas(named, config, clusterId);
+        return adapters(pluginClass).quotas(pluginClass, config, clusterId);
     }
 
     /// Creates the plug-in of a listener's `ssl.engine.factory.class`, which must be set.
     @Override
-    public PluggedEngines tlsEngines(BrokerConfig config, TlsSettings settings) {
-        var named =
+    public TlsEnginePlugin tlsEngines(BrokerConfig config, TlsSettings settings) {
+        var pluginClass =
                 new PluginClass(
                         SslSettings.SSL_ENGINE_FACTORY_CLASS.name(),
                         String.valueOf(
                                 config.getForListener(
                                         settings.listener(),
                                         SslSettings.SSL_ENGINE_FACTORY_CLASS)));
-        return adapters(named).tlsEngines(config, settings);
+        return adapters(pluginClass).tlsEngines(config, settings);
     }
 
     /// Registers the classes of `security.providers` in this JVM.
     @Override
     public void addSecurityProviders(BrokerConfig config) {
         Setting<@Nullable String> setting = SecuritySettings.SECURITY_PROVIDERS;
-        List<PluginClass> named = PluginClass.ofList(setting.name(), config.get(setting));
-        if (!named.isEmpty()) {
-            adapters(named.getFirst()).addSecurityProviders(named, config);
+        List<PluginClass> pluginClass = PluginClass.ofList(setting.name(), config.get(setting));
+        if (!pluginClass.isEmpty()) {
+            adapters(pluginClass.getFirst()).addSecurityProviders(pluginClass, config);
         }
     }
 
@@ -179,8 +181,8 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
         return readers;
     }
 
-    private synchronized PluggedReporters reporters(PluginClass first, ReportedNode node) {
-        PluggedReporters known = reporters;
+    private synchronized ReporterPlugins reporters(PluginClass first, ReportedNode node) {
+        ReporterPlugins known = reporters;
         if (known == null) {
             known = adapters(first).reporters(node);
             reporters = known;
@@ -190,23 +192,24 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
 
     /// Returns the plug-ins of `metric.reporters` that receive client metrics, or null if there are
     /// none.
-    public @Nullable PluggedReceivers metricsReceivers() {
-        PluggedReporters known = reporters;
+    public @Nullable ReceiverPlugins metricsReceivers() {
+        ReporterPlugins known = reporters;
         return known == null ? null : known.receivers();
     }
 
     /// Creates a plug-in of `config.providers`. The caller closes it.
     public ValueSource valueSource(
             String setting, String className, Map<String, String> parameters) {
-        var named = new PluginClass(setting, className);
-        return adapters(named).valueSource(named, parameters);
+        var pluginClass = new PluginClass(setting, className);
+        return adapters(pluginClass).valueSource(pluginClass, parameters);
     }
 
     /// Checks that the reporters named in a proposed config update can be loaded.
     ///
     /// @throws dev.odradek.broker.config.setting.InvalidSettingException if one cannot be loaded
-    public void check(BrokerConfig wanted) {
-        PluginClass.reporters(wanted).forEach(named -> adapters(named).checkReporter(named));
+    public void check(BrokerConfig proposed) {
+        PluginClass.reporters(proposed)
+                .forEach(pluginClass -> adapters(pluginClass).checkReporter(pluginClass));
     }
 
     /// Passes a dynamic config update to the reconfigurable plug-ins.
@@ -224,9 +227,9 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
         if (node != null && !readers.isEmpty()) {
             var _ = reporters(readers.getFirst(), node);
         }
-        PluggedReporters known = reporters;
+        ReporterPlugins known = reporters;
         if (known != null) {
-            known.settings(changed);
+            known.reconfigure(changed);
         }
     }
 

@@ -7,8 +7,8 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.file.ServerProperties;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.peer.PeerLogin;
-import dev.odradek.broker.security.sasl.PluggedSasl;
+import dev.odradek.broker.peer.PeerAuthenticator;
+import dev.odradek.broker.security.sasl.CustomSasl;
 import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
 import dev.odradek.controller.spi.ApiError;
@@ -220,20 +220,20 @@ class PluginsTest {
                                 "listener.name.plaintext.word.sasl.jaas.config",
                                 UserMechanism.Module.class.getName() + " required;"));
         plugins.addSecurityProviders(config);
-        PluggedSasl sasl = plugins.sasl(config);
+        CustomSasl sasl = plugins.sasl(config);
         ServerExchange server = sasl.server("PLAINTEXT", "WORD").begin();
         ClientMechanism.Exchange client = sasl.client("PLAINTEXT", "WORD").begin("localhost");
 
-        var sent = (PeerLogin.Step.Send) client.next(new byte[0]);
+        var sent = (PeerAuthenticator.Step.Send) client.next(new byte[0]);
         var accepted = (ServerExchange.Accepted) server.next(sent.token());
         assertThat(accepted.principal()).isEqualTo(new Principal("User", "somebody"));
-        assertThat(client.next(new byte[0])).isInstanceOf(PeerLogin.Step.Done.class);
+        assertThat(client.next(new byte[0])).isInstanceOf(PeerAuthenticator.Step.Done.class);
 
         assertThat(sasl.server("PLAINTEXT", "WORD").begin().next(new byte[0]))
                 .isInstanceOfSatisfying(
-                        ServerExchange.Refused.class,
+                        ServerExchange.Rejected.class,
                         refused -> {
-                            assertThat(refused.told()).isNull();
+                            assertThat(refused.errorMessage()).isNull();
                             assertThat(refused.reason()).contains("not a word");
                         });
     }

@@ -29,7 +29,7 @@ class ServerPropertiesTest {
 
         BrokerConfig config = BrokerConfig.of(read(file, List.of(), Map.of()));
 
-        assertThat(config.startWarnings())
+        assertThat(config.startupWarnings())
                 .allSatisfy(
                         line -> assertThat(line).startsWith("Settings that are not acted upon"));
         assertThat(config.isController()).isEqualTo(!sample.equals("broker"));

@@ -2,7 +2,7 @@ package dev.odradek.broker.fetch;
 
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.disk.ResidentReads;
-import dev.odradek.broker.dispatch.FetchRights;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.fetch.FetchContext.PartitionRead;
 import dev.odradek.broker.fetch.PartitionReads.Step;
 import java.nio.file.Path;
@@ -67,22 +67,22 @@ final class ColdPass {
 
     private void work() {
         boolean hasFailed = true;
-        boolean isHandedOn = false;
+        boolean isHandedOff = false;
         try {
-            isHandedOn = readOn() && start();
+            isHandedOff = continueReading() && start();
             hasFailed = false;
-        } catch (FetchRights.UnknownYetException _) {
+        } catch (FetchAuthorization.AuthorizationPendingException _) {
             // The event loop will reach the same partition and query the authorizer.
             hasFailed = false;
         } finally {
-            if (!isHandedOn) {
+            if (!isHandedOff) {
                 listener.onEnd(this, hasFailed);
             }
         }
     }
 
     /// @return whether the pass needs another turn, in `directory`
-    private boolean readOn() {
+    private boolean continueReading() {
         Path own = logDirectory();
         int waitingReads = 0;
         for (Step step = next(); step != null; step = next()) {

@@ -29,13 +29,14 @@ import org.jspecify.annotations.Nullable;
 sealed interface FetchContext {
     /// Returns the context of a request.
     ///
-    /// @param rights the current [dev.odradek.broker.dispatch.FetchRights#changes]
+    /// @param permissionChanges the current
+    ///   [dev.odradek.broker.dispatch.FetchAuthorization#changeCount]
     static FetchContext open(
             FetchSessions sessions,
             FetchRequest request,
             boolean byTopicId,
             boolean follower,
-            long rights,
+            long permissionChanges,
             long nowMs) {
         int id = request.sessionId();
         int epoch = request.sessionEpoch();
@@ -44,7 +45,7 @@ sealed interface FetchContext {
                 sessions.remove(id);
             }
             List<SessionPartition> partitions =
-                    wanted(request).entrySet().stream()
+                    requested(request).entrySet().stream()
                             .map(entry -> new SessionPartition(entry.getKey(), entry.getValue()))
                             .toList();
             return epoch == FetchSession.FINAL_EPOCH
@@ -53,14 +54,15 @@ sealed interface FetchContext {
         }
         FetchSession session = sessions.get(id);
         if (session == null) {
-            return new Refused(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+            return new Rejected(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
         }
-        ErrorCode refused =
-                session.take(epoch, byTopicId, wanted(request), forgotten(request), nowMs);
-        if (refused != ErrorCode.NONE) {
-            return new Refused(refused);
+        ErrorCode error =
+                session.applyRequest(
+                        epoch, byTopicId, requested(request), forgotten(request), nowMs);
+        if (error != ErrorCode.NONE) {
+            return new Rejected(error);
         }
-        session.fetchedBy(request.replicaState().replicaEpoch(), rights);
+        session.refreshIfFetcherChanged(request.replicaState().replicaEpoch(), permissionChanges);
         if (session.size() == 0) {
             sessions.remove(id);
             return new Sessionless(List.of());
@@ -76,7 +78,7 @@ sealed interface FetchContext {
     int size();
 
     /// Whether a later request of the session has superseded this one.
-    default boolean isOver() {
+    default boolean isSuperseded() {
         return false;
     }
 
@@ -103,7 +105,7 @@ sealed interface FetchContext {
     /// Builds the response.
     ///
     /// @param reads one for each of [#partitions], in that order
-    FetchResponse answer(List<PartitionRead> reads, ReadBound bound);
+    FetchResponse buildResponse(List<PartitionRead> reads, ReadBound bound);
 
     /// The result of reading one partition.
     ///
@@ -137,7 +139,7 @@ sealed interface FetchContext {
     }
 
     /// A request whose session is unknown or does not match it.
-    record Refused(ErrorCode error) implements FetchContext {
+    record Rejected(ErrorCode error) implements FetchContext {
         @Override
         public List<SessionPartition> partitions(ReadBound bound) {
             return List.of();
@@ -149,7 +151,7 @@ sealed interface FetchContext {
         }
 
         @Override
-        public FetchResponse answer(List<PartitionRead> reads, ReadBound bound) {
+        public FetchResponse buildResponse(List<PartitionRead> reads, ReadBound bound) {
             return new FetchResponse().errorCode(error.code());
         }
     }
@@ -177,7 +179,7 @@ sealed interface FetchContext {
     /// A request without a session.
     record Sessionless(List<SessionPartition> all) implements Listed {
         @Override
-        public FetchResponse answer(List<PartitionRead> reads, ReadBound bound) {
+        public FetchResponse buildResponse(List<PartitionRead> reads, ReadBound bound) {
             return new FetchResponse().responses(grouped(reads));
         }
     }
@@ -191,12 +193,12 @@ sealed interface FetchContext {
             long nowMs)
             implements Listed {
         @Override
-        public FetchResponse answer(List<PartitionRead> reads, ReadBound bound) {
+        public FetchResponse buildResponse(List<PartitionRead> reads, ReadBound bound) {
             var response = new FetchResponse().responses(grouped(reads));
             FetchSession session = sessions.create(follower, byTopicId, all.size(), nowMs);
             if (session != null) {
                 session.begin(all);
-                reads.forEach(read -> read.partition().told(read.data()));
+                reads.forEach(read -> read.partition().markSent(read.data()));
                 response.sessionId(session.id());
             }
             return response;
@@ -218,8 +220,8 @@ sealed interface FetchContext {
         }
 
         @Override
-        public boolean isOver() {
-            return session.isPast(epoch);
+        public boolean isSuperseded() {
+            return session.isSuperseded(epoch);
         }
 
         @Override
@@ -235,25 +237,25 @@ sealed interface FetchContext {
 
         @Override
         public void unwatch(PartitionListener fetch) {
-            session.leave(fetch);
+            session.stopWaiting(fetch);
         }
 
         @Override
-        public FetchResponse answer(List<PartitionRead> reads, ReadBound bound) {
-            List<PartitionRead> news = session.tell(epoch, reads, bound);
-            if (news == null) {
+        public FetchResponse buildResponse(List<PartitionRead> reads, ReadBound bound) {
+            List<PartitionRead> changed = session.selectChanges(epoch, reads, bound);
+            if (changed == null) {
                 reads.forEach(PartitionRead::release);
                 return new FetchResponse().errorCode(ErrorCode.INVALID_FETCH_SESSION_EPOCH.code());
             }
-            return new FetchResponse().sessionId(session.id()).responses(grouped(news));
+            return new FetchResponse().sessionId(session.id()).responses(grouped(changed));
         }
     }
 
-    private static Map<FetchKey, FetchPosition> wanted(FetchRequest request) {
-        Map<FetchKey, FetchPosition> wanted = new LinkedHashMap<>();
+    private static Map<FetchKey, FetchPosition> requested(FetchRequest request) {
+        Map<FetchKey, FetchPosition> requested = new LinkedHashMap<>();
         for (FetchRequest.FetchTopic topic : request.topics()) {
             for (FetchRequest.FetchPartition partition : topic.partitions()) {
-                wanted.put(
+                requested.put(
                         new FetchKey(topic.topicId(), topic.topic(), partition.partition()),
                         new FetchPosition(
                                 partition.fetchOffset(),
@@ -263,7 +265,7 @@ sealed interface FetchContext {
                                 partition.logStartOffset()));
             }
         }
-        return wanted;
+        return requested;
     }
 
     private static List<FetchKey> forgotten(FetchRequest request) {

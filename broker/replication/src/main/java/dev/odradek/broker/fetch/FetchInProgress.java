@@ -5,7 +5,7 @@ import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.disk.ResidentReads;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.broker.dispatch.FetchRights;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.fetch.FetchContext.PartitionRead;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionListener;
@@ -50,7 +50,7 @@ final class FetchInProgress implements PartitionListener {
     private final ColdReads coldReads;
     private final FetchMeters meters;
     private final TaskQueue loop;
-    private final Consumer<FetchResponse> answer;
+    private final Consumer<FetchResponse> onResponse;
 
     /// The fetch wakes up when this reaches 0 or less. A long, so that repeated decrements cannot
     /// wrap around.
@@ -59,14 +59,14 @@ final class FetchInProgress implements PartitionListener {
     private List<Partition> watched = List.of();
     // Partitions that were unknown when the fetch arrived. They do not end the wait, or the client
     // would retry in a tight loop. A partition that is deleted later does end it.
-    private Set<SessionPartition> unknownAtFirst = Set.of();
+    private Set<SessionPartition> initiallyUnknown = Set.of();
     private long changesSeen;
     private @Nullable ScheduledTask timer;
-    private int watchedAtFirst;
-    private boolean timeIsUp;
+    private int initialWatchCount;
+    private boolean isExpired;
     // Whether a read is in progress on another thread, in which case no second read may start.
-    private boolean readingElsewhere;
-    private boolean answered;
+    private boolean isReadOffloaded;
+    private boolean completed;
     private @Nullable ColdPass coldPass;
     private @Nullable ScheduledTask diskTimer;
     // Log directories in which a read of this fetch is overdue. Also read by workers.
@@ -79,20 +79,20 @@ final class FetchInProgress implements PartitionListener {
             ColdReads coldReads,
             FetchMeters meters,
             TaskQueue loop,
-            Consumer<FetchResponse> answer) {
+            Consumer<FetchResponse> onResponse) {
         this.context = context;
         this.params = params;
         this.reader = reader;
         this.coldReads = coldReads;
         this.meters = meters;
         this.loop = loop;
-        this.answer = answer;
+        this.onResponse = onResponse;
     }
 
     /// @return whether the fetch has already completed
     boolean start() {
         read();
-        return answered;
+        return completed;
     }
 
     @Override
@@ -112,8 +112,8 @@ final class FetchInProgress implements PartitionListener {
 
     /// Completes the fetch with an empty response, because its result is no longer needed. Called
     /// on the event loop.
-    void giveUp() {
-        if (!answered) {
+    void cancel() {
+        if (!completed) {
             ColdPass pass = coldPass;
             if (pass != null) {
                 takeBack(pass).release();
@@ -140,9 +140,9 @@ final class FetchInProgress implements PartitionListener {
     private void read(PartitionReads reads) {
         boolean isDone;
         try {
-            isDone = ResidentReads.attempt(reads) || !isLeftToWorker(reads);
-        } catch (FetchRights.UnknownYetException _) {
-            ask(reads);
+            isDone = ResidentReads.attempt(reads) || !offloadToWorker(reads);
+        } catch (FetchAuthorization.AuthorizationPendingException _) {
+            authorize(reads);
             return;
         }
         if (isDone) {
@@ -153,14 +153,14 @@ final class FetchInProgress implements PartitionListener {
     /// Hands the pass to a worker.
     ///
     /// @return false if the workers have shut down and everything was read on this thread
-    private boolean isLeftToWorker(PartitionReads reads) {
-        var pass = new ColdPass(reads, coldReads, this::comeBack);
+    private boolean offloadToWorker(PartitionReads reads) {
+        var pass = new ColdPass(reads, coldReads, this::returnToLoop);
         if (!pass.start()) {
             // The node is shutting down.
             reads.run();
             return false;
         }
-        readingElsewhere = true;
+        isReadOffloaded = true;
         coldPass = pass;
         diskTimer = loop.schedule(DISK_WAIT_MS, () -> onDiskTimeout(pass));
         return true;
@@ -187,7 +187,7 @@ final class FetchInProgress implements PartitionListener {
     private PartitionReads takeBack(ColdPass pass) {
         pass.takeBack();
         coldPass = null;
-        readingElsewhere = false;
+        isReadOffloaded = false;
         if (diskTimer != null) {
             diskTimer.cancel();
         }
@@ -195,7 +195,7 @@ final class FetchInProgress implements PartitionListener {
     }
 
     /// Called on a worker.
-    private void comeBack(ColdPass pass, boolean hasFailed) {
+    private void returnToLoop(ColdPass pass, boolean hasFailed) {
         if (!loop.tryExecute(() -> onColdPassEnd(pass, hasFailed))) {
             // The event loop has shut down, which closed the connection.
             pass.releaseUnlessTakenBack();
@@ -209,31 +209,35 @@ final class FetchInProgress implements PartitionListener {
             wake();
         } else if (hasFailed) {
             // The pass failed with an internal error. The client still gets a response.
-            giveUp();
+            cancel();
         } else {
             read(takeBack(pass));
         }
     }
 
     /// Authorizes the remaining partitions asynchronously, then resumes the pass.
-    private void ask(PartitionReads reads) {
-        readingElsewhere = true;
-        params.rights().ask(reads.left(), params.fetcher().isFollower(), () -> comeBack(reads));
+    private void authorize(PartitionReads reads) {
+        isReadOffloaded = true;
+        params.authorization()
+                .authorizeAsync(
+                        reads.remaining(),
+                        params.fetcher().isFollower(),
+                        () -> returnToLoop(reads));
     }
 
-    private void goOn(PartitionReads reads) {
-        if (answered) {
+    private void resume(PartitionReads reads) {
+        if (completed) {
             reads.release();
         } else {
             read(reads);
         }
     }
 
-    private void comeBack(PartitionReads reads) {
+    private void returnToLoop(PartitionReads reads) {
         boolean isAccepted =
                 loop.tryExecute(() -> {
-                    readingElsewhere = false;
-                    goOn(reads);
+                    isReadOffloaded = false;
+                    resume(reads);
                 });
         if (!isAccepted) {
             // The event loop has shut down, which closed the connection.
@@ -242,13 +246,13 @@ final class FetchInProgress implements PartitionListener {
     }
 
     private void onRead(PartitionReads reads) {
-        if (answered) {
+        if (completed) {
             reads.release();
-        } else if (params.waitMsMax() == 0 || timeIsUp || isDue(reads)) {
-            FetchResponse response = context.answer(reads.reads(), params.bound());
+        } else if (params.waitMsMax() == 0 || isExpired || canComplete(reads)) {
+            FetchResponse response = context.buildResponse(reads.reads(), params.bound());
             if (response.errorCode() == 0) {
                 context.countFetch();
-                meters.onAnswer(reads.reads(), params.fetcher());
+                meters.onResponse(reads.reads(), params.fetcher());
             }
             finish(response);
         } else {
@@ -263,13 +267,13 @@ final class FetchInProgress implements PartitionListener {
             watched.forEach(source -> source.watch(this, params.bound()));
         }
         if (timer == null) {
-            unknownAtFirst = unknown(reads);
+            initiallyUnknown = unknown(reads);
             timer = loop.schedule(params.waitMsMax(), this::onTimeout);
-            watchedAtFirst = context.size();
-            meters.waiting().begin(watchedAtFirst);
+            initialWatchCount = context.size();
+            meters.waiting().begin(initialWatchCount);
         }
         reads.forEach(PartitionRead::release);
-        if (context.changes() != changesSeen || changedMeanwhile(reads)) {
+        if (context.changes() != changesSeen || changedSinceRead(reads)) {
             loop.offer(this::wake);
         }
     }
@@ -292,17 +296,17 @@ final class FetchInProgress implements PartitionListener {
 
     /// Detects changes between the read and the start of the watch, for which there was no
     /// notification.
-    private boolean changedMeanwhile(List<PartitionRead> reads) {
+    private boolean changedSinceRead(List<PartitionRead> reads) {
         for (PartitionRead read : reads) {
             Partition source = read.source();
-            if (source != null && changedMeanwhile(read, source)) {
+            if (source != null && changedSinceRead(read, source)) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean changedMeanwhile(PartitionRead read, Partition source) {
+    private boolean changedSinceRead(PartitionRead read, Partition source) {
         LogOffsets now = source.log().offsets();
         boolean hasMore =
                 params.bound() == ReadBound.LOG_END
@@ -318,13 +322,13 @@ final class FetchInProgress implements PartitionListener {
     }
 
     private void onTimeout() {
-        timeIsUp = true;
+        isExpired = true;
         meters.onExpired(params.fetcher());
         wake();
     }
 
     private void wake() {
-        if (!answered && !readingElsewhere) {
+        if (!completed && !isReadOffloaded) {
             unwatch();
             read();
         }
@@ -336,19 +340,19 @@ final class FetchInProgress implements PartitionListener {
         watched = List.of();
     }
 
-    private boolean isDue(PartitionReads reads) {
-        if (context.isOver() || reads.bytes() >= params.bytesMin()) {
+    private boolean canComplete(PartitionReads reads) {
+        if (context.isSuperseded() || reads.bytes() >= params.bytesMin()) {
             return true;
         }
         int unknown = 0;
         for (PartitionRead read : reads.reads()) {
             PartitionData data = read.data();
-            if (waitsThough(read)) {
+            if (canWaitDespiteError(read)) {
                 unknown++;
             } else if (data.errorCode() != 0
                     || data.divergingEpoch().epoch() >= 0
                     || data.preferredReadReplica() >= 0
-                    || isToDeleteRecords(read)) {
+                    || followerMustAdvanceLogStart(read)) {
                 return true;
             }
         }
@@ -357,25 +361,25 @@ final class FetchInProgress implements PartitionListener {
 
     /// Whether the fetch may keep waiting despite the partition's error. Never true for a follower,
     /// which retries the partition itself, and whose replication a producer may be waiting for.
-    private boolean waitsThough(PartitionRead read) {
+    private boolean canWaitDespiteError(PartitionRead read) {
         return read.isUnknown()
                 && !params.fetcher().isFollower()
-                && (timer == null || unknownAtFirst.contains(read.partition()));
+                && (timer == null || initiallyUnknown.contains(read.partition()));
     }
 
     /// Whether the follower's log start offset is behind the leader's. A DeleteRecords request may
     /// be waiting for it to catch up.
-    private boolean isToDeleteRecords(PartitionRead read) {
+    private boolean followerMustAdvanceLogStart(PartitionRead read) {
         long start = read.partition().position().fetcherLogStartOffset();
         return params.fetcher().isFollower() && start >= 0 && read.data().logStartOffset() > start;
     }
 
     private void finish(FetchResponse response) {
-        answered = true;
+        completed = true;
         if (timer != null) {
             timer.cancel();
-            meters.waiting().end(watchedAtFirst);
+            meters.waiting().end(initialWatchCount);
         }
-        answer.accept(response);
+        onResponse.accept(response);
     }
 }

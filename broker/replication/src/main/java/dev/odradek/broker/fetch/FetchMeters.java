@@ -3,9 +3,9 @@ package dev.odradek.broker.fetch;
 import dev.odradek.base.measure.Meter;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.fetch.FetchContext.PartitionRead;
+import dev.odradek.broker.partition.DelayedRequestCounter;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.Traffic;
-import dev.odradek.broker.partition.WaitingRequests;
 import java.util.List;
 
 /// Records fetch metrics, both broker-wide and for the topics that are read.
@@ -16,31 +16,31 @@ public final class FetchMeters {
     private static final long NOT_YET = Long.MIN_VALUE;
 
     private final Clock clock;
-    private final WaitingRequests waiting = new WaitingRequests();
-    private final Meter expiredOfConsumers;
-    private final Meter expiredOfFollowers;
+    private final DelayedRequestCounter waiting = new DelayedRequestCounter();
+    private final Meter consumerExpirations;
+    private final Meter followerExpirations;
     private final Meter evictedSessions;
 
     FetchMeters(Clock clock) {
         this.clock = clock;
-        expiredOfConsumers = new Meter("requests", clock);
-        expiredOfFollowers = new Meter("requests", clock);
+        consumerExpirations = new Meter("requests", clock);
+        followerExpirations = new Meter("requests", clock);
         evictedSessions = new Meter("evictions", clock);
     }
 
     /// The fetches that are waiting for more data.
-    public WaitingRequests waiting() {
+    public DelayedRequestCounter waiting() {
         return waiting;
     }
 
     /// The rate of consumer fetches that expired before reaching their minimum bytes.
-    public Meter expiredOfConsumers() {
-        return expiredOfConsumers;
+    public Meter consumerExpirations() {
+        return consumerExpirations;
     }
 
     /// The rate of follower fetches that expired before reaching their minimum bytes.
-    public Meter expiredOfFollowers() {
-        return expiredOfFollowers;
+    public Meter followerExpirations() {
+        return followerExpirations;
     }
 
     /// The rate of sessions evicted to make room for others.
@@ -49,11 +49,11 @@ public final class FetchMeters {
     }
 
     void onExpired(Fetcher fetcher) {
-        (fetcher.isFollower() ? expiredOfFollowers : expiredOfConsumers).mark(1);
+        (fetcher.isFollower() ? followerExpirations : consumerExpirations).mark(1);
     }
 
     /// Records the bytes sent in a response.
-    void onAnswer(List<PartitionRead> reads, Fetcher fetcher) {
+    void onResponse(List<PartitionRead> reads, Fetcher fetcher) {
         long nowNanos = NOT_YET;
         for (PartitionRead read : reads) {
             Partition source = read.source();

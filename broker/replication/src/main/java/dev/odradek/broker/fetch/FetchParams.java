@@ -1,6 +1,6 @@
 package dev.odradek.broker.fetch;
 
-import dev.odradek.broker.dispatch.FetchRights;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.log.ReadBound;
 
 /// The parameters that apply to all partitions of one fetch.
@@ -10,7 +10,7 @@ import dev.odradek.log.ReadBound;
 /// @param bytesMin the fetch waits while it has fewer bytes than this
 /// @param waitMsMax the maximum wait; 0 for no wait
 /// @param byTopicId whether topics are identified by topic ID
-/// @param rights authorizes the partitions for the fetcher
+/// @param authorization authorizes the partitions for the fetcher
 record FetchParams(
         Fetcher fetcher,
         ReadBound bound,
@@ -18,4 +18,4 @@ record FetchParams(
         int bytesMin,
         long waitMsMax,
         boolean byTopicId,
-        FetchRights rights) {}
+        FetchAuthorization authorization) {}

@@ -3,7 +3,7 @@ package dev.odradek.broker.fetch;
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.dispatch.FetchRights;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.ReplicationThrottle;
 import dev.odradek.log.ReadBound;
@@ -72,21 +72,21 @@ public final class FetchService {
 
     /// Starts serving a fetch.
     ///
-    /// @param rights authorizes the partitions for the fetcher
+    /// @param authorization authorizes the partitions for the fetcher
     /// @param loop the connection's event loop, on which this method is called
-    /// @param answer receives the response on that loop; it has a top-level error if the whole
+    /// @param onResponse receives the response on that loop; it has a top-level error if the whole
     ///   request is rejected
     /// @return a task, to be run on that loop, that ends the wait with an empty response; null if
     ///   the fetch has already completed
     public @Nullable Runnable fetch(
             FetchRequest request,
             short version,
-            FetchRights rights,
+            FetchAuthorization authorization,
             TaskQueue loop,
-            Consumer<FetchResponse> answer) {
+            Consumer<FetchResponse> onResponse) {
         int replicaId = version >= 15 ? request.replicaState().replicaId() : request.replicaId();
         if (replicaId < DEBUGGING_CONSUMER || request.maxBytes() < 0) {
-            answer.accept(new FetchResponse().errorCode(ErrorCode.INVALID_REQUEST.code()));
+            onResponse.accept(new FetchResponse().errorCode(ErrorCode.INVALID_REQUEST.code()));
             return null;
         }
         boolean byTopicId = version >= FIRST_VERSION_BY_ID;
@@ -103,7 +103,7 @@ public final class FetchService {
                         request,
                         byTopicId,
                         fetcher.isFollower(),
-                        rights.changes(),
+                        authorization.changeCount(),
                         clock.monotonicMs());
         var params =
                 new FetchParams(
@@ -115,9 +115,10 @@ public final class FetchService {
                                 Math.min(request.maxBytes(), limits.responseBytesMax())),
                         Math.clamp(request.maxWaitMs(), 0, limits.waitMsMax()),
                         byTopicId,
-                        rights);
-        var fetch = new FetchInProgress(context, params, reader, coldReads, meters, loop, answer);
-        return fetch.start() ? null : fetch::giveUp;
+                        authorization);
+        var fetch =
+                new FetchInProgress(context, params, reader, coldReads, meters, loop, onResponse);
+        return fetch.start() ? null : fetch::cancel;
     }
 
     private static ReadBound bound(FetchRequest request, int replicaId) {

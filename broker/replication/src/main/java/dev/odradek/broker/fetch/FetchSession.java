@@ -47,8 +47,8 @@ final class FetchSession {
     private long countedMs;
     private long lastUsedMs;
     private long brokerEpoch = -1;
-    private long rightsChanges;
-    private boolean ended;
+    private long permissionChanges;
+    private boolean closed;
 
     /// Relays the events of one partition to the waiting fetch, if there is one.
     private final class Watcher implements PartitionListener {
@@ -63,7 +63,7 @@ final class FetchSession {
             changes.incrementAndGet();
             PartitionListener fetch = waiting;
             if (fetch == null) {
-                nobodyWaits(partition);
+                unwatchIfIdle(partition);
             } else {
                 fetch.onProgress(sizeBytes);
             }
@@ -107,8 +107,8 @@ final class FetchSession {
     }
 
     /// Populates a new session with the partitions of its first request.
-    synchronized void begin(List<SessionPartition> wanted) {
-        wanted.forEach(partition -> partitions.put(partition.key(), partition));
+    synchronized void begin(List<SessionPartition> requested) {
+        requested.forEach(partition -> partitions.put(partition.key(), partition));
     }
 
     /// Applies the next incremental request to the session.
@@ -116,10 +116,10 @@ final class FetchSession {
     /// @return NONE on success; INVALID_FETCH_SESSION_EPOCH if `requestEpoch` is not the expected
     ///   epoch, because an earlier response was lost or two fetchers share the session;
     ///   FETCH_SESSION_TOPIC_ID_ERROR if the request switches between topic IDs and names
-    synchronized ErrorCode take(
+    synchronized ErrorCode applyRequest(
             int requestEpoch,
             boolean requestByTopicId,
-            Map<FetchKey, FetchPosition> wanted,
+            Map<FetchKey, FetchPosition> requested,
             List<FetchKey> forgotten,
             long nowMs) {
         if (requestEpoch != epoch) {
@@ -130,7 +130,7 @@ final class FetchSession {
         }
         epoch = nextEpoch(epoch);
         lastUsedMs = nowMs;
-        update(wanted, forgotten);
+        update(requested, forgotten);
         fetches++;
         if (nowMs - countedMs >= COUNT_MS) {
             countedMs = nowMs;
@@ -149,31 +149,33 @@ final class FetchSession {
     /// reports a revoked permission.
     ///
     /// @param epoch the follower's broker epoch; -1 if not provided
-    /// @param rights the current [dev.odradek.broker.dispatch.FetchRights#changes]
-    synchronized void fetchedBy(long epoch, long rights) {
-        if (epoch != brokerEpoch || rights != rightsChanges) {
+    /// @param permissionCount the current
+    ///   [dev.odradek.broker.dispatch.FetchAuthorization#changeCount]
+    synchronized void refreshIfFetcherChanged(long epoch, long permissionCount) {
+        if (epoch != brokerEpoch || permissionCount != permissionChanges) {
             brokerEpoch = epoch;
-            rightsChanges = rights;
-            partitions.values().forEach(SessionPartition::stir);
+            permissionChanges = permissionCount;
+            partitions.values().forEach(SessionPartition::clearQuiet);
         }
     }
 
-    private void update(Map<FetchKey, FetchPosition> wanted, List<FetchKey> forgotten) {
-        wanted.forEach((key, position) -> {
+    private void update(Map<FetchKey, FetchPosition> requested, List<FetchKey> forgotten) {
+        requested.forEach((key, position) -> {
             SessionPartition known = partitions.get(key);
             if (known == null) {
                 var added = new SessionPartition(key, position);
-                var _ = added.fetched(fetches);
+                var _ = added.takeUncountedFetches(fetches);
                 partitions.put(key, added);
             } else {
                 known.position(position);
             }
         });
         for (FetchKey key : forgotten) {
-            SessionPartition gone = partitions.remove(key);
-            if (gone != null) {
-                gone.unwatch();
-                SessionPartition.count(List.of(gone), each -> each.fetched(fetches));
+            SessionPartition removed = partitions.remove(key);
+            if (removed != null) {
+                removed.unwatch();
+                SessionPartition.count(
+                        List.of(removed), each -> each.takeUncountedFetches(fetches));
             }
         }
     }
@@ -181,7 +183,7 @@ final class FetchSession {
     /// Updates the per-topic fetch counts in bulk. Every fetch counts for all topics in the
     /// session, including those of partitions that it does not read.
     private void countFetches() {
-        SessionPartition.count(partitions.values(), each -> each.fetched(fetches));
+        SessionPartition.count(partitions.values(), each -> each.takeUncountedFetches(fetches));
     }
 
     /// Returns the partitions to read now, in serving order, omitting those known to be unchanged.
@@ -196,7 +198,7 @@ final class FetchSession {
     }
 
     /// Whether a request has arrived since the one that set the session epoch to `expectedEpoch`.
-    synchronized boolean isPast(int expectedEpoch) {
+    synchronized boolean isSuperseded(int expectedEpoch) {
         return expectedEpoch != epoch;
     }
 
@@ -205,44 +207,45 @@ final class FetchSession {
         return changes.get();
     }
 
-    /// Registers a fetch that waits for more data, until [#leave]. If two fetches wait at once,
-    /// only the later one is notified; the earlier one would fail with an invalid epoch anyway.
+    /// Registers a fetch that waits for more data, until [#stopWaiting]. If two fetches wait at
+    /// once, only the later one is notified; the earlier one would fail with an invalid epoch
+    /// anyway.
     synchronized void await(PartitionListener fetch, List<PartitionRead> reads, ReadBound bound) {
-        settle(reads, bound);
+        watchAndMarkQuiet(reads, bound);
         waiting = fetch;
     }
 
     /// Deregisters a waiting fetch.
     @SuppressWarnings("ReferenceEquality") // Compares identity on purpose.
-    synchronized void leave(PartitionListener fetch) {
+    synchronized void stopWaiting(PartitionListener fetch) {
         if (waiting == fetch) {
             waiting = null;
         }
     }
 
-    private synchronized void nobodyWaits(SessionPartition partition) {
+    private synchronized void unwatchIfIdle(SessionPartition partition) {
         if (waiting == null) {
             partition.unwatch();
         }
     }
 
-    private void settle(List<PartitionRead> reads, ReadBound bound) {
+    private void watchAndMarkQuiet(List<PartitionRead> reads, ReadBound bound) {
         for (PartitionRead read : reads) {
             Partition source = read.source();
-            if (source != null && !ended && partitions.containsKey(read.partition().key())) {
+            if (source != null && !closed && partitions.containsKey(read.partition().key())) {
                 if (!read.partition().isWatching(source)) {
                     read.partition().watch(source, new Watcher(read.partition()), bound);
                 }
                 if (!read.hasRecords()) {
-                    read.partition().settle(source, bound);
+                    read.partition().markQuietIfUnchanged(source, bound);
                 }
             }
         }
     }
 
     /// Closes the session and stops watching its partitions.
-    synchronized void end() {
-        ended = true;
+    synchronized void close() {
+        closed = true;
         countFetches();
         partitions.values().forEach(SessionPartition::unwatch);
     }
@@ -253,27 +256,27 @@ final class FetchSession {
     ///
     /// @param expectedEpoch the session epoch, unless a later request has arrived
     /// @return null if a later request has arrived
-    synchronized @Nullable List<PartitionRead> tell(
+    synchronized @Nullable List<PartitionRead> selectChanges(
             int expectedEpoch, List<PartitionRead> reads, ReadBound bound) {
         if (expectedEpoch != epoch) {
             return null;
         }
-        List<PartitionRead> news = new ArrayList<>();
+        List<PartitionRead> changed = new ArrayList<>();
         for (PartitionRead read : reads) {
             boolean hasRecords = read.hasRecords();
-            if (read.partition().isNews(read.data(), hasRecords)) {
-                news.add(read);
-                read.partition().told(read.data());
+            if (read.partition().mustInclude(read.data(), hasRecords)) {
+                changed.add(read);
+                read.partition().markSent(read.data());
             }
             if (hasRecords) {
-                servedLast(read.partition().key());
+                moveToEnd(read.partition().key());
             }
         }
-        settle(reads, bound);
-        return news;
+        watchAndMarkQuiet(reads, bound);
+        return changed;
     }
 
-    private void servedLast(FetchKey key) {
+    private void moveToEnd(FetchKey key) {
         SessionPartition served = partitions.remove(key);
         if (served != null) {
             partitions.put(key, served);

@@ -29,7 +29,7 @@ public final class FetchSessions {
 
     /// Records that no session could be evicted for a new session of this priority, and that none
     /// becomes evictable by age before `untilMs`.
-    private record Rejection(Worth worth, long untilMs) {}
+    private record Rejection(Priority priority, long untilMs) {}
 
     /// @param slots the maximum number of sessions (`max.incremental.fetch.session.cache.slots`); 0
     ///   disables sessions
@@ -51,8 +51,8 @@ public final class FetchSessions {
     }
 
     /// Sets the callback for evictions, which runs with the monitor held.
-    synchronized void onEviction(Runnable told) {
-        onEviction = told;
+    synchronized void onEviction(Runnable callback) {
+        onEviction = callback;
     }
 
     @Nullable FetchSession get(int id) {
@@ -62,7 +62,7 @@ public final class FetchSessions {
     void remove(int id) {
         FetchSession removed = sessions.remove(id);
         if (removed != null) {
-            removed.end();
+            removed.close();
         }
     }
 
@@ -72,12 +72,12 @@ public final class FetchSessions {
     /// @return null if the fetcher must continue without a session
     @Nullable FetchSession create(boolean follower, boolean byTopicId, int size, long nowMs) {
         Rejection last = rejection;
-        boolean isHopeless =
+        boolean wouldBeRejected =
                 last != null
                         && nowMs < last.untilMs()
                         && sessions.size() >= slots
-                        && new Worth(follower, size, 0).compareTo(last.worth()) <= 0;
-        return isHopeless ? null : add(follower, byTopicId, size, nowMs);
+                        && new Priority(follower, size, 0).compareTo(last.priority()) <= 0;
+        return wouldBeRejected ? null : add(follower, byTopicId, size, nowMs);
     }
 
     private synchronized @Nullable FetchSession add(
@@ -92,27 +92,27 @@ public final class FetchSessions {
     }
 
     private boolean evictFor(boolean follower, int size, long nowMs) {
-        Worth newcomer = new Worth(follower, size, 0);
+        Priority newcomer = new Priority(follower, size, 0);
         FetchSession oldest = null;
-        FetchSession least = null;
-        Worth leastWorth = newcomer;
+        FetchSession lowest = null;
+        Priority lowestPriority = newcomer;
         long unchangedMs = REJECTION_MS;
         for (FetchSession session : sessions.values()) {
             if (oldest == null || session.lastUsedMs() < oldest.lastUsedMs()) {
                 oldest = session;
             }
-            boolean hadItsTime = nowMs - session.createdMs() > evictionMs;
-            long sinceMs = hadItsTime ? session.lastUsedMs() : session.createdMs();
+            boolean isOldEnough = nowMs - session.createdMs() > evictionMs;
+            long sinceMs = isOldEnough ? session.lastUsedMs() : session.createdMs();
             unchangedMs = Math.min(unchangedMs, evictionMs - (nowMs - sinceMs));
-            Worth worth = new Worth(session.isFollower(), session.size(), session.id());
-            if ((hadItsTime || (follower && !session.isFollower()))
-                    && worth.compareTo(leastWorth) < 0) {
-                least = session;
-                leastWorth = worth;
+            Priority priority = new Priority(session.isFollower(), session.size(), session.id());
+            if ((isOldEnough || (follower && !session.isFollower()))
+                    && priority.compareTo(lowestPriority) < 0) {
+                lowest = session;
+                lowestPriority = priority;
             }
         }
         boolean stale = oldest != null && nowMs - oldest.lastUsedMs() > evictionMs;
-        FetchSession victim = stale ? oldest : least;
+        FetchSession victim = stale ? oldest : lowest;
         if (victim == null) {
             rejection = new Rejection(newcomer, nowMs + unchangedMs);
             return false;
@@ -123,14 +123,14 @@ public final class FetchSessions {
     }
 
     /// The eviction priority of a session. The lowest is evicted first.
-    private record Worth(boolean follower, int size, int id) implements Comparable<Worth> {
-        private static final Comparator<Worth> ORDER =
-                Comparator.comparing(Worth::follower)
-                        .thenComparingInt(Worth::size)
-                        .thenComparingInt(Worth::id);
+    private record Priority(boolean follower, int size, int id) implements Comparable<Priority> {
+        private static final Comparator<Priority> ORDER =
+                Comparator.comparing(Priority::follower)
+                        .thenComparingInt(Priority::size)
+                        .thenComparingInt(Priority::id);
 
         @Override
-        public int compareTo(Worth other) {
+        public int compareTo(Priority other) {
             return ORDER.compare(this, other);
         }
     }

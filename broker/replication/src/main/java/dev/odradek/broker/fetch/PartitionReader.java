@@ -35,7 +35,7 @@ final class PartitionReader {
     private static final Logger log = LoggerFactory.getLogger(PartitionReader.class);
     private static final BugLog bugs = new BugLog(log);
 
-    private static final Path NOWHERE = Path.of("");
+    private static final Path NO_DIRECTORY = Path.of("");
 
     private final PartitionLookup lookup;
     private final ReplicaSelector selector;
@@ -49,11 +49,11 @@ final class PartitionReader {
     }
 
     /// Returns the directory that a read of the partition would block on.
-    Path directory(SessionPartition wanted, boolean byTopicId) {
-        FetchKey key = wanted.key();
+    Path directory(SessionPartition requested, boolean byTopicId) {
+        FetchKey key = requested.key();
         return switch (lookup.find(key.topicId(), key.topic(), key.partition(), byTopicId)) {
             case PartitionLookup.Found(Partition partition) -> partition.log().directory();
-            case PartitionLookup.NotHere _ -> NOWHERE;
+            case PartitionLookup.NotHosted _ -> NO_DIRECTORY;
         };
     }
 
@@ -62,43 +62,46 @@ final class PartitionReader {
     /// @param isSkipped whether a partition's directory is too slow to wait for; if so, the read
     ///   returns records only if all of them are in memory
     PartitionRead read(
-            SessionPartition wanted,
+            SessionPartition requested,
             FetchParams params,
             int bytesMax,
             boolean atLeastOneBatch,
             Predicate<Path> isSkipped) {
-        FetchKey key = wanted.key();
-        ErrorCode refusal = params.rights().refusal(key, params.fetcher().isFollower());
-        if (refusal != ErrorCode.NONE) {
-            return failed(wanted, gone(wanted, refusal));
+        FetchKey key = requested.key();
+        ErrorCode authorizationError =
+                params.authorization().authorizationError(key, params.fetcher().isFollower());
+        if (authorizationError != ErrorCode.NONE) {
+            return failed(requested, refineUnknownTopicId(requested, authorizationError));
         }
         return switch (lookup.find(
                 key.topicId(), key.topic(), key.partition(), params.byTopicId())) {
             case PartitionLookup.Found(Partition partition) -> {
-                wanted.found(partition);
-                yield fenced(wanted, partition, params, bytesMax, atLeastOneBatch, isSkipped);
+                requested.onFound(partition);
+                yield readWithinEpoch(
+                        requested, partition, params, bytesMax, atLeastOneBatch, isSkipped);
             }
-            case PartitionLookup.NotHere(ErrorCode error) -> failed(wanted, gone(wanted, error));
+            case PartitionLookup.NotHosted(ErrorCode error) ->
+                    failed(requested, refineUnknownTopicId(requested, error));
         };
     }
 
     /// Refines UNKNOWN_TOPIC_ID when the session knows the topic's name: the topic was deleted, and
     /// may have been recreated with another ID.
-    private ErrorCode gone(SessionPartition wanted, ErrorCode error) {
-        String name = wanted.name();
+    private ErrorCode refineUnknownTopicId(SessionPartition requested, ErrorCode error) {
+        String name = requested.name();
         if (error != ErrorCode.UNKNOWN_TOPIC_ID || name == null) {
             return error;
         }
-        return switch (lookup.find(Uuid.ZERO, name, wanted.key().partition(), false)) {
+        return switch (lookup.find(Uuid.ZERO, name, requested.key().partition(), false)) {
             case PartitionLookup.Found _ -> ErrorCode.INCONSISTENT_TOPIC_ID;
-            case PartitionLookup.NotHere(ErrorCode now) -> now;
+            case PartitionLookup.NotHosted(ErrorCode now) -> now;
         };
     }
 
     /// Reads without the partition's lock, and retries if the leader epoch changed in the meantime,
     /// so that truncated records are never returned (KAFKA-7395).
-    private PartitionRead fenced(
-            SessionPartition wanted,
+    private PartitionRead readWithinEpoch(
+            SessionPartition requested,
             Partition partition,
             FetchParams params,
             int bytesMax,
@@ -107,7 +110,7 @@ final class PartitionReader {
         while (true) {
             int epoch = partition.leadership().epoch();
             PartitionRead read =
-                    read(wanted, partition, params, bytesMax, atLeastOneBatch, isSkipped);
+                    read(requested, partition, params, bytesMax, atLeastOneBatch, isSkipped);
             if (partition.leadership().epoch() == epoch) {
                 return read;
             }
@@ -116,42 +119,42 @@ final class PartitionReader {
     }
 
     private PartitionRead read(
-            SessionPartition wanted,
+            SessionPartition requested,
             Partition partition,
             FetchParams params,
             int bytesMax,
             boolean atLeastOneBatch,
             Predicate<Path> isSkipped) {
-        FetchPosition position = wanted.position();
+        FetchPosition position = requested.position();
         if (position.bytesMax() < 0) {
-            return failed(wanted, ErrorCode.INVALID_REQUEST);
+            return failed(requested, ErrorCode.INVALID_REQUEST);
         }
         Fetcher fetcher = params.fetcher();
-        ErrorCode refused =
+        ErrorCode replicaError =
                 partition.checkReplica(position.currentLeaderEpoch(), fetcher.anyReplica());
-        if (refused != ErrorCode.NONE) {
-            return failed(wanted, refused);
+        if (replicaError != ErrorCode.NONE) {
+            return failed(requested, replicaError);
         }
         try {
             if (position.lastFetchedEpoch() >= 0) {
                 EpochEndOffset end = partition.log().endOffsetForEpoch(position.lastFetchedEpoch());
                 if (end == null || position.fetchOffset() < partition.log().logStartOffset()) {
-                    return failed(wanted, ErrorCode.OFFSET_OUT_OF_RANGE);
+                    return failed(requested, ErrorCode.OFFSET_OUT_OF_RANGE);
                 }
                 if (end.epoch() < position.lastFetchedEpoch()
                         || end.endOffset() < position.fetchOffset()) {
-                    return diverging(wanted, partition, end);
+                    return diverging(requested, partition, end);
                 }
             }
             if (fetcher.isFollower()) {
-                refused = partition.onFollowerFetch(followerFetch(fetcher, position));
-                if (refused != ErrorCode.NONE) {
-                    return failed(wanted, refused);
+                replicaError = partition.onFollowerFetch(followerFetch(fetcher, position));
+                if (replicaError != ErrorCode.NONE) {
+                    return failed(requested, replicaError);
                 }
             } else if (!fetcher.rack().isEmpty()) {
-                int better = selector.select(partition, fetcher.rack(), position.fetchOffset());
-                if (better != ReplicaSelector.NONE) {
-                    return elsewhere(wanted, partition, better);
+                int preferred = selector.select(partition, fetcher.rack(), position.fetchOffset());
+                if (preferred != ReplicaSelector.NONE) {
+                    return redirect(requested, partition, preferred);
                 }
             }
             int limit = Math.min(position.bytesMax(), bytesMax);
@@ -169,21 +172,24 @@ final class PartitionReader {
                 if (!skips) {
                     throw e;
                 }
-                return heldBack(wanted, partition.log().offsets());
+                return withheld(requested, partition.log().offsets());
             }
             return switch (read) {
                 case LogSlice slice
                         when (skips && !isResident(slice))
-                                || isHeldBack(partition, slice, fetcher) -> {
+                                || isThrottled(partition, slice, fetcher) -> {
                     slice.release();
-                    yield heldBack(wanted, slice.offsets());
+                    yield withheld(requested, slice.offsets());
                 }
-                case LogSlice slice -> found(wanted, partition, slice, params);
-                case LogRead.OutOfRange _ -> failed(wanted, ErrorCode.OFFSET_OUT_OF_RANGE);
+                case LogSlice slice -> found(requested, partition, slice, params);
+                case LogRead.OutOfRange _ -> failed(requested, ErrorCode.OFFSET_OUT_OF_RANGE);
             };
         } catch (LogFailureException e) {
-            log.error("Failed to read partition {}, returning KAFKA_STORAGE_ERROR: {}", partition.topicPartition(), e.getMessage());
-            return failed(wanted, ErrorCode.KAFKA_STORAGE_ERROR);
+            log.error(
+                    "Failed to read partition {}, returning KAFKA_STORAGE_ERROR: {}",
+                    partition.topicPartition(),
+                    e.getMessage());
+            return failed(requested, ErrorCode.KAFKA_STORAGE_ERROR);
         } catch (NotResidentException e) {
             // The caller repeats the read on a thread that may block.
             throw e;
@@ -192,7 +198,7 @@ final class PartitionReader {
             // released.
             bugs.report("reading " + partition.topicPartition(), bug);
             partition.meters().markNow(Traffic.FAILED_FETCH_REQUESTS, 1);
-            return failed(wanted, ErrorCode.UNKNOWN_SERVER_ERROR);
+            return failed(requested, ErrorCode.UNKNOWN_SERVER_ERROR);
         }
     }
 
@@ -205,7 +211,7 @@ final class PartitionReader {
 
     /// Whether to withhold records from a follower outside the ISR because the leader replication
     /// quota is exceeded.
-    private boolean isHeldBack(Partition partition, LogSlice slice, Fetcher fetcher) {
+    private boolean isThrottled(Partition partition, LogSlice slice, Fetcher fetcher) {
         if (!fetcher.isFollower()
                 || slice.isEmpty()
                 || !throttle.isThrottled(partition.topicPartition())) {
@@ -222,10 +228,10 @@ final class PartitionReader {
     }
 
     /// Returns an empty result without a source, because more records would not end the wait.
-    private static PartitionRead heldBack(SessionPartition wanted, LogOffsets offsets) {
-        PartitionData data = data(wanted, offsets).records(BufferedRecords.EMPTY);
+    private static PartitionRead withheld(SessionPartition requested, LogOffsets offsets) {
+        PartitionData data = data(requested, offsets).records(BufferedRecords.EMPTY);
         data.abortedTransactions(null);
-        return new PartitionRead(wanted, data, null);
+        return new PartitionRead(requested, data, null);
     }
 
     private static FollowerFetch followerFetch(Fetcher fetcher, FetchPosition position) {
@@ -238,19 +244,19 @@ final class PartitionReader {
     }
 
     /// Returns a result that redirects the consumer to a preferred read replica.
-    private static PartitionRead elsewhere(
-            SessionPartition wanted, Partition partition, int brokerId) {
+    private static PartitionRead redirect(
+            SessionPartition requested, Partition partition, int brokerId) {
         PartitionData data =
-                data(wanted, partition.log().offsets())
+                data(requested, partition.log().offsets())
                         .records(BufferedRecords.EMPTY)
                         .preferredReadReplica(brokerId);
         data.abortedTransactions(null);
-        return new PartitionRead(wanted, data, partition);
+        return new PartitionRead(requested, data, partition);
     }
 
     private static PartitionRead found(
-            SessionPartition wanted, Partition partition, LogSlice slice, FetchParams params) {
-        PartitionData data = data(wanted, slice.offsets());
+            SessionPartition requested, Partition partition, LogSlice slice, FetchParams params) {
+        PartitionData data = data(requested, slice.offsets());
         if (params.bound() == ReadBound.LAST_STABLE) {
             data.abortedTransactions(aborted(slice.abortedTransactions()));
         } else {
@@ -262,7 +268,7 @@ final class PartitionReader {
         } else {
             data.records(slice);
         }
-        return new PartitionRead(wanted, data, partition);
+        return new PartitionRead(requested, data, partition);
     }
 
     private static List<FetchResponse.AbortedTransaction> aborted(
@@ -278,21 +284,22 @@ final class PartitionReader {
     }
 
     private static PartitionRead diverging(
-            SessionPartition wanted, Partition partition, EpochEndOffset end) {
-        PartitionData data = data(wanted, partition.log().offsets()).records(BufferedRecords.EMPTY);
+            SessionPartition requested, Partition partition, EpochEndOffset end) {
+        PartitionData data =
+                data(requested, partition.log().offsets()).records(BufferedRecords.EMPTY);
         data.divergingEpoch().epoch(end.epoch()).endOffset(end.endOffset());
         data.abortedTransactions(null);
-        return new PartitionRead(wanted, data, partition);
+        return new PartitionRead(requested, data, partition);
     }
 
     /// As in Kafka, the aborted transactions are null after a failed read, and an empty list for an
     /// unknown partition.
-    static PartitionRead failed(SessionPartition wanted, ErrorCode error) {
+    static PartitionRead failed(SessionPartition requested, ErrorCode error) {
         PartitionRead read =
                 new PartitionRead(
-                        wanted,
+                        requested,
                         new PartitionData()
-                                .partitionIndex(wanted.key().partition())
+                                .partitionIndex(requested.key().partition())
                                 .errorCode(error.code())
                                 .highWatermark(-1)
                                 .records(BufferedRecords.EMPTY),
@@ -303,9 +310,9 @@ final class PartitionReader {
         return read;
     }
 
-    private static PartitionData data(SessionPartition wanted, LogOffsets offsets) {
+    private static PartitionData data(SessionPartition requested, LogOffsets offsets) {
         return new PartitionData()
-                .partitionIndex(wanted.key().partition())
+                .partitionIndex(requested.key().partition())
                 .highWatermark(offsets.highWatermark())
                 .lastStableOffset(offsets.lastStableOffset())
                 .logStartOffset(offsets.logStartOffset());

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 /// One pass over the partitions of a fetch. One thread may start it and another finish it if the
 /// first would block, but two never run it concurrently.
 final class PartitionReads implements Runnable {
-    private final List<SessionPartition> wanted;
+    private final List<SessionPartition> requested;
     private final FetchParams params;
     private final PartitionReader reader;
     private final Predicate<Path> isSlow;
@@ -36,17 +36,17 @@ final class PartitionReads implements Runnable {
     /// @param isSlow whether the log directory that contains a partition directory is slow;
     ///   thread-safe
     PartitionReads(
-            List<SessionPartition> wanted,
+            List<SessionPartition> requested,
             boolean omitsPartitions,
             FetchParams params,
             PartitionReader reader,
             Predicate<Path> isSlow) {
-        this.wanted = wanted;
+        this.requested = requested;
         this.omitsPartitions = omitsPartitions;
         this.params = params;
         this.reader = reader;
         this.isSlow = isSlow;
-        this.reads = new ArrayList<>(wanted.size());
+        this.reads = new ArrayList<>(requested.size());
     }
 
     /// Reads the remaining partitions. If the fetch has partitions elsewhere, those in a slow
@@ -54,24 +54,24 @@ final class PartitionReads implements Runnable {
     ///
     /// @throws dev.odradek.base.disk.NotResidentException if a non-blocking read needs the disk;
     ///   earlier results are kept
-    /// @throws FetchRights.UnknownYetException if the next partition needs a blocking authorizer
-    ///   call; earlier results are kept
+    /// @throws FetchAuthorization.UnknownYetException if the next partition needs a blocking
+    ///   authorizer call; earlier results are kept
     @Override
     public void run() {
         Predicate<Path> isSkipped = this::isSkipped;
         while (!isComplete()) {
-            int left = params.bytesMax() - bytes;
-            add(reader.read(wanted.get(reads.size()), params, left, bytes == 0, isSkipped));
+            int remaining = params.bytesMax() - bytes;
+            add(reader.read(requested.get(reads.size()), params, remaining, bytes == 0, isSkipped));
         }
     }
 
     boolean isComplete() {
-        return reads.size() == wanted.size();
+        return reads.size() == requested.size();
     }
 
     /// Returns the next read. The pass must not be complete.
     Step next() {
-        return new Step(wanted.get(reads.size()), params.bytesMax() - bytes, bytes == 0);
+        return new Step(requested.get(reads.size()), params.bytesMax() - bytes, bytes == 0);
     }
 
     /// The directory of the step's partition. Thread-safe.
@@ -101,7 +101,7 @@ final class PartitionReads implements Runnable {
     boolean mayDelayOthers() {
         if (!omitsPartitions && spread == Spread.UNKNOWN) {
             boolean isSpread =
-                    wanted.stream()
+                    requested.stream()
                             .map(each -> reader.directory(each, params.byTopicId()).getParent())
                             .filter(Objects::nonNull)
                             .distinct()
@@ -118,8 +118,8 @@ final class PartitionReads implements Runnable {
     }
 
     /// Returns the partitions that have not been read yet.
-    List<FetchKey> left() {
-        return wanted.subList(reads.size(), wanted.size()).stream()
+    List<FetchKey> remaining() {
+        return requested.subList(reads.size(), requested.size()).stream()
                 .map(SessionPartition::key)
                 .toList();
     }

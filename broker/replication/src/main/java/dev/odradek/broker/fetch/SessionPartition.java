@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// and whether the partition is known to be unchanged since then.
 @OwnedBy("its session's monitor; position and quiet may be read by any thread")
 final class SessionPartition {
-    private static final long NEVER_TOLD = -1;
+    private static final long NEVER_SENT = -1;
 
     private final FetchKey key;
     // The topic name, for keys that have only the topic ID; null until the partition has been
@@ -32,8 +32,8 @@ final class SessionPartition {
     // Read by the in-flight fetch without holding the session's monitor.
     private volatile FetchPosition position;
     private volatile @Nullable Quiet quiet;
-    private long toldHighWatermark = NEVER_TOLD;
-    private long toldLogStartOffset = NEVER_TOLD;
+    private long sentHighWatermark = NEVER_SENT;
+    private long sentLogStartOffset = NEVER_SENT;
     private @Nullable Partition watched;
     private @Nullable PartitionListener watcher;
 
@@ -47,8 +47,9 @@ final class SessionPartition {
 
         /// Whether the partition is still in this state.
         @SuppressWarnings(
-                "ReferenceEquality") // Every change creates a new object, and equals() is expensive.
-        boolean holds() {
+                "ReferenceEquality") // Every change creates a new object, and equals() is
+                                     // expensive.
+        boolean isCurrent() {
             return source.leadership() == leadership
                     && source.log() == log
                     && log.highWatermark() == offsets.highWatermark()
@@ -73,7 +74,7 @@ final class SessionPartition {
 
     /// Records a successful lookup of the partition.
     @SuppressWarnings("ReferenceEquality") // A recreated topic has new meters.
-    void found(Partition partition) {
+    void onFound(Partition partition) {
         if (name == null) {
             name = partition.topicPartition().topic();
         }
@@ -86,7 +87,7 @@ final class SessionPartition {
     ///
     /// @param fetches the number of fetches in the session so far
     /// @return the number of fetches that had not been counted yet
-    int fetched(int fetches) {
+    int takeUncountedFetches(int fetches) {
         int more = fetches - counted;
         counted = fetches;
         return more;
@@ -121,31 +122,31 @@ final class SessionPartition {
         return position;
     }
 
-    void position(FetchPosition wanted) {
-        this.position = wanted;
+    void position(FetchPosition requested) {
+        this.position = requested;
         this.quiet = null;
     }
 
     /// Whether an incremental response must include `data` because it has records, changes or an
     /// error.
-    boolean isNews(PartitionData data, boolean hasRecords) {
+    boolean mustInclude(PartitionData data, boolean hasRecords) {
         return hasRecords
                 || data.errorCode() != 0
-                || data.highWatermark() != toldHighWatermark
-                || data.logStartOffset() != toldLogStartOffset
+                || data.highWatermark() != sentHighWatermark
+                || data.logStartOffset() != sentLogStartOffset
                 || data.preferredReadReplica() >= 0
                 || data.divergingEpoch().epoch() >= 0;
     }
 
     /// Records the offsets sent in a response. After an error, the next response includes the
     /// partition again.
-    void told(PartitionData data) {
+    void markSent(PartitionData data) {
         if (data.errorCode() != 0) {
-            toldHighWatermark = NEVER_TOLD;
-            toldLogStartOffset = NEVER_TOLD;
+            sentHighWatermark = NEVER_SENT;
+            sentLogStartOffset = NEVER_SENT;
         } else {
-            toldHighWatermark = data.highWatermark();
-            toldLogStartOffset = data.logStartOffset();
+            sentHighWatermark = data.highWatermark();
+            sentLogStartOffset = data.logStartOffset();
         }
     }
 
@@ -153,27 +154,28 @@ final class SessionPartition {
     /// memory reads, about a hundredth of a log read.
     boolean isQuiet(ReadBound bound) {
         Quiet state = quiet;
-        return state != null && state.bound() == bound && state.holds();
+        return state != null && state.bound() == bound && state.isCurrent();
     }
 
     /// Marks the partition as quiet after an empty read, unless it has changed since.
-    void settle(Partition source, ReadBound bound) {
+    void markQuietIfUnchanged(Partition source, ReadBound bound) {
         Leadership leadership = source.leadership();
         PartitionLog log = source.log();
         LogOffsets offsets = log.offsets();
-        FetchPosition wanted = position;
+        FetchPosition requested = position;
         var state = new Quiet(source, leadership, log, offsets, bound);
-        boolean settled =
-                wanted.fetchOffset() >= end(offsets, bound)
-                        && offsets.highWatermark() == toldHighWatermark
-                        && offsets.logStartOffset() == toldLogStartOffset
-                        && source.checkReplica(wanted.currentLeaderEpoch(), true) == ErrorCode.NONE;
+        boolean isUnchanged =
+                requested.fetchOffset() >= end(offsets, bound)
+                        && offsets.highWatermark() == sentHighWatermark
+                        && offsets.logStartOffset() == sentLogStartOffset
+                        && source.checkReplica(requested.currentLeaderEpoch(), true)
+                                == ErrorCode.NONE;
         // Check again, because the values above were not read atomically.
-        quiet = settled && state.holds() ? state : null;
+        quiet = isUnchanged && state.isCurrent() ? state : null;
     }
 
     /// Forces the partition to be read again even if it is unchanged.
-    void stir() {
+    void clearQuiet() {
         quiet = null;
     }
 

@@ -51,7 +51,8 @@ public final class BatchAppender {
             implements Result {}
 
     /// The batch was rejected.
-    public record Refused(ErrorCode error, @Nullable String message, List<RecordError> recordErrors)
+    public record Rejected(
+            ErrorCode error, @Nullable String message, List<RecordError> recordErrors)
             implements Result {}
 
     /// @param allocator allocates the buffers of recompressed batches
@@ -80,18 +81,21 @@ public final class BatchAppender {
             VerificationGuard guard,
             long receivedNanos) {
         int sizeBytes = records == null ? 0 : records.readableBytes();
-        Result result = check(partition, records, acksAll, zstdAllowed, guard);
+        Result result = validateAndAppend(partition, records, acksAll, zstdAllowed, guard);
         TopicMeters meters = partition.meters();
         switch (result) {
-            case Appended taken ->
-                    meters.taken(
-                            taken.lastOffset() - taken.baseOffset() + 1, sizeBytes, receivedNanos);
-            case Refused refused -> meters.refused(refused.error(), sizeBytes, receivedNanos);
+            case Appended appendedBatch ->
+                    meters.recordAppend(
+                            appendedBatch.lastOffset() - appendedBatch.baseOffset() + 1,
+                            sizeBytes,
+                            receivedNanos);
+            case Rejected rejection ->
+                    meters.recordRejection(rejection.error(), sizeBytes, receivedNanos);
         }
         return result;
     }
 
-    private Result check(
+    private Result validateAndAppend(
             Partition partition,
             @Nullable ByteBuf records,
             boolean acksAll,
@@ -105,12 +109,12 @@ public final class BatchAppender {
         } catch (CodecUnavailableException e) {
             String line = String.valueOf(e.getMessage());
             unavailableCodecs.error(line);
-            return new Refused(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, line, List.of());
+            return new Rejected(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, line, List.of());
         }
         return switch (outcome) {
             case ValidationOutcome.Rejected rejected -> {
                 count(rejected, partition.meters().broker());
-                yield new Refused(rejected.error(), rejected.message(), rejected.recordErrors());
+                yield new Rejected(rejected.error(), rejected.message(), rejected.recordErrors());
             }
             case ValidationOutcome.Accepted accepted -> {
                 if (accepted.rebuilt()) {
@@ -179,7 +183,7 @@ public final class BatchAppender {
                             duplicate.timestampMs(),
                             duplicate.logStartOffset());
             case AppendOutcome.Rejected rejected ->
-                    new Refused(rejected.error(), rejected.detail(), List.of());
+                    new Rejected(rejected.error(), rejected.detail(), List.of());
         };
     }
 

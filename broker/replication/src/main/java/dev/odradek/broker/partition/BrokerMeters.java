@@ -2,7 +2,7 @@ package dev.odradek.broker.partition;
 
 import dev.odradek.base.measure.Meter;
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.partition.IsrProposals.Answer;
+import dev.odradek.broker.partition.IsrProposals.Result;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import java.util.Arrays;
@@ -19,12 +19,12 @@ public final class BrokerMeters {
     private final Meter failedIsrUpdates;
     private final Meter[] traffic;
     private final Map<String, TopicMeters> topics = new ConcurrentHashMap<>();
-    private final WaitingRequests produces = new WaitingRequests();
-    private final WaitingRequests deletions = new WaitingRequests();
+    private final DelayedRequestCounter produces = new DelayedRequestCounter();
+    private final DelayedRequestCounter deletions = new DelayedRequestCounter();
     private final Meter expiredProduces;
 
     /// Only partitions that have had an expired produce request have an entry.
-    private final Map<TopicPartition, Meter> expiredProducesOf = new ConcurrentHashMap<>();
+    private final Map<TopicPartition, Meter> expiredProducesByPartition = new ConcurrentHashMap<>();
 
     public BrokerMeters(Clock clock) {
         this.clock = clock;
@@ -61,10 +61,10 @@ public final class BrokerMeters {
     }
 
     /// @param before the leadership state when the change was requested
-    void onIsrAnswer(Leadership.Leading before, Answer answer) {
-        if (answer.error() != ErrorCode.NONE) {
+    void onIsrResponse(Leadership.Leading before, Result response) {
+        if (response.error() != ErrorCode.NONE) {
             failedIsrUpdates.mark(1);
-        } else if (answer.isr().size() > before.isr().size()) {
+        } else if (response.isr().size() > before.isr().size()) {
             isrExpands.mark(1);
         } else {
             isrShrinks.mark(1);
@@ -101,28 +101,28 @@ public final class BrokerMeters {
     }
 
     /// Removes the meters of a topic that no longer has a replica on this broker.
-    public void forget(String topic) {
+    public void removeTopic(String topic) {
         topics.remove(topic);
-        expiredProducesOf.keySet().removeIf(partition -> partition.topic().equals(topic));
+        expiredProducesByPartition.keySet().removeIf(partition -> partition.topic().equals(topic));
     }
 
     /// Called when this broker no longer leads any partition of the topic.
-    public void leadNone(String topic) {
+    public void onNoLeadership(String topic) {
         TopicMeters known = topics.get(topic);
         if (known != null) {
-            known.leadNone();
+            known.removeLeaderMeters();
         }
     }
 
     // --- Delayed requests ------------------------------------------------------------------------
 
     /// The produce requests that are waiting for their records to be acknowledged.
-    public WaitingRequests produces() {
+    public DelayedRequestCounter produces() {
         return produces;
     }
 
     /// The DeleteRecords requests that are waiting for all replicas.
-    public WaitingRequests deletions() {
+    public DelayedRequestCounter deletions() {
         return deletions;
     }
 
@@ -133,13 +133,15 @@ public final class BrokerMeters {
     }
 
     /// A view of the same rate per partition, for partitions where this has happened.
-    public Map<TopicPartition, Meter> expiredProducesOf() {
-        return expiredProducesOf;
+    public Map<TopicPartition, Meter> expiredProducesByPartition() {
+        return expiredProducesByPartition;
     }
 
     /// Records that a produce request to the partition timed out.
     void onExpiredProduce(TopicPartition partition) {
         expiredProduces.mark(1);
-        expiredProducesOf.computeIfAbsent(partition, _ -> new Meter("requests", clock)).mark(1);
+        expiredProducesByPartition
+                .computeIfAbsent(partition, _ -> new Meter("requests", clock))
+                .mark(1);
     }
 }

@@ -8,5 +8,5 @@ import dev.odradek.wire.ErrorCode;
 public interface CommitWaiter {
     /// @param error [ErrorCode#NONE] if the records are committed; otherwise they may or may not
     ///   survive
-    void onDecided(ErrorCode error);
+    void onComplete(ErrorCode error);
 }

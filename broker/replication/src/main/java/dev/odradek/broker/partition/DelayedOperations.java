@@ -26,17 +26,17 @@ final class DelayedOperations {
 
     /// The operations that a change completes.
     ///
-    /// @param reached the waiters to notify
-    /// @param decided the result passed to the waiters
+    /// @param waiters the waiters to notify
+    /// @param result the result passed to the waiters
     /// @param committedBytes the approximate number of bytes that became readable
-    record Completed(List<CommitWaiter> reached, ErrorCode decided, int committedBytes) {
+    record Completed(List<CommitWaiter> waiters, ErrorCode result, int committedBytes) {
         static final Completed NOTHING = new Completed(List.of(), ErrorCode.NONE, 0);
 
         /// Returns a copy with additional waiters, which get the same result.
         Completed with(List<CommitWaiter> others) {
-            var all = new ArrayList<>(reached);
+            var all = new ArrayList<>(waiters);
             all.addAll(others);
-            return new Completed(all, decided, committedBytes);
+            return new Completed(all, result, committedBytes);
         }
     }
 
@@ -58,14 +58,14 @@ final class DelayedOperations {
         return !deletionWaiters.isEmpty();
     }
 
-    void forget(CommitWaiter waiter) {
+    void removeWaiter(CommitWaiter waiter) {
         commitWaiters.remove(waiter);
         flushWaiters.remove(waiter);
         deletionWaiters.remove(waiter);
     }
 
     /// Records that the log has grown by approximately `sizeBytes`.
-    void onArrival(int sizeBytes) {
+    void onAppend(int sizeBytes) {
         uncommittedBytes += sizeBytes;
     }
 
@@ -73,8 +73,8 @@ final class DelayedOperations {
     ///
     /// @param before the previous high watermark
     /// @param now the log's current offsets
-    /// @param decided the result for the waiters whose offset is now committed
-    Completed onCommit(long before, LogOffsets now, ErrorCode decided) {
+    /// @param result the result for the waiters whose offset is now committed
+    Completed onCommit(long before, LogOffsets now, ErrorCode result) {
         long committed = now.highWatermark() - before;
         if (committed <= 0) {
             return Completed.NOTHING;
@@ -85,36 +85,36 @@ final class DelayedOperations {
         long bytes = Math.max(1, (long) (share * uncommittedBytes));
         uncommittedBytes = Math.max(0, uncommittedBytes - bytes);
         return new Completed(
-                commitWaiters.reached(now.highWatermark()),
-                decided,
+                commitWaiters.removeReached(now.highWatermark()),
+                result,
                 (int) Math.min(bytes, Integer.MAX_VALUE));
     }
 
     /// Called when everything below `recoveryPoint` has been flushed.
     Completed onFlush(long recoveryPoint) {
-        return new Completed(flushWaiters.reached(recoveryPoint), ErrorCode.NONE, 0);
+        return new Completed(flushWaiters.removeReached(recoveryPoint), ErrorCode.NONE, 0);
     }
 
     /// Removes and returns the deletion waiters that are satisfied now that no live replica has
     /// records below `lowWatermark`.
     List<CommitWaiter> onDeletion(long lowWatermark) {
-        return deletionWaiters.reached(lowWatermark);
+        return deletionWaiters.removeReached(lowWatermark);
     }
 
     /// Fails the operations that wait for a commit or flush.
     Completed failAppends(ErrorCode error) {
-        return new Completed(commitWaiters.all(), error, 0).with(flushWaiters.all());
+        return new Completed(commitWaiters.removeAll(), error, 0).with(flushWaiters.removeAll());
     }
 
     /// Fails all waiting operations.
     Completed failAll(ErrorCode error) {
-        return failAppends(error).with(deletionWaiters.all());
+        return failAppends(error).with(deletionWaiters.removeAll());
     }
 
     // --- Notifications; called without the lock --------------------------------------------------
 
-    void tell(Completed completed) {
-        OffsetWaiters.tell(completed.reached(), completed.decided());
+    void notifyCompleted(Completed completed) {
+        OffsetWaiters.notifyWaiters(completed.waiters(), completed.result());
         if (completed.committedBytes() > 0) {
             listeners.progress(completed.committedBytes());
         }
@@ -131,17 +131,17 @@ final class DelayedOperations {
         endListeners.remove(listener);
     }
 
-    void tellAppended(int sizeBytes) {
+    void notifyAppended(int sizeBytes) {
         endListeners.progress(sizeBytes);
     }
 
     /// Wakes the listeners that read up to the log end offset.
-    void tellFollowers() {
+    void wakeFollowers() {
         endListeners.change();
     }
 
     /// Wakes all listeners after a leadership change.
-    void tellChange() {
+    void wakeAll() {
         listeners.change();
         endListeners.change();
     }

@@ -60,7 +60,7 @@ public final class DirectoryPools implements AutoCloseable {
             closed = true;
             open = List.copyOf(pools.values());
         }
-        open.forEach(pool -> pool.close(WorkerPool.OTHERS_MS_MAX));
+        open.forEach(pool -> pool.close(WorkerPool.CLOSE_TIMEOUT_MS));
     }
 
     private synchronized WorkerPool pool(Path directory) {

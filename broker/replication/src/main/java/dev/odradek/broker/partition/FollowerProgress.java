@@ -13,7 +13,7 @@ final class FollowerProgress {
     static final long UNKNOWN = -1;
 
     /// The caught-up time of a follower that has never been in sync.
-    static final long LONG_AGO_MS = Long.MIN_VALUE / 2;
+    static final long NEVER_CAUGHT_UP_MS = Long.MIN_VALUE / 2;
 
     // No fetch has reported an epoch yet. This differs from -1, which old followers report.
     private static final long NO_EPOCH = Long.MIN_VALUE;
@@ -39,7 +39,7 @@ final class FollowerProgress {
     }
 
     /// Sets the log directory of the follower's replica, as known to the controller.
-    void liesIn(@Nullable Uuid directoryId) {
+    void setDirectory(@Nullable Uuid directoryId) {
         directory = directoryId;
     }
 
@@ -84,8 +84,8 @@ final class FollowerProgress {
     }
 
     /// Resets the caught-up time, so that the follower has to catch up again.
-    void dismiss() {
-        caughtUpMs = LONG_AGO_MS;
+    void resetCaughtUp() {
+        caughtUpMs = NEVER_CAUGHT_UP_MS;
     }
 
     boolean isCaughtUp(long leaderEnd, long nowMs, long lagMsMax) {

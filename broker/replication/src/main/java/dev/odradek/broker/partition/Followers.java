@@ -20,35 +20,37 @@ final class Followers {
 
     /// Starts a leader epoch. All follower progress is discarded, and ISR members get the full lag
     /// time to fetch.
-    void begin(Leadership.Leading leading, PartitionRegistration decided) {
+    void begin(Leadership.Leading leading, PartitionRegistration registration) {
         all = List.of();
-        adapt(leading, decided);
+        updateReplicas(leading, registration);
     }
 
     /// Updates the replica set, keeping the progress of the replicas that remain.
-    void adapt(Leadership.Leading leading, PartitionRegistration decided) {
+    void updateReplicas(Leadership.Leading leading, PartitionRegistration registration) {
         long nowMs = context.clock().monotonicMs();
-        List<FollowerProgress> adapted = new ArrayList<>(leading.replicas().size());
+        List<FollowerProgress> updated = new ArrayList<>(leading.replicas().size());
         for (int replica : leading.replicas()) {
             if (replica != context.brokerId()) {
                 FollowerProgress known = get(replica);
                 long caughtUpMs =
-                        leading.isr().contains(replica) ? nowMs : FollowerProgress.LONG_AGO_MS;
+                        leading.isr().contains(replica)
+                                ? nowMs
+                                : FollowerProgress.NEVER_CAUGHT_UP_MS;
                 FollowerProgress follower =
                         known == null ? new FollowerProgress(replica, caughtUpMs) : known;
-                follower.liesIn(decided.directory(replica));
-                adapted.add(follower);
+                follower.setDirectory(registration.directory(replica));
+                updated.add(follower);
             }
         }
-        all = adapted;
+        all = updated;
     }
 
     /// Resets the caught-up time of followers that the controller removed from the ISR, so that
     /// they do not hold back the high watermark until they catch up again.
-    void dismiss(List<Integer> gone) {
+    void onRemovedFromIsr(List<Integer> removed) {
         for (FollowerProgress follower : all) {
-            if (gone.contains(follower.brokerId())) {
-                follower.dismiss();
+            if (removed.contains(follower.brokerId())) {
+                follower.resetCaughtUp();
             }
         }
     }
@@ -82,7 +84,7 @@ final class Followers {
     ///
     /// @param ownOffset the offset up to which the leader's own copy counts
     /// @param leaderEnd the leader's log end offset
-    long commonEnd(Leadership.Leading leading, long ownOffset, long leaderEnd) {
+    long minEndOffset(Leadership.Leading leading, long ownOffset, long leaderEnd) {
         long common = ownOffset;
         for (FollowerProgress follower : all) {
             if (follower.endOffset() < common
@@ -102,7 +104,7 @@ final class Followers {
     }
 
     /// Returns the low watermark: the greatest offset below which no live replica has records.
-    long commonStart(long ownStart) {
+    long lowWatermark(long ownStart) {
         long common = ownStart;
         for (FollowerProgress follower : all) {
             if (follower.startOffset() < common && context.brokers().isAlive(follower.brokerId())) {
@@ -113,7 +115,7 @@ final class Followers {
     }
 
     /// Returns the in-sync followers that have `offset`, by descending log end offset.
-    List<Integer> holding(Leadership.Leading leading, long offset) {
+    List<Integer> inSyncWithOffset(Leadership.Leading leading, long offset) {
         return all.stream()
                 .filter(follower ->
                         leading.isr().contains(follower.brokerId())
@@ -131,36 +133,36 @@ final class Followers {
     /// this epoch (KAFKA-7128), and would not immediately drop out again.
     ///
     /// @return null if no follower should join
-    @Nullable List<Integer> expanded(
+    @Nullable List<Integer> expandedIsr(
             Leadership.Leading leading, long highWatermark, long leaderEnd) {
-        List<Integer> expanded = null;
+        List<Integer> expandedIsr = null;
         for (FollowerProgress follower : all) {
             if (follower.endOffset() >= highWatermark
                     && follower.endOffset() >= leading.startOffset()
                     && !leading.isr().contains(follower.brokerId())
                     && isAboutToJoin(follower, leaderEnd)) {
-                expanded = expanded == null ? new ArrayList<>(leading.isr()) : expanded;
-                expanded.add(follower.brokerId());
+                expandedIsr = expandedIsr == null ? new ArrayList<>(leading.isr()) : expandedIsr;
+                expandedIsr.add(follower.brokerId());
             }
         }
-        return expanded;
+        return expandedIsr;
     }
 
     /// Returns the ISR without the followers that have lagged for too long.
     ///
     /// @return null if no follower should leave
-    @Nullable List<Integer> shrunk(Leadership.Leading leading, long leaderEnd) {
+    @Nullable List<Integer> shrunkIsr(Leadership.Leading leading, long leaderEnd) {
         long nowMs = context.clock().monotonicMs();
         long lagMsMax = context.lagMsMax().getAsLong();
-        List<Integer> shrunk = null;
+        List<Integer> shrunkIsr = null;
         for (FollowerProgress follower : all) {
             if (leading.isr().contains(follower.brokerId())
                     && !follower.isCaughtUp(leaderEnd, nowMs, lagMsMax)) {
-                shrunk = shrunk == null ? new ArrayList<>(leading.isr()) : shrunk;
-                shrunk.remove((Integer) follower.brokerId());
+                shrunkIsr = shrunkIsr == null ? new ArrayList<>(leading.isr()) : shrunkIsr;
+                shrunkIsr.remove((Integer) follower.brokerId());
             }
         }
-        return shrunk;
+        return shrunkIsr;
     }
 
     /// Pairs the members of an ISR with their broker epochs, for the controller to validate.

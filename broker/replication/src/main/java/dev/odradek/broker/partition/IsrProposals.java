@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 public interface IsrProposals {
     /// Proposes an ISR change. Called on any thread, with no lock held.
     ///
-    /// @param decided called once, on any thread, with the controller's response
-    void propose(Proposal proposal, Consumer<Answer> decided);
+    /// @param onResult called once, on any thread, with the controller's response
+    void propose(Proposal proposal, Consumer<Result> onResult);
 
     /// A proposed ISR.
     ///
@@ -30,13 +30,13 @@ public interface IsrProposals {
     /// The controller's response to a proposal.
     ///
     /// @param isr the new ISR; like the epochs, valid only if there is no error
-    record Answer(ErrorCode error, int leaderEpoch, int partitionEpoch, List<Integer> isr) {
-        public Answer {
+    record Result(ErrorCode error, int leaderEpoch, int partitionEpoch, List<Integer> isr) {
+        public Result {
             isr = List.copyOf(isr);
         }
 
-        public static Answer failed(ErrorCode error) {
-            return new Answer(error, -1, -1, List.of());
+        public static Result failed(ErrorCode error) {
+            return new Result(error, -1, -1, List.of());
         }
     }
 }

@@ -22,7 +22,7 @@ public sealed interface OffsetQuery {
     record Failed(ErrorCode error) implements OffsetQuery {}
 
     /// Whether the request version supports the timestamp.
-    static boolean isKnown(long timestamp, short version) {
+    static boolean isSupported(long timestamp, short version) {
         if (timestamp >= OffsetForTime.EARLIEST) {
             return true;
         }
@@ -36,7 +36,7 @@ public sealed interface OffsetQuery {
     /// run on an event loop.
     ///
     /// @param timestamp epoch milliseconds, or a special timestamp
-    static OffsetQuery answer(Partition partition, long timestamp, ListOffsetsRequest request) {
+    static OffsetQuery lookUp(Partition partition, long timestamp, ListOffsetsRequest request) {
         boolean committedOnly = request.isolationLevel() == READ_COMMITTED;
         boolean consumer = request.replicaId() == -1;
         var log = partition.log();

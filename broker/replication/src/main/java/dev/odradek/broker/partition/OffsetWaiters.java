@@ -35,30 +35,30 @@ final class OffsetWaiters {
 
     /// Removes and returns the waiters that `offset` satisfies. The caller notifies them after
     /// releasing the lock.
-    List<CommitWaiter> reached(long offset) {
+    List<CommitWaiter> removeReached(long offset) {
         if (entries.isEmpty() || entries.peek().endOffset() > offset) {
             return List.of();
         }
-        List<CommitWaiter> reached = new ArrayList<>();
+        List<CommitWaiter> removeReached = new ArrayList<>();
         while (!entries.isEmpty() && entries.peek().endOffset() <= offset) {
-            reached.add(entries.poll().waiter());
+            removeReached.add(entries.poll().waiter());
         }
-        return reached;
+        return removeReached;
     }
 
     /// Removes and returns all waiters, for when this broker is no longer the leader.
-    List<CommitWaiter> all() {
-        List<CommitWaiter> all = entries.stream().map(Entry::waiter).toList();
+    List<CommitWaiter> removeAll() {
+        List<CommitWaiter> removeAll = entries.stream().map(Entry::waiter).toList();
         entries.clear();
-        return all;
+        return removeAll;
     }
 
     /// Notifies the waiters. A failing callback affects neither the other waiters nor the appending
     /// thread.
-    static void tell(List<CommitWaiter> waiters, ErrorCode error) {
+    static void notifyWaiters(List<CommitWaiter> waiters, ErrorCode error) {
         for (CommitWaiter waiter : waiters) {
             try {
-                waiter.onDecided(error);
+                waiter.onComplete(error);
             } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
                 bugs.report("running a commit callback", bug);
             }

@@ -4,8 +4,8 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.disk.ResidentReads;
 import dev.odradek.base.task.LoopGuard;
 import dev.odradek.broker.partition.DelayedOperations.Completed;
-import dev.odradek.broker.partition.IsrProposals.Answer;
 import dev.odradek.broker.partition.IsrProposals.Proposal;
+import dev.odradek.broker.partition.IsrProposals.Result;
 import dev.odradek.broker.partition.PartitionLeader.Change;
 import dev.odradek.broker.partition.WriteLock.Purpose;
 import dev.odradek.log.AppendOutcome;
@@ -16,7 +16,7 @@ import dev.odradek.log.LogFailureException;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.ReadBound;
 import dev.odradek.log.producer.AppendOrigin;
-import dev.odradek.log.producer.ProducerRefusal;
+import dev.odradek.log.producer.ProducerStateError;
 import dev.odradek.log.producer.VerificationGuard;
 import dev.odradek.log.producer.VerificationStart;
 import dev.odradek.metadata.PartitionRegistration;
@@ -64,18 +64,18 @@ public final class Partition {
     private volatile Leadership leadership =
             new Leadership.Following(-1, PartitionRegistration.NO_LEADER);
     // The controller's latest registration, shared with the metadata image; null before the first.
-    private volatile @Nullable PartitionRegistration decided;
+    private volatile @Nullable PartitionRegistration registration;
     // A pending election of this broker, which takes effect when the write in progress returns.
-    private @Nullable PartitionRegistration election;
+    private @Nullable PartitionRegistration pendingElection;
     // The first epoch of this broker's current uninterrupted leadership.
-    private int leadsSinceEpoch;
+    private int leaderSinceEpoch;
 
     public Partition(ReplicaContext context, PartitionLog log) {
         this.context = context;
         this.meters = context.meters().topic(log.topicPartition().topic());
         this.log = log;
         this.leader = new PartitionLeader(context);
-        log.onSettled(this::onSettled);
+        log.onRequiredFlush(this::onFlushCompleted);
     }
 
     public TopicPartition topicPartition() {
@@ -106,7 +106,7 @@ public final class Partition {
         try {
             return read.apply(used);
         } catch (LogFailureException e) {
-            PartitionLog now = logAfterExchange();
+            PartitionLog now = logAfterReplacement();
             if (now.equals(used)) {
                 throw e;
             }
@@ -124,10 +124,10 @@ public final class Partition {
         }
     }
 
-    private PartitionLog logAfterExchange() {
+    private PartitionLog logAfterReplacement() {
         lock.lock();
         try {
-            awaitExchange();
+            awaitReplacement();
             return log;
         } finally {
             lock.unlock();
@@ -136,9 +136,9 @@ public final class Partition {
 
     /// Waits while the log is being replaced, unless its directory has failed. The caller holds the
     /// lock.
-    private void awaitExchange() {
-        while (writeLock.isHeldFor(Purpose.EXCHANGE) && log.failure() == null) {
-            ResidentReads.checkWaiting();
+    private void awaitReplacement() {
+        while (writeLock.isHeldFor(Purpose.LOG_REPLACEMENT) && log.failure() == null) {
+            ResidentReads.checkMayBlock();
             LoopGuard.checkBlocking("waits for the move of", topicPartition());
             writeLock.await();
         }
@@ -149,14 +149,14 @@ public final class Partition {
     ///
     /// @param swap returns the new log, or null to keep the current one
     /// @return whether the log was replaced
-    public boolean exchange(Supplier<@Nullable PartitionLog> swap) {
+    public boolean replaceLog(Supplier<@Nullable PartitionLog> swap) {
         LoopGuard.checkBlocking("takes a write lock of", topicPartition());
         lock.lock();
         try {
             while (writeLock.isHeld()) {
                 writeLock.await();
             }
-            writeLock.acquire(Purpose.EXCHANGE, log.logEndOffset());
+            writeLock.acquire(Purpose.LOG_REPLACEMENT, log.logEndOffset());
         } finally {
             lock.unlock();
         }
@@ -167,8 +167,8 @@ public final class Partition {
             lock.lock();
             try {
                 if (other != null) {
-                    other.upkeep().takeOverLateChanges(log);
-                    other.onSettled(this::onSettled);
+                    other.maintenance().copyLateChangesFrom(log);
+                    other.onRequiredFlush(this::onFlushCompleted);
                     log = other;
                 }
             } finally {
@@ -177,7 +177,7 @@ public final class Partition {
         }
         if (other != null) {
             // Everything that was waiting for a flush of the old log is now durable.
-            onSettled();
+            onFlushCompleted();
         }
         return other != null;
     }
@@ -191,18 +191,18 @@ public final class Partition {
         Completed byElection = null;
         try {
             tasks = writeLock.release();
-            PartitionRegistration won = election;
+            PartitionRegistration won = pendingElection;
             if (won != null) {
-                election = null;
+                pendingElection = null;
                 byElection = beginEpoch(won);
             }
         } finally {
             lock.unlock();
         }
-        delayed.tell(byWrite);
+        delayed.notifyCompleted(byWrite);
         if (byElection != null) {
-            delayed.tell(byElection);
-            delayed.tellChange();
+            delayed.notifyCompleted(byElection);
+            delayed.wakeAll();
         }
         if (!tasks.isEmpty()) {
             tasks.forEach(Runnable::run);
@@ -231,7 +231,7 @@ public final class Partition {
     public boolean whenEpochBegins(Runnable task) {
         lock.lock();
         try {
-            return election != null && whenWritten(task);
+            return pendingElection != null && whenWritten(task);
         } finally {
             lock.unlock();
         }
@@ -243,19 +243,19 @@ public final class Partition {
     }
 
     /// Whether this broker is the leader.
-    public boolean isLed() {
+    public boolean isLeader() {
         return leadership instanceof Leadership.Leading;
     }
 
     /// Whether a reassignment is in progress.
     public boolean isReassigning() {
-        PartitionRegistration known = decided;
+        PartitionRegistration known = registration;
         return known != null && known.isReassigning();
     }
 
     /// Whether a reassignment is adding a replica on the given broker.
     public boolean isAdding(int brokerId) {
-        PartitionRegistration known = decided;
+        PartitionRegistration known = registration;
         return known != null
                 && !known.addingReplicas().isEmpty()
                 && known.addingReplicas().contains(brokerId);
@@ -324,21 +324,21 @@ public final class Partition {
             lock.unlock();
         }
         AppendOutcome outcome = null;
-        boolean stillLeads;
+        boolean isStillLeader;
         try {
             outcome = log.appendAsLeader(batch, epoch, origin, guard, transactionVersion);
         } catch (LogFailureException e) {
             outcome = new Rejected(ErrorCode.KAFKA_STORAGE_ERROR, e.toString());
         } finally {
-            stillLeads = endAppend(outcome instanceof Appended ? sizeBytes : 0);
+            isStillLeader = endAppend(outcome instanceof Appended ? sizeBytes : 0);
         }
-        if (!stillLeads && !(outcome instanceof Rejected)) {
-            return epochOver(epoch);
+        if (!isStillLeader && !(outcome instanceof Rejected)) {
+            return epochEnded(epoch);
         }
         if (outcome instanceof Appended appended) {
-            delayed.tellAppended(sizeBytes);
+            delayed.notifyAppended(sizeBytes);
             if (origin != AppendOrigin.CLIENT) {
-                meters.taken(
+                meters.recordAppend(
                         appended.lastOffset() - appended.baseOffset() + 1,
                         sizeBytes,
                         context.clock().nanoTime());
@@ -351,20 +351,25 @@ public final class Partition {
     private @Nullable Rejected checkAppend(boolean acksAll, int leaderEpoch) {
         if (!(leadership instanceof Leadership.Leading leading)) {
             return new Rejected(
-                    ErrorCode.NOT_LEADER_OR_FOLLOWER, "This broker is not the leader of " + topicPartition());
+                    ErrorCode.NOT_LEADER_OR_FOLLOWER,
+                    "This broker is not the leader of " + topicPartition());
         }
         if (leaderEpoch != ANY_EPOCH && leaderEpoch != leading.epoch()) {
-            return epochOver(leaderEpoch);
+            return epochEnded(leaderEpoch);
         }
         if (acksAll && PartitionLeader.isUnderMinInsync(leading, log)) {
             return new Rejected(
                     ErrorCode.NOT_ENOUGH_REPLICAS,
-                    "The ISR of %s has %d replicas, but min.insync.replicas requires %d".formatted(topicPartition(), leading.isr().size(), PartitionLeader.minInsync(leading, log)));
+                    "The ISR of %s has %d replicas, but min.insync.replicas requires %d"
+                            .formatted(
+                                    topicPartition(),
+                                    leading.isr().size(),
+                                    PartitionLeader.minInsync(leading, log)));
         }
         return null;
     }
 
-    private Rejected epochOver(int epoch) {
+    private Rejected epochEnded(int epoch) {
         return new Rejected(
                 ErrorCode.NOT_LEADER_OR_FOLLOWER,
                 "Leader epoch %d of %s has ended".formatted(epoch, topicPartition()));
@@ -384,7 +389,7 @@ public final class Partition {
             }
             if (sizeBytes > 0) {
                 leader.onAppend(writeLock.endOffsetBefore());
-                delayed.onArrival(sizeBytes);
+                delayed.onAppend(sizeBytes);
                 completed = commitUpTo(log.logEndOffset(), leading);
             }
             return true;
@@ -401,8 +406,8 @@ public final class Partition {
         try {
             return leadership instanceof Leadership.Leading
                     ? log.startVerification(producerId, epoch, sequence, epochBumps)
-                    : new VerificationStart.Refused(
-                            new ProducerRefusal(
+                    : new VerificationStart.Rejected(
+                            new ProducerStateError(
                                     ErrorCode.NOT_LEADER_OR_FOLLOWER,
                                     "This broker is not the leader of " + topicPartition()));
         } finally {
@@ -424,7 +429,7 @@ public final class Partition {
     private Completed commitUpTo(long leaderEnd, Leadership.Leading leading) {
         long before = log.highWatermark();
         leader.commit(leading, log, leaderEnd);
-        return delayed.onCommit(before, log.offsets(), PartitionLeader.committed(leading, log));
+        return delayed.onCommit(before, log.offsets(), PartitionLeader.commitResult(leading, log));
     }
 
     /// Notifies `waiter` when the high watermark reaches `endOffset`, or immediately if it already
@@ -444,18 +449,18 @@ public final class Partition {
         lock.lock();
         try {
             if (!(leadership instanceof Leadership.Leading leading)
-                    || leaderEpoch < leadsSinceEpoch) {
+                    || leaderEpoch < leaderSinceEpoch) {
                 result = ErrorCode.NOT_LEADER_OR_FOLLOWER;
             } else if (log.highWatermark() < endOffset) {
                 delayed.awaitCommit(endOffset, waiter);
                 return;
             } else {
-                result = PartitionLeader.committed(leading, log);
+                result = PartitionLeader.commitResult(leading, log);
             }
         } finally {
             lock.unlock();
         }
-        waiter.onDecided(result);
+        waiter.onComplete(result);
     }
 
     /// Notifies `waiter` when the locally appended records below `endOffset` are as durable on this
@@ -476,12 +481,12 @@ public final class Partition {
         } finally {
             lock.unlock();
         }
-        waiter.onDecided(log.failure() == null ? ErrorCode.NONE : ErrorCode.KAFKA_STORAGE_ERROR);
+        waiter.onComplete(log.failure() == null ? ErrorCode.NONE : ErrorCode.KAFKA_STORAGE_ERROR);
         return true;
     }
 
     /// Called when a pending flush of the log has completed or failed.
-    private void onSettled() {
+    private void onFlushCompleted() {
         Completed flushed;
         Completed completed = Completed.NOTHING;
         lock.lock();
@@ -497,8 +502,8 @@ public final class Partition {
         } finally {
             lock.unlock();
         }
-        delayed.tell(flushed);
-        delayed.tell(completed);
+        delayed.notifyCompleted(flushed);
+        delayed.notifyCompleted(completed);
     }
 
     /// Records that a produce request timed out before its records were acknowledged.
@@ -507,10 +512,10 @@ public final class Partition {
     }
 
     /// Removes a waiter that is no longer waiting.
-    public void forget(CommitWaiter waiter) {
+    public void removeWaiter(CommitWaiter waiter) {
         lock.lock();
         try {
-            delayed.forget(waiter);
+            delayed.removeWaiter(waiter);
         } finally {
             lock.unlock();
         }
@@ -542,10 +547,10 @@ public final class Partition {
         lock.lock();
         try {
             Leadership before = leadership;
-            if (isOld(registration, before) || isOlderThanElection(registration)) {
+            if (isStale(registration, before) || isOlderThanElection(registration)) {
                 return false;
             }
-            this.decided = registration;
+            this.registration = registration;
             if (registration.leader() != context.brokerId()) {
                 completed =
                         stepDown(
@@ -554,7 +559,7 @@ public final class Partition {
                                 ErrorCode.NOT_LEADER_OR_FOLLOWER);
             } else if (before instanceof Leadership.Leading same
                     && same.epoch() == registration.leaderEpoch()) {
-                Leadership.Leading leading = leader.adapt(registration, same);
+                Leadership.Leading leading = leader.update(registration, same);
                 leadership = leading;
                 completed = commit(leading);
             } else if (writeLock.isHeld()) {
@@ -566,16 +571,16 @@ public final class Partition {
         } finally {
             lock.unlock();
         }
-        delayed.tell(completed);
-        delayed.tellChange();
+        delayed.notifyCompleted(completed);
+        delayed.wakeAll();
         return begins;
     }
 
     /// Begins a leader epoch at the log end offset. The caller holds the lock, and no write is in
     /// progress.
     private Completed beginEpoch(PartitionRegistration registration) {
-        if (!isLed()) {
-            leadsSinceEpoch = registration.leaderEpoch();
+        if (!isLeader()) {
+            leaderSinceEpoch = registration.leaderEpoch();
         }
         log.assignEpoch(registration.leaderEpoch(), log.logEndOffset());
         Leadership.Leading leading = leader.begin(registration, log.logEndOffset());
@@ -586,8 +591,8 @@ public final class Partition {
     /// Defers a leader epoch until the write in progress returns. A leader stays in its old epoch
     /// until then, as if the metadata had arrived later.
     private void deferEpoch(PartitionRegistration registration) {
-        election = registration;
-        if (!isLed()) {
+        pendingElection = registration;
+        if (!isLeader()) {
             leadership =
                     new Leadership.Following(
                             registration.leaderEpoch(), PartitionRegistration.NO_LEADER);
@@ -599,7 +604,7 @@ public final class Partition {
     ///
     /// @param error the result for all waiters
     private Completed stepDown(int epoch, int leaderId, ErrorCode error) {
-        election = null;
+        pendingElection = null;
         leader.end();
         leadership = new Leadership.Following(epoch, leaderId);
         writeLock.wakeWaiters();
@@ -607,15 +612,16 @@ public final class Partition {
     }
 
     private boolean isOlderThanElection(PartitionRegistration registration) {
-        return election != null && registration.leaderEpoch() < election.leaderEpoch();
+        return pendingElection != null
+                && registration.leaderEpoch() < pendingElection.leaderEpoch();
     }
 
     /// Whether a registration is stale. AlterPartition responses may be ahead of the metadata log.
-    private static boolean isOld(PartitionRegistration decided, Leadership before) {
-        return decided.leaderEpoch() < before.epoch()
+    private static boolean isStale(PartitionRegistration registration, Leadership before) {
+        return registration.leaderEpoch() < before.epoch()
                 || (before instanceof Leadership.Leading same
-                        && decided.leaderEpoch() == same.epoch()
-                        && decided.partitionEpoch() < same.partitionEpoch());
+                        && registration.leaderEpoch() == same.epoch()
+                        && registration.partitionEpoch() < same.partitionEpoch());
     }
 
     /// Closes the partition because its topic was deleted or its directory failed. Waiters are
@@ -628,8 +634,8 @@ public final class Partition {
         } finally {
             lock.unlock();
         }
-        delayed.tell(completed);
-        delayed.tellChange();
+        delayed.notifyCompleted(completed);
+        delayed.wakeAll();
     }
 
     // --- Leader operations -----------------------------------------------------------------------
@@ -645,22 +651,22 @@ public final class Partition {
         Change change;
         lock.lock();
         try {
-            ErrorCode refused = checkLeader(fetch.currentLeaderEpoch());
-            if (refused != ErrorCode.NONE || !(leadership instanceof Leadership.Leading leading)) {
-                return refused;
+            ErrorCode error = checkLeader(fetch.currentLeaderEpoch());
+            if (error != ErrorCode.NONE || !(leadership instanceof Leadership.Leading leading)) {
+                return error;
             }
-            refused = leader.onFetch(fetch, log);
-            if (refused != ErrorCode.NONE) {
-                return refused;
+            error = leader.onFetch(fetch, log);
+            if (error != ErrorCode.NONE) {
+                return error;
             }
-            deleted = deletedEverywhere();
+            deleted = completedDeletions();
             change = leader.expand(leading, log);
             completed = commit(leading, change);
         } finally {
             lock.unlock();
         }
-        OffsetWaiters.tell(deleted, ErrorCode.NONE);
-        delayed.tell(completed);
+        OffsetWaiters.notifyWaiters(deleted, ErrorCode.NONE);
+        delayed.notifyCompleted(completed);
         propose(change);
         return ErrorCode.NONE;
     }
@@ -668,7 +674,7 @@ public final class Partition {
     /// Checks the followers if this broker is the leader: removes lagging replicas from the ISR
     /// and, as other brokers start and stop, re-evaluates which may join and which must be waited
     /// for.
-    public void reviewFollowers() {
+    public void checkFollowers() {
         if (!(leadership instanceof Leadership.Leading known) || known.replicas().size() == 1) {
             return;
         }
@@ -680,7 +686,7 @@ public final class Partition {
             if (!(leadership instanceof Leadership.Leading leading)) {
                 return;
             }
-            deleted = deletedEverywhere();
+            deleted = completedDeletions();
             change = leader.expand(leading, log);
             if (change == null) {
                 change = leader.shrink(leading, log, leaderEnd());
@@ -689,14 +695,14 @@ public final class Partition {
         } finally {
             lock.unlock();
         }
-        OffsetWaiters.tell(deleted, ErrorCode.NONE);
-        delayed.tell(completed);
+        OffsetWaiters.notifyWaiters(deleted, ErrorCode.NONE);
+        delayed.notifyCompleted(completed);
         propose(change);
     }
 
     /// Removes and returns the waiters whose deletion all replicas have applied. The caller holds
     /// the lock.
-    private List<CommitWaiter> deletedEverywhere() {
+    private List<CommitWaiter> completedDeletions() {
         return delayed.awaitsDeletion() ? delayed.onDeletion(leader.lowWatermark(log)) : List.of();
     }
 
@@ -716,14 +722,14 @@ public final class Partition {
             context.proposals()
                     .propose(
                             proposal,
-                            answer -> {
-                                context.meters().onIsrAnswer(change.leading(), answer);
-                                onAnswer(proposal, answer);
+                            result -> {
+                                context.meters().onIsrResponse(change.leading(), result);
+                                onIsrResult(proposal, result);
                             });
         }
     }
 
-    private void onAnswer(Proposal proposal, Answer answer) {
+    private void onIsrResult(Proposal proposal, Result result) {
         Completed completed = Completed.NOTHING;
         Change next = null;
         lock.lock();
@@ -731,18 +737,18 @@ public final class Partition {
             if (!(leadership instanceof Leadership.Leading leading)) {
                 return;
             }
-            Leadership.Leading updated = leader.onAnswer(proposal, answer, leading, log);
+            Leadership.Leading updated = leader.onResult(proposal, result, leading, log);
             if (updated != null) {
                 leadership = updated;
-                next = answer.error() == ErrorCode.NONE ? leader.expand(updated, log) : null;
+                next = result.error() == ErrorCode.NONE ? leader.expand(updated, log) : null;
                 completed = commit(updated, next);
-            } else if (leader.isAsked(proposal) && !leader.isOpen()) {
+            } else if (leader.isPending(proposal) && !leader.isOutcomeUnknown()) {
                 next = new Change(proposal, leading);
             }
         } finally {
             lock.unlock();
         }
-        delayed.tell(completed);
+        delayed.notifyCompleted(completed);
         propose(next);
     }
 
@@ -752,7 +758,7 @@ public final class Partition {
         lock.lock();
         try {
             return leadership instanceof Leadership.Leading leading
-                    ? leader.holding(leading, offset)
+                    ? leader.inSyncWithOffset(leading, offset)
                     : List.of();
         } finally {
             lock.unlock();
@@ -767,7 +773,7 @@ public final class Partition {
         boolean waits = false;
         lock.lock();
         try {
-            awaitExchange();
+            awaitReplacement();
             if (!(leadership instanceof Leadership.Leading)) {
                 return ErrorCode.NOT_LEADER_OR_FOLLOWER;
             }
@@ -784,9 +790,9 @@ public final class Partition {
         }
         if (waits) {
             // Wake parked follower fetches, so that they see the new log start offset.
-            delayed.tellFollowers();
+            delayed.wakeFollowers();
         } else {
-            waiter.onDecided(ErrorCode.NONE);
+            waiter.onComplete(ErrorCode.NONE);
         }
         return ErrorCode.NONE;
     }
@@ -809,7 +815,7 @@ public final class Partition {
     /// @param sizeBytes the approximate number of bytes that the change appends
     /// @return null if the epoch has ended or has no leader
     /// @throws LogFailureException if the log cannot be changed
-    public <T extends @Nullable Object> @Nullable T follow(
+    public <T extends @Nullable Object> @Nullable T writeAsFollower(
             int leaderEpoch, int sizeBytes, Function<PartitionLog, T> change) {
         LoopGuard.checkBlocking("takes a write lock of", topicPartition());
         lock.lock();
@@ -832,7 +838,7 @@ public final class Partition {
             lock.lock();
             try {
                 if (log.logEndOffset() > writeLock.endOffsetBefore()) {
-                    delayed.onArrival(sizeBytes);
+                    delayed.onAppend(sizeBytes);
                 }
                 completed = delayed.onCommit(committedBefore, log.offsets(), ErrorCode.NONE);
             } finally {

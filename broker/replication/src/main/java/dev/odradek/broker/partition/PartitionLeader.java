@@ -1,9 +1,9 @@
 package dev.odradek.broker.partition;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.broker.partition.IsrProposals.Answer;
 import dev.odradek.broker.partition.IsrProposals.Member;
 import dev.odradek.broker.partition.IsrProposals.Proposal;
+import dev.odradek.broker.partition.IsrProposals.Result;
 import dev.odradek.broker.partition.Leadership.Leading;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.metadata.PartitionRegistration;
@@ -33,14 +33,14 @@ final class PartitionLeader {
 
     private final ReplicaContext context;
     private final Followers followers;
-    private @Nullable Proposal asked;
+    private @Nullable Proposal pending;
     // Whether the controller's response left the outcome of the pending proposal undetermined.
-    private boolean leftOpen;
+    private boolean outcomeUnknown;
     // The partition epoch of an ISR that a response reported ahead of the metadata, if replicas
     // outside that ISR may still be eligible leaders: one has just left it, or it was too small to
     // commit. `min.insync.replicas` may also have been raised without this broker knowing yet, so
     // nothing is committed until the metadata reaches this epoch.
-    private int toldAhead = NONE;
+    private int awaitedPartitionEpoch = NONE;
 
     /// An ISR change to propose.
     ///
@@ -55,52 +55,52 @@ final class PartitionLeader {
     /// Begins a leader epoch.
     ///
     /// @param startOffset the log end offset
-    Leading begin(PartitionRegistration decided, long startOffset) {
-        asked = null;
-        toldAhead = NONE;
+    Leading begin(PartitionRegistration registration, long startOffset) {
+        pending = null;
+        awaitedPartitionEpoch = NONE;
         Leading leading =
                 new Leading(
-                        decided.leaderEpoch(),
+                        registration.leaderEpoch(),
                         context.brokerId(),
-                        decided.partitionEpoch(),
-                        decided.replicas(),
-                        decided.isr(),
-                        decided.isr(),
+                        registration.partitionEpoch(),
+                        registration.replicas(),
+                        registration.isr(),
+                        registration.isr(),
                         startOffset);
-        followers.begin(leading, decided);
+        followers.begin(leading, registration);
         return leading;
     }
 
     /// Applies a partition change that keeps the leader epoch.
-    Leading adapt(PartitionRegistration decided, Leading before) {
+    Leading update(PartitionRegistration registration, Leading before) {
         // Metadata that only repeats an earlier response says nothing about a later proposal.
-        if (decided.partitionEpoch() > before.partitionEpoch()) {
-            asked = null;
+        if (registration.partitionEpoch() > before.partitionEpoch()) {
+            pending = null;
         }
-        if (decided.partitionEpoch() >= toldAhead) {
-            toldAhead = NONE;
+        if (registration.partitionEpoch() >= awaitedPartitionEpoch) {
+            awaitedPartitionEpoch = NONE;
         }
         Leading leading =
                 new Leading(
                         before.epoch(),
                         before.leaderId(),
-                        decided.partitionEpoch(),
-                        decided.replicas(),
-                        decided.isr(),
-                        asked == null ? decided.isr() : before.maximalIsr(),
+                        registration.partitionEpoch(),
+                        registration.replicas(),
+                        registration.isr(),
+                        pending == null ? registration.isr() : before.maximalIsr(),
                         before.startOffset());
-        followers.adapt(leading, decided);
-        if (!decided.isr().containsAll(before.isr())) {
-            followers.dismiss(
+        followers.updateReplicas(leading, registration);
+        if (!registration.isr().containsAll(before.isr())) {
+            followers.onRemovedFromIsr(
                     before.isr().stream()
-                            .filter(member -> !decided.isr().contains(member))
+                            .filter(member -> !registration.isr().contains(member))
                             .toList());
         }
         return leading;
     }
 
     void end() {
-        asked = null;
+        pending = null;
         followers.end();
     }
 
@@ -138,37 +138,40 @@ final class PartitionLeader {
     /// @param leaderEnd the log end offset excluding any append in progress, which may still
     ///   require a flush
     void commit(Leading leading, PartitionLog records, long leaderEnd) {
-        if (toldAhead == NONE && !isUnderMinInsync(leading, records)) {
-            long settled = Math.min(records.settledOffset(), leaderEnd);
-            records.highWatermark(followers.commonEnd(leading, settled, leaderEnd));
+        if (awaitedPartitionEpoch == NONE && !isUnderMinInsync(leading, records)) {
+            long settled = Math.min(records.committableOffset(), leaderEnd);
+            records.highWatermark(followers.minEndOffset(leading, settled, leaderEnd));
         }
     }
 
     /// Returns the greatest offset below which no live replica has records.
     long lowWatermark(PartitionLog records) {
-        return followers.commonStart(records.logStartOffset());
+        return followers.lowWatermark(records.logStartOffset());
     }
 
     /// Returns the in-sync followers from which a consumer may read at `offset`, by descending log
     /// end offset.
-    List<Integer> holding(Leading leading, long offset) {
-        return followers.holding(leading, offset);
+    List<Integer> inSyncWithOffset(Leading leading, long offset) {
+        return followers.inSyncWithOffset(leading, offset);
     }
 
     /// Returns an ISR expansion for the followers that have caught up.
     ///
     /// @return null if there are none, or a proposal is pending
     @Nullable Change expand(Leading leading, PartitionLog records) {
-        if (asked != null || leading.isr().size() == leading.replicas().size()) {
+        if (pending != null || leading.isr().size() == leading.replicas().size()) {
             return null;
         }
         List<Integer> expanded =
-                followers.expanded(leading, records.highWatermark(), records.logEndOffset());
+                followers.expandedIsr(leading, records.highWatermark(), records.logEndOffset());
         if (expanded == null) {
             return null;
         }
         log.debug(
-                "Expanding ISR from {} to {} for partition {}", leading.isr(), expanded, records.topicPartition());
+                "Expanding ISR from {} to {} for partition {}",
+                leading.isr(),
+                expanded,
+                records.topicPartition());
         return change(
                 leading.with(leading.partitionEpoch(), leading.isr(), expanded), expanded, records);
     }
@@ -178,17 +181,24 @@ final class PartitionLeader {
     ///
     /// @param leaderEnd the log end offset as of the last [#onAppend]
     @Nullable Change shrink(Leading leading, PartitionLog records, long leaderEnd) {
-        if (asked != null) {
-            boolean again = leftOpen;
-            leftOpen = false;
-            return again ? new Change(asked, leading) : null;
+        if (pending != null) {
+            boolean retry = outcomeUnknown;
+            outcomeUnknown = false;
+            return retry ? new Change(pending, leading) : null;
         }
-        List<Integer> shrunk = followers.shrunk(leading, leaderEnd);
+        List<Integer> shrunk = followers.shrunkIsr(leading, leaderEnd);
         if (shrunk == null) {
             return null;
         }
         log.debug(
-                "Shrinking ISR from {} to {} for partition {}. Log end offset: {}, high" + " watermark: {}, followers: {}", leading.isr(), shrunk, records.topicPartition(), leaderEnd, records.highWatermark(), followers);
+                "Shrinking ISR from {} to {} for partition {}. Log end offset: {}, high"
+                        + " watermark: {}, followers: {}",
+                leading.isr(),
+                shrunk,
+                records.topicPartition(),
+                leaderEnd,
+                records.highWatermark(),
+                followers);
         return change(leading, shrunk, records);
     }
 
@@ -201,8 +211,8 @@ final class PartitionLeader {
                         leading.epoch(),
                         leading.partitionEpoch(),
                         members);
-        asked = proposal;
-        leftOpen = false;
+        pending = proposal;
+        outcomeUnknown = false;
         return new Change(proposal, leading);
     }
 
@@ -210,30 +220,30 @@ final class PartitionLeader {
     ///
     /// @param records the log of this replica
     /// @return the new leadership state; null if the response is obsolete, or if the proposal is
-    ///   still pending ([#isAsked]) and must be retried
-    @Nullable Leading onAnswer(
-            Proposal proposal, Answer answer, Leading leading, PartitionLog records) {
-        if (!isAsked(proposal)) {
+    ///   still pending ([#isPending]) and must be retried
+    @Nullable Leading onResult(
+            Proposal proposal, Result result, Leading leading, PartitionLog records) {
+        if (!isPending(proposal)) {
             return null;
         }
-        switch (answer.error()) {
+        switch (result.error()) {
             case NONE -> {
-                if (answer.leaderEpoch() != leading.epoch()
-                        || answer.partitionEpoch() < leading.partitionEpoch()) {
-                    leftOpen = true;
+                if (result.leaderEpoch() != leading.epoch()
+                        || result.partitionEpoch() < leading.partitionEpoch()) {
+                    outcomeUnknown = true;
                     return null;
                 }
-                asked = null;
-                if (!answer.isr().containsAll(leading.isr())
+                pending = null;
+                if (!result.isr().containsAll(leading.isr())
                         || isUnderMinInsync(leading, records)) {
-                    toldAhead = answer.partitionEpoch();
+                    awaitedPartitionEpoch = result.partitionEpoch();
                 }
-                return leading.with(answer.partitionEpoch(), answer.isr(), answer.isr());
+                return leading.with(result.partitionEpoch(), result.isr(), result.isr());
             }
             // These errors confirm that the partition state is unchanged, so no controller has
             // applied the change or ever will.
             case INELIGIBLE_REPLICA, OPERATION_NOT_ATTEMPTED -> {
-                asked = null;
+                pending = null;
                 return leading.with(leading.partitionEpoch(), leading.isr(), leading.isr());
             }
             // The controller has a different partition state, or this broker is no longer the
@@ -244,7 +254,7 @@ final class PartitionLeader {
                     INVALID_UPDATE_VERSION,
                     INVALID_REQUEST,
                     NEW_LEADER_ELECTED -> {
-                leftOpen = true;
+                outcomeUnknown = true;
                 return null;
             }
             default -> {
@@ -255,13 +265,13 @@ final class PartitionLeader {
 
     /// Whether this exact proposal is pending.
     @SuppressWarnings("ReferenceEquality") // A later proposal may be equal.
-    boolean isAsked(Proposal proposal) {
-        return asked == proposal;
+    boolean isPending(Proposal proposal) {
+        return pending == proposal;
     }
 
     /// Whether the last response left the outcome of the pending proposal undetermined.
-    boolean isOpen() {
-        return leftOpen;
+    boolean isOutcomeUnknown() {
+        return outcomeUnknown;
     }
 
     static int minInsync(Leading leading, PartitionLog records) {
@@ -273,7 +283,7 @@ final class PartitionLeader {
     }
 
     /// Returns the result for a waiter whose records are below the high watermark.
-    static ErrorCode committed(Leading leading, PartitionLog records) {
+    static ErrorCode commitResult(Leading leading, PartitionLog records) {
         return leading.maximalIsr().size() < minInsync(leading, records)
                 ? ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND
                 : ErrorCode.NONE;

@@ -15,7 +15,7 @@ public interface PartitionLookup {
     ///
     /// @param error UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, NOT_LEADER_OR_FOLLOWER or
     ///   KAFKA_STORAGE_ERROR
-    record NotHere(ErrorCode error) implements Result {}
+    record NotHosted(ErrorCode error) implements Result {}
 
     /// @param topicId used if `byTopicId` is true
     /// @param topic used otherwise

@@ -26,7 +26,7 @@ public record ReplicaContext(
     }
 
     /// Returns the context of a single-node cluster, in which no follower ever joins the ISR.
-    public static ReplicaContext alone(int brokerId, Clock clock) {
+    public static ReplicaContext standalone(int brokerId, Clock clock) {
         return new ReplicaContext(
                 brokerId, clock, BrokerStates.NONE, (_, _) -> {}, () -> Long.MAX_VALUE);
     }

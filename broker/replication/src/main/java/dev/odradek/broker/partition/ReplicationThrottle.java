@@ -25,7 +25,7 @@ public final class ReplicationThrottle {
 
     private final Clock clock;
     private final LongSupplier bytesPerSecond;
-    private final Map<String, Set<Integer>> chosen = new ConcurrentHashMap<>();
+    private final Map<String, Set<Integer>> throttled = new ConcurrentHashMap<>();
     private final RateLimiter rate = new RateLimiter(BURST_MS, DEBT_MS_MAX);
 
     /// @param bytesPerSecond the current limit; Long.MAX_VALUE for no limit
@@ -37,16 +37,16 @@ public final class ReplicationThrottle {
     /// Replaces the set of throttled partitions of a topic.
     ///
     /// @param partitions the partition indexes, or [#ALL]
-    public void choose(String topic, Set<Integer> partitions) {
+    public void setThrottled(String topic, Set<Integer> partitions) {
         if (partitions.isEmpty()) {
-            chosen.remove(topic);
+            throttled.remove(topic);
         } else {
-            chosen.put(topic, Set.copyOf(partitions));
+            throttled.put(topic, Set.copyOf(partitions));
         }
     }
 
     public boolean isThrottled(TopicPartition id) {
-        Set<Integer> partitions = chosen.isEmpty() ? null : chosen.get(id.topic());
+        Set<Integer> partitions = throttled.isEmpty() ? null : throttled.get(id.topic());
         return partitions != null
                 && (partitions.contains(ALL) || partitions.contains(id.partition()));
     }

@@ -9,7 +9,7 @@ public interface Replicator {
     void follow(Partition partition);
 
     /// Stops replicating a partition that is no longer hosted.
-    void leave(TopicPartition id);
+    void remove(TopicPartition id);
 
     /// Applies the changes reported for one metadata image.
     void apply();
@@ -21,7 +21,7 @@ public interface Replicator {
                 public void follow(Partition partition) {}
 
                 @Override
-                public void leave(TopicPartition id) {}
+                public void remove(TopicPartition id) {}
 
                 @Override
                 public void apply() {}

@@ -30,7 +30,7 @@ public final class TopicMeters {
     /// @param nowNanos the current [dev.odradek.base.time.Clock#nanoTime()]
     public void mark(Traffic kind, long events, long nowNanos) {
         Meter known = find(kind);
-        (known == null ? make(kind) : known).mark(events, nowNanos);
+        (known == null ? create(kind) : known).mark(events, nowNanos);
         broker.mark(kind, events, nowNanos);
     }
 
@@ -40,14 +40,14 @@ public final class TopicMeters {
     }
 
     /// Records an append to a partition.
-    public void taken(long records, int sizeBytes, long nowNanos) {
+    public void recordAppend(long records, int sizeBytes, long nowNanos) {
         mark(Traffic.PRODUCE_REQUESTS, 1, nowNanos);
         mark(Traffic.MESSAGES_IN, records, nowNanos);
         mark(Traffic.BYTES_IN, sizeBytes, nowNanos);
     }
 
     /// Records a rejected batch.
-    public void refused(ErrorCode error, int sizeBytes, long nowNanos) {
+    public void recordRejection(ErrorCode error, int sizeBytes, long nowNanos) {
         mark(Traffic.PRODUCE_REQUESTS, 1, nowNanos);
         if (error == ErrorCode.MESSAGE_TOO_LARGE) {
             mark(Traffic.BYTES_REJECTED, sizeBytes, nowNanos);
@@ -79,7 +79,7 @@ public final class TopicMeters {
         return known == null ? null : known.get(kind.ordinal());
     }
 
-    private synchronized Meter make(Traffic kind) {
+    private synchronized Meter create(Traffic kind) {
         AtomicReferenceArray<@Nullable Meter> known = meters;
         if (known == null) {
             known = new AtomicReferenceArray<>(KINDS);
@@ -95,7 +95,7 @@ public final class TopicMeters {
 
     /// Removes the leader-only meters when this broker no longer leads any partition of the topic,
     /// so that stale values are not reported (KAFKA-8392).
-    synchronized void leadNone() {
+    synchronized void removeLeaderMeters() {
         AtomicReferenceArray<@Nullable Meter> known = meters;
         if (known != null) {
             for (Traffic kind : Traffic.values()) {

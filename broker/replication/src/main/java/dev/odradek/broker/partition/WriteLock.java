@@ -25,7 +25,7 @@ final class WriteLock {
         /// An append or a truncation.
         RECORDS,
         /// The log is replaced by its copy in another directory.
-        EXCHANGE
+        LOG_REPLACEMENT
     }
 
     WriteLock(Lock partitionLock) {

@@ -32,22 +32,22 @@ public final class AlterPartitionSender implements IsrProposals {
     private final LongSupplier brokerEpoch;
     private final TaskQueue queue;
     private final Controller controller;
-    private final Map<Place, Waiting> waiting = new LinkedHashMap<>();
+    private final Map<PartitionKey, PendingProposal> pending = new LinkedHashMap<>();
     private final ExponentialBackoff backoff = new ExponentialBackoff(RETRY_MS, RETRY_MS_MAX);
-    private boolean asking;
+    private boolean isInFlight;
     // Only the first of consecutive rejections is logged.
     private boolean isRejected;
 
     /// Sends AlterPartition requests to the active controller.
     @FunctionalInterface
     public interface Controller {
-        /// @param answer receives exactly one response, on any thread
-        void alter(AlterPartitionRequest request, Consumer<AlterPartitionResponse> answer);
+        /// @param result receives exactly one response, on any thread
+        void alter(AlterPartitionRequest request, Consumer<AlterPartitionResponse> result);
     }
 
-    private record Place(Uuid topicId, int partition) {}
+    private record PartitionKey(Uuid topicId, int partition) {}
 
-    private record Waiting(Proposal proposal, Consumer<Answer> decided) {}
+    private record PendingProposal(Proposal proposal, Consumer<Result> onResult) {}
 
     public AlterPartitionSender(
             int brokerId, LongSupplier brokerEpoch, TaskQueue queue, Controller controller) {
@@ -58,13 +58,13 @@ public final class AlterPartitionSender implements IsrProposals {
     }
 
     @Override
-    public void propose(Proposal proposal, Consumer<Answer> decided) {
+    public void propose(Proposal proposal, Consumer<Result> onResult) {
         run(() -> {
             // A partition has one proposal at a time, so this supersedes any earlier one.
-            waiting.put(
-                    new Place(proposal.topicId(), proposal.partition()),
-                    new Waiting(proposal, decided));
-            ask();
+            pending.put(
+                    new PartitionKey(proposal.topicId(), proposal.partition()),
+                    new PendingProposal(proposal, onResult));
+            sendPending();
         });
     }
 
@@ -74,28 +74,27 @@ public final class AlterPartitionSender implements IsrProposals {
         }
     }
 
-    private void ask() {
-        if (asking || waiting.isEmpty()) {
+    private void sendPending() {
+        if (isInFlight || pending.isEmpty()) {
             return;
         }
-        asking = true;
-        Map<Place, Waiting> sent = new LinkedHashMap<>(waiting);
-        controller.alter(request(sent), response -> run(() -> onAnswer(sent, response)));
+        isInFlight = true;
+        Map<PartitionKey, PendingProposal> sent = new LinkedHashMap<>(pending);
+        controller.alter(request(sent), response -> run(() -> onResponse(sent, response)));
     }
 
-    private AlterPartitionRequest request(Map<Place, Waiting> sent) {
+    private AlterPartitionRequest request(Map<PartitionKey, PendingProposal> sent) {
         var request =
                 new AlterPartitionRequest().brokerId(brokerId).brokerEpoch(brokerEpoch.getAsLong());
         Map<Uuid, AlterPartitionRequest.TopicData> topics = new LinkedHashMap<>();
-        sent.forEach((place, each) -> {
+        sent.forEach((key, each) -> {
             Proposal proposal = each.proposal();
             topics.computeIfAbsent(
-                            place.topicId(),
-                            id -> new AlterPartitionRequest.TopicData().topicId(id))
+                            key.topicId(), id -> new AlterPartitionRequest.TopicData().topicId(id))
                     .partitions()
                     .add(
                             new AlterPartitionRequest.PartitionData()
-                                    .partitionIndex(place.partition())
+                                    .partitionIndex(key.partition())
                                     .leaderEpoch(proposal.leaderEpoch())
                                     .partitionEpoch(proposal.partitionEpoch())
                                     .newIsrWithEpochs(members(proposal)));
@@ -115,11 +114,15 @@ public final class AlterPartitionSender implements IsrProposals {
         return members;
     }
 
-    private void onAnswer(Map<Place, Waiting> sent, AlterPartitionResponse response) {
+    private void onResponse(
+            Map<PartitionKey, PendingProposal> sent, AlterPartitionResponse response) {
         ErrorCode error = ErrorCode.of(response.errorCode());
         boolean failed = error != ErrorCode.NONE;
         if (failed && !isRejected) {
-            log.warn("AlterPartition request failed with {}; ISR updates are delayed and will be" + " retried", error);
+            log.warn(
+                    "AlterPartition request failed with {}; ISR updates are delayed and will be"
+                            + " retried",
+                    error);
         }
         isRejected = failed;
         if (!failed) {
@@ -127,39 +130,39 @@ public final class AlterPartitionSender implements IsrProposals {
         }
         for (AlterPartitionResponse.TopicData topic : response.topics()) {
             for (AlterPartitionResponse.PartitionData partition : topic.partitions()) {
-                var place = new Place(topic.topicId(), partition.partitionIndex());
-                Waiting asked = sent.get(place);
-                if (!failed && asked != null) {
-                    waiting.remove(place, asked);
-                    asked.decided().accept(answer(partition));
+                var key = new PartitionKey(topic.topicId(), partition.partitionIndex());
+                PendingProposal sentProposal = sent.get(key);
+                if (!failed && sentProposal != null) {
+                    pending.remove(key, sentProposal);
+                    sentProposal.onResult().accept(result(partition));
                 }
             }
         }
         // Proposals without a result are resent, with a backoff after any error.
-        boolean refused =
+        boolean needsBackoff =
                 failed
                         || response.topics().stream()
                                 .flatMap(topic -> topic.partitions().stream())
                                 .anyMatch(each -> each.errorCode() != 0)
                         || sent.entrySet().stream()
                                 .anyMatch(
-                                        each -> each.getValue().equals(waiting.get(each.getKey())));
+                                        each -> each.getValue().equals(pending.get(each.getKey())));
         if (failed) {
-            queue.schedule(backoff.onFailure(), this::askAgain);
-        } else if (refused) {
-            queue.schedule(RETRY_MS, this::askAgain);
+            queue.schedule(backoff.onFailure(), this::sendNext);
+        } else if (needsBackoff) {
+            queue.schedule(RETRY_MS, this::sendNext);
         } else {
-            askAgain();
+            sendNext();
         }
     }
 
-    private void askAgain() {
-        asking = false;
-        ask();
+    private void sendNext() {
+        isInFlight = false;
+        sendPending();
     }
 
-    private static Answer answer(AlterPartitionResponse.PartitionData partition) {
-        return new Answer(
+    private static Result result(AlterPartitionResponse.PartitionData partition) {
+        return new Result(
                 ErrorCode.of(partition.errorCode()),
                 partition.leaderEpoch(),
                 partition.partitionEpoch(),

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 /// reported to the leader until they have finished.
 ///
 /// The next fetch normally waits for them, so the fetch session does not change on healthy disks.
-/// If a directory takes longer than [#PATIENCE_MS], all its partitions are excluded until it is
+/// If a directory takes longer than [#LATE_AFTER_MS], all its partitions are excluded until it is
 /// done, and the other directories continue. A stalled directory therefore holds only the responses
 /// that were in flight.
 @OwnedBy("the fetcher's event loop")
 final class BusyDirectories {
-    static final int PATIENCE_MS = 10;
+    static final int LATE_AFTER_MS = 10;
 
     private final TaskQueue loop;
     private final Fetcher fetcher;
@@ -29,10 +29,10 @@ final class BusyDirectories {
     private boolean needsReview;
 
     interface Fetcher {
-        /// Excludes the partition from fetches until [#putBack] is called.
-        void leaveOut(FollowedPartition partition);
+        /// Excludes the partition from fetches until [#include] is called.
+        void exclude(FollowedPartition partition);
 
-        void putBack(FollowedPartition partition);
+        void include(FollowedPartition partition);
 
         /// Sends the next fetch if one is due.
         void fetch();
@@ -51,7 +51,7 @@ final class BusyDirectories {
     }
 
     /// Called when a partition has been added to the fetched set.
-    void onArrival() {
+    void onPartitionAdded() {
         needsReview = true;
     }
 
@@ -70,16 +70,16 @@ final class BusyDirectories {
         if (!needsReview) {
             return true;
         }
-        if (partitions.stream().allMatch(each -> each.pausing || directoryOf(each) != null)) {
+        if (partitions.stream().allMatch(each -> each.paused || directoryOf(each) != null)) {
             return false;
         }
         needsReview = false;
         for (FollowedPartition partition : partitions) {
             Directory directory = directoryOf(partition);
-            if (directory != null && !partition.pausing) {
-                fetcher.leaveOut(partition);
+            if (directory != null && !partition.paused) {
+                fetcher.exclude(partition);
                 partition.waitsForDirectory = true;
-                directory.leftOut.add(partition);
+                directory.excluded.add(partition);
             }
         }
         return true;
@@ -93,9 +93,9 @@ final class BusyDirectories {
     /// A directory with operations in progress.
     final class Directory {
         private final WriteLane lane;
-        private final List<FollowedPartition> leftOut = new ArrayList<>();
+        private final List<FollowedPartition> excluded = new ArrayList<>();
         private int operations;
-        private @Nullable ScheduledTask patience;
+        private @Nullable ScheduledTask lateTimer;
         private boolean isLate;
 
         private Directory(WriteLane lane) {
@@ -109,8 +109,8 @@ final class BusyDirectories {
         /// Called when an operation does not finish immediately. The fast path never gets here, so
         /// it sets no timer.
         void delayed() {
-            if (patience == null) {
-                patience = loop.schedule(PATIENCE_MS, this::onLate);
+            if (lateTimer == null) {
+                lateTimer = loop.schedule(LATE_AFTER_MS, this::onLate);
             }
         }
 
@@ -126,13 +126,13 @@ final class BusyDirectories {
                 return;
             }
             busy.remove(lane);
-            if (patience != null) {
-                patience.cancel();
+            if (lateTimer != null) {
+                lateTimer.cancel();
             }
-            for (FollowedPartition partition : leftOut) {
+            for (FollowedPartition partition : excluded) {
                 if (partition.waitsForDirectory) {
                     partition.waitsForDirectory = false;
-                    fetcher.putBack(partition);
+                    fetcher.include(partition);
                 }
             }
         }

@@ -54,7 +54,7 @@ final class FetchedAppends {
 
         private void run() {
             try {
-                outcome = partition.take(data, records);
+                outcome = partition.append(data, records);
             } catch (RuntimeException | LinkageError | VirtualMachineError e) {
                 failure = e;
             }

@@ -33,7 +33,7 @@ public final class FetcherMetrics {
                 LEADERS.formatted("MinFetchRate"),
                 () ->
                         fetchers.meters().stream()
-                                .mapToDouble(each -> each.requests().perSecondInMinute())
+                                .mapToDouble(each -> each.requests().oneMinuteRate())
                                 .min()
                                 .orElse(0));
         metrics.gauge(

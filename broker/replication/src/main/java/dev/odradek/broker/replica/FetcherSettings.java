@@ -8,7 +8,7 @@ import dev.odradek.base.retry.ExponentialBackoff;
 /// @param fetchers the initial number of connections to each leader (`num.replica.fetchers`)
 /// @param waitMsMax how long a leader may wait for records (`replica.fetch.wait.max.ms`)
 /// @param bytesMin the number of bytes that the leader waits for (`replica.fetch.min.bytes`)
-/// @param answerBytesMax the size limit of a response (`replica.fetch.response.max.bytes`)
+/// @param responseBytesMax the size limit of a response (`replica.fetch.response.max.bytes`)
 /// @param partitionBytesMax the size limit per partition (`replica.fetch.max.bytes`)
 /// @param backoffMsMax the maximum backoff after failures; it starts shorter
 ///   (`replica.fetch.backoff.ms`)
@@ -18,14 +18,14 @@ public record FetcherSettings(
         int fetchers,
         int waitMsMax,
         int bytesMin,
-        int answerBytesMax,
+        int responseBytesMax,
         int partitionBytesMax,
         int backoffMsMax,
         int timeoutMs) {
-    private static final int FIRST_PAUSE_MS = 20;
+    private static final int INITIAL_BACKOFF_MS = 20;
 
     /// Returns the exponential backoff after another failure.
-    long pauseMs(int failuresBefore) {
-        return ExponentialBackoff.delayMs(FIRST_PAUSE_MS, failuresBefore, backoffMsMax);
+    long backoffMs(int failuresBefore) {
+        return ExponentialBackoff.delayMs(INITIAL_BACKOFF_MS, failuresBefore, backoffMsMax);
     }
 }

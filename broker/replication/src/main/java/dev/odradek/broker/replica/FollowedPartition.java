@@ -32,11 +32,11 @@ final class FollowedPartition {
     // Whether the partition is in the leader's fetch session, and the position last sent, with the
     // request that sent it.
     boolean inSession;
-    long toldInRequest;
-    long toldOffset = -1;
-    long toldStart = -1;
+    long sentInRequest;
+    long sentOffset = -1;
+    long sentStartOffset = -1;
     // Excluded from fetches, because it is backing off after a failure or its log is being changed.
-    boolean pausing;
+    boolean paused;
     // Whether it is paused only until its log directory is no longer busy.
     boolean waitsForDirectory;
     // The directory of its append in progress, and a response that has arrived in the meantime.
@@ -47,13 +47,13 @@ final class FollowedPartition {
     boolean isBehind;
     // Whether the leader has checked this log for divergence, after which it holds only records
     // that the leader has.
-    boolean agrees;
+    boolean isValidated;
     int failures;
     // These two fields are read by any thread. Whether appending the leader's data failed.
     volatile boolean hasFailed;
     // The number of committed records missing after the last response; -1 before the first.
-    volatile long missing = -1;
-    @Nullable ScheduledTask pause;
+    volatile long lag = -1;
+    @Nullable ScheduledTask backoffTask;
     private volatile boolean isRetired;
 
     /// Identifies a partition in fetch requests.
@@ -75,7 +75,7 @@ final class FollowedPartition {
     }
 
     /// Retires this instance and returns a fresh one for another fetcher.
-    FollowedPartition anew() {
+    FollowedPartition renew() {
         retire();
         return new FollowedPartition(partition, leaderEpoch);
     }
@@ -117,28 +117,28 @@ final class FollowedPartition {
     }
 
     /// Whether the log start or end offset differs from the one last sent to the leader.
-    boolean hasMoved() {
-        return endOffset() != toldOffset || partition.log().logStartOffset() != toldStart;
+    boolean hasPositionChanged() {
+        return endOffset() != sentOffset || partition.log().logStartOffset() != sentStartOffset;
     }
 
     /// Appends the leader's records, and adopts its high watermark and log start offset.
     ///
     /// @return the outcome of the append, or null if the leader epoch has ended
     /// @throws dev.odradek.log.LogFailureException if the log cannot be written
-    @Nullable AppendOutcome take(PartitionData data, ByteBuf records) {
-        AppendOutcome taken = follow(data, records);
-        missing = Math.max(0, data.highWatermark() - endOffset());
-        return taken;
+    @Nullable AppendOutcome append(PartitionData data, ByteBuf records) {
+        AppendOutcome result = appendAndAdvance(data, records);
+        lag = Math.max(0, data.highWatermark() - endOffset());
+        return result;
     }
 
-    private @Nullable AppendOutcome follow(PartitionData data, ByteBuf records) {
+    private @Nullable AppendOutcome appendAndAdvance(PartitionData data, ByteBuf records) {
         return change(
                 records.readableBytes(),
                 followed -> {
                     AppendOutcome outcome =
                             records.isReadable() ? followed.appendAsFollower(records) : NOTHING;
                     if (!(outcome instanceof AppendOutcome.Rejected)) {
-                        keepUp(followed, data);
+                        adoptLeaderOffsets(followed, data);
                     }
                     return outcome;
                 });
@@ -146,17 +146,17 @@ final class FollowedPartition {
 
     /// @return null if the leader epoch has ended or this instance is retired
     private <T> @Nullable T change(int sizeBytes, Function<PartitionLog, T> change) {
-        return partition.<@Nullable T>follow(
+        return partition.<@Nullable T>writeAsFollower(
                 leaderEpoch, sizeBytes, followed -> isRetired ? null : change.apply(followed));
     }
 
     /// Whether the leader's high watermark and log start offset in `data` apply to this log, which
     /// requires that the log has not diverged from the leader's.
-    boolean mayKeepUp(PartitionData data) {
-        return agrees && data.errorCode() == 0 && data.divergingEpoch().epoch() < 0;
+    boolean canAdoptOffsets(PartitionData data) {
+        return isValidated && data.errorCode() == 0 && data.divergingEpoch().epoch() < 0;
     }
 
-    private static void keepUp(PartitionLog followed, PartitionData data) {
+    private static void adoptLeaderOffsets(PartitionLog followed, PartitionData data) {
         followed.highWatermark(data.highWatermark());
         if (data.logStartOffset() > followed.logStartOffset()) {
             // Rejected until this log has reached that offset; the next response repeats it.
@@ -164,22 +164,22 @@ final class FollowedPartition {
         }
     }
 
-    /// Like [#take], for records that begin before the start of this empty log, because the
+    /// Like [#append], for records that begin before the start of this empty log, because the
     /// leader's log starts in the middle of a batch. Runs on a worker.
     ///
     /// @return whether the records were appended
-    boolean takeFromWithinBatch(PartitionData data, ByteBuf records) {
+    boolean appendFromWithinBatch(PartitionData data, ByteBuf records) {
         long first = records.getLong(records.readerIndex() + BatchLayout.BASE_OFFSET_AT);
-        AppendOutcome taken =
+        AppendOutcome result =
                 change(
                         records.readableBytes(),
                         followed -> {
                             followed.truncateFullyAndStartAt(first);
                             AppendOutcome outcome = followed.appendAsFollower(records);
-                            keepUp(followed, data);
+                            adoptLeaderOffsets(followed, data);
                             return outcome;
                         });
-        return taken instanceof AppendOutcome.Appended;
+        return result instanceof AppendOutcome.Appended;
     }
 
     /// Whether `outcome` indicates that the records begin before the start of this log, and the log
@@ -194,47 +194,60 @@ final class FollowedPartition {
     /// never the high watermark (KIP-101). If the leader's epoch is unknown here, the next fetch
     /// tries an older epoch (KIP-279). Runs on a worker.
     ///
-    /// @param leaders the leader's largest epoch not above that of the last local record, and its
-    ///   end offset on the leader
+    /// @param leaderEpochEnd the leader's largest epoch not above that of the last local record,
+    ///   and its end offset on the leader
     /// @return whether the log changed
-    boolean truncate(EpochEndOffset leaders) {
+    boolean truncate(EpochEndOffset leaderEpochEnd) {
         Boolean changed =
                 change(
                         0,
                         followed -> {
                             long before = followed.logEndOffset();
-                            long offset = commonEnd(followed, leaders);
+                            long offset = truncationOffset(followed, leaderEpochEnd);
                             log.info(
-                                    "Truncating to offset {} from {} in partition {}: the log" + " diverged from the leader, whose epoch {} ends" + " at offset {}. High watermark: {}", offset, before, followed.topicPartition(), leaders.epoch(), leaders.endOffset(), followed.highWatermark());
+                                    "Truncating to offset {} from {} in partition {}: the log"
+                                            + " diverged from the leader, whose epoch {} ends"
+                                            + " at offset {}. High watermark: {}",
+                                    offset,
+                                    before,
+                                    followed.topicPartition(),
+                                    leaderEpochEnd.epoch(),
+                                    leaderEpochEnd.endOffset(),
+                                    followed.highWatermark());
                             return followed.truncateTo(offset);
                         });
         return changed != null && changed;
     }
 
-    private static long commonEnd(PartitionLog followed, EpochEndOffset leaders) {
+    private static long truncationOffset(PartitionLog followed, EpochEndOffset leaderEpochEnd) {
         long end = followed.logEndOffset();
-        EpochEndOffset own = followed.endOffsetForEpoch(leaders.epoch());
+        EpochEndOffset own = followed.endOffsetForEpoch(leaderEpochEnd.epoch());
         if (own == null) {
-            return Math.min(leaders.endOffset(), end);
+            return Math.min(leaderEpochEnd.endOffset(), end);
         }
-        if (own.epoch() != leaders.epoch()) {
+        if (own.epoch() != leaderEpochEnd.epoch()) {
             return Math.min(own.endOffset(), end);
         }
-        return Math.min(Math.min(own.endOffset(), leaders.endOffset()), end);
+        return Math.min(Math.min(own.endOffset(), leaderEpochEnd.endOffset()), end);
     }
 
     /// Handles an out-of-range fetch offset: restarts the log at the leader's log start offset, or
     /// truncates it to the leader's log end offset. Runs on a worker.
     ///
     /// @return whether the log changed
-    boolean moveInto(long leaderStart, long leaderEnd) {
+    boolean resetToLeaderRange(long leaderStart, long leaderEnd) {
         Boolean changed =
                 change(
                         0,
                         followed -> {
                             long end = followed.logEndOffset();
                             log.info(
-                                    "Fetch offset {} of partition {} is out of range; resetting" + " it to the leader's range of {} to {}", end, followed.topicPartition(), leaderStart, leaderEnd);
+                                    "Fetch offset {} of partition {} is out of range; resetting"
+                                            + " it to the leader's range of {} to {}",
+                                    end,
+                                    followed.topicPartition(),
+                                    leaderStart,
+                                    leaderEnd);
                             if (end < leaderStart) {
                                 followed.truncateFullyAndStartAt(leaderStart);
                                 return true;

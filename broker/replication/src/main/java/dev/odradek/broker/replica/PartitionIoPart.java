@@ -8,7 +8,7 @@ import dev.odradek.broker.config.table.OwnSettings;
 import dev.odradek.broker.config.table.ReplicationSettings;
 import dev.odradek.broker.fetch.FetchService;
 import dev.odradek.broker.fetch.FetchSessions;
-import dev.odradek.broker.fetch.WaitingMetrics;
+import dev.odradek.broker.fetch.PurgatoryMetrics;
 import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
@@ -91,7 +91,7 @@ public final class PartitionIoPart implements NodePart {
     @Override
     public void addMetrics(Metrics metrics) {
         TrafficMetrics.addConversions(metrics, appender);
-        WaitingMetrics.add(metrics, meters, fetches);
+        PurgatoryMetrics.add(metrics, meters, fetches);
     }
 
     @Override

@@ -28,10 +28,10 @@ final class PausedPartitions {
         /// Whether this exact instance is still followed.
         boolean isFollowed(FollowedPartition partition);
 
-        /// Excludes the partition from fetches until [#goOn] is called.
-        void leaveOut(FollowedPartition partition);
+        /// Excludes the partition from fetches until [#resumeFetching] is called.
+        void exclude(FollowedPartition partition);
 
-        void goOn(FollowedPartition partition);
+        void resumeFetching(FollowedPartition partition);
     }
 
     PausedPartitions(PeerChannel channel, FetcherSettings settings, Fetcher fetcher) {
@@ -43,29 +43,29 @@ final class PausedPartitions {
 
     /// Pauses the partition with an exponential backoff.
     void pause(FollowedPartition partition) {
-        pause(partition, settings.pauseMs(partition.failures++));
+        pause(partition, settings.backoffMs(partition.failures++));
     }
 
     void pause(FollowedPartition partition, long pauseMs) {
-        fetcher.leaveOut(partition);
+        fetcher.exclude(partition);
         if (fetcher.isFollowed(partition)) {
-            partition.pause = loop.schedule(pauseMs, () -> resume(partition));
+            partition.backoffTask = loop.schedule(pauseMs, () -> resume(partition));
         }
     }
 
     /// Resumes fetching the partition if it is still followed.
     void resume(FollowedPartition partition) {
-        partition.pause = null;
+        partition.backoffTask = null;
         if (fetcher.isFollowed(partition)) {
-            fetcher.goOn(partition);
+            fetcher.resumeFetching(partition);
         }
     }
 
     /// Changes the log on a worker of its directory, then resumes the partition.
     ///
     /// @param change returns whether it made progress; if not, the partition backs off
-    void onWorker(FollowedPartition partition, BooleanSupplier change) {
-        fetcher.leaveOut(partition);
+    void truncateOnWorker(FollowedPartition partition, BooleanSupplier change) {
+        fetcher.exclude(partition);
         partition.lane().submit(loop, new Truncation(partition, change));
     }
 
@@ -92,7 +92,7 @@ final class PausedPartitions {
 
         @Override
         public void run() {
-            changed = isDone(partition, change);
+            changed = tryChange(partition, change);
         }
 
         @Override
@@ -110,12 +110,15 @@ final class PausedPartitions {
         }
     }
 
-    private static boolean isDone(FollowedPartition partition, BooleanSupplier change) {
+    private static boolean tryChange(FollowedPartition partition, BooleanSupplier change) {
         try {
             return change.getAsBoolean();
         } catch (LogFailureException e) {
             if (partition.failures == 0) {
-                log.warn("Failed to truncate {} for replication, retrying: {}", partition, e.getMessage());
+                log.warn(
+                        "Failed to truncate {} for replication, retrying: {}",
+                        partition,
+                        e.getMessage());
             }
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             bugs.report("replicating " + partition, bug);
@@ -125,14 +128,14 @@ final class PausedPartitions {
 
     /// Handles OFFSET_OUT_OF_RANGE by querying the leader's log start and end offsets and resetting
     /// the log to them.
-    void askForBounds(FollowedPartition partition) {
-        fetcher.leaveOut(partition);
-        new LeaderOffsets(channel, settings, partition)
-                .ask((start, end) -> {
+    void resetOutOfRange(FollowedPartition partition) {
+        fetcher.exclude(partition);
+        new LeaderOffsetLookup(channel, settings, partition)
+                .query((start, end) -> {
                     if (start < 0) {
                         pause(partition);
                     } else if (fetcher.isFollowed(partition)) {
-                        onWorker(partition, () -> partition.moveInto(start, end));
+                        truncateOnWorker(partition, () -> partition.resetToLeaderRange(start, end));
                     }
                 });
     }

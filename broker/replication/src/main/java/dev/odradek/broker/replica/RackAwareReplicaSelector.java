@@ -8,12 +8,13 @@ import java.util.Objects;
 /// rack. Source: KIP-392; Kafka's RackAwareReplicaSelector.
 final class RackAwareReplicaSelector implements ReplicaSelector {
     /// The value of `replica.selector.class` that selects this class.
-    static final String KAFKAS_NAME = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
+    static final String KAFKA_CLASS_NAME =
+            "org.apache.kafka.common.replica.RackAwareReplicaSelector";
 
     private final int brokerId;
-    private final ImageBrokers brokers;
+    private final ImageBrokerStates brokers;
 
-    RackAwareReplicaSelector(int brokerId, ImageBrokers brokers) {
+    RackAwareReplicaSelector(int brokerId, ImageBrokerStates brokers) {
         this.brokerId = brokerId;
         this.brokers = brokers;
     }

@@ -27,7 +27,7 @@ final class ReplicaFetchSession {
     private int id;
     private int epoch = INITIAL_EPOCH;
     // Whether the leader had no room for a session.
-    private boolean refused;
+    private boolean sessionDenied;
     private long requests;
 
     ReplicaFetchSession(FetcherSettings settings) {
@@ -35,7 +35,7 @@ final class ReplicaFetchSession {
     }
 
     /// Adds the partition to the next request, because it is new or its position has changed.
-    void want(FollowedPartition partition) {
+    void include(FollowedPartition partition) {
         changed.add(partition);
     }
 
@@ -55,26 +55,26 @@ final class ReplicaFetchSession {
 
     /// Discards the session, so that the next request is a full fetch of the unpaused partitions in
     /// this order.
-    void reset(Collection<FollowedPartition> wanted) {
+    void reset(Collection<FollowedPartition> partitions) {
         id = 0;
         epoch = INITIAL_EPOCH;
         forgotten.clear();
         changed.clear();
-        for (FollowedPartition partition : wanted) {
+        for (FollowedPartition partition : partitions) {
             partition.inSession = false;
-            if (!partition.pausing) {
+            if (!partition.paused) {
                 changed.add(partition);
             }
         }
     }
 
     /// Processes a response without a top-level error.
-    void onAnswer(FetchResponse response, Collection<FollowedPartition> wanted) {
+    void onResponse(FetchResponse response, Collection<FollowedPartition> partitions) {
         if (response.sessionId() == 0) {
-            refused = id == 0;
-            reset(wanted);
+            sessionDenied = id == 0;
+            reset(partitions);
         } else if (id == 0) {
-            refused = false;
+            sessionDenied = false;
             id = response.sessionId();
         }
     }
@@ -86,13 +86,13 @@ final class ReplicaFetchSession {
     }
 
     /// Builds the next request.
-    PeerChannel.RequestForm<FetchRequest> next(long brokerEpoch) {
+    PeerChannel.RequestBuilder<FetchRequest> next(long brokerEpoch) {
         requests++;
         int requestEpoch = epoch;
         int sessionId = id;
         // The first request does not wait, because its response brings the session ID that is
         // needed to add partitions while a fetch is waiting.
-        int waitMsMax = id == 0 && !refused ? 0 : settings.waitMsMax();
+        int waitMsMax = id == 0 && !sessionDenied ? 0 : settings.waitMsMax();
         epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
         var topics = topics();
         var forgottenTopics = forgottenTopics();
@@ -101,7 +101,7 @@ final class ReplicaFetchSession {
                     new FetchRequest()
                             .maxWaitMs(waitMsMax)
                             .minBytes(settings.bytesMin())
-                            .maxBytes(settings.answerBytesMax())
+                            .maxBytes(settings.responseBytesMax())
                             .sessionId(sessionId)
                             .sessionEpoch(requestEpoch)
                             .topics(topics)
@@ -123,9 +123,9 @@ final class ReplicaFetchSession {
         for (FollowedPartition partition : changed) {
             Position position = partition.position();
             partition.inSession = true;
-            partition.toldInRequest = requests;
-            partition.toldOffset = position.fetchOffset();
-            partition.toldStart = position.logStartOffset();
+            partition.sentInRequest = requests;
+            partition.sentOffset = position.fetchOffset();
+            partition.sentStartOffset = position.logStartOffset();
             if (last == null || !last.topicId().equals(partition.key().topicId())) {
                 last = new FetchRequest.FetchTopic().topicId(partition.key().topicId());
                 topics.add(last);

@@ -47,9 +47,9 @@ final class ReplicaFetcher
         implements PausedPartitions.Fetcher, BusyDirectories.Fetcher, FetchedAppends.Fetcher {
     private static final Logger log = LoggerFactory.getLogger(ReplicaFetcher.class);
     private static final BugLog bugs = new BugLog(log);
-    private static final int THROTTLED_MS = 1_000;
-    private static final int UNREGISTERED_MS = 20;
-    private static final int UNDER_WAY_MAX = 2;
+    private static final int THROTTLE_BACKOFF_MS = 1_000;
+    private static final int UNREGISTERED_BACKOFF_MS = 20;
+    private static final int MAX_IN_FLIGHT = 2;
 
     private final int leaderId;
     private final PeerChannel channel;
@@ -65,11 +65,11 @@ final class ReplicaFetcher
     // Partitions in fetch order. Those served most recently come last, because a leader without a
     // session fills its response in order.
     private final SequencedMap<Key, FollowedPartition> partitions = new LinkedHashMap<>();
-    private int underWay;
+    private int inFlight;
     // Whether a partition has been added that is not in the leader's session yet.
-    private boolean hasArrivals;
+    private boolean hasNewPartitions;
     private int failures;
-    private @Nullable ScheduledTask pause;
+    private @Nullable ScheduledTask backoffTask;
     private boolean closed;
 
     ReplicaFetcher(
@@ -102,7 +102,7 @@ final class ReplicaFetcher
                 if (before != null) {
                     drop(before);
                 }
-                arrive(partition);
+                activate(partition);
             }
             fetch();
         });
@@ -111,9 +111,9 @@ final class ReplicaFetcher
     /// Stops following a partition.
     void remove(Key key) {
         run(() -> {
-            FollowedPartition gone = partitions.remove(key);
-            if (gone != null) {
-                drop(gone);
+            FollowedPartition removed = partitions.remove(key);
+            if (removed != null) {
+                drop(removed);
             }
         });
     }
@@ -123,8 +123,8 @@ final class ReplicaFetcher
             closed = true;
             partitions.values().forEach(this::drop);
             partitions.clear();
-            if (pause != null) {
-                pause.cancel();
+            if (backoffTask != null) {
+                backoffTask.cancel();
             }
         });
         channel.close();
@@ -132,24 +132,27 @@ final class ReplicaFetcher
 
     private void run(Runnable task) {
         if (!loop.tryExecute(task)) {
-            log.debug("Ignoring a task for the replica fetcher for broker {} because its event" + " loop has shut down", leaderId);
+            log.debug(
+                    "Ignoring a task for the replica fetcher for broker {} because its event"
+                            + " loop has shut down",
+                    leaderId);
         }
     }
 
     private void drop(FollowedPartition partition) {
-        leaveOut(partition);
-        if (partition.pause != null) {
-            partition.pause.cancel();
+        exclude(partition);
+        if (partition.backoffTask != null) {
+            partition.backoffTask.cancel();
         }
     }
 
-    private void arrive(FollowedPartition partition) {
+    private void activate(FollowedPartition partition) {
         if (partition.partition().whenWritten(() -> run(() -> paused.resume(partition)))) {
             // A write from an earlier epoch or fetcher may still change the position.
-            leaveOut(partition);
+            exclude(partition);
             return;
         }
-        putBack(partition);
+        include(partition);
         // Records from an earlier leader may not be flushed yet.
         awaitFlush(partition);
     }
@@ -158,24 +161,26 @@ final class ReplicaFetcher
 
     @Override
     public void fetch() {
-        boolean mayFollow =
-                underWay == 0
-                        || (hasArrivals && underWay < UNDER_WAY_MAX && session.isEstablished());
-        if (closed || pause != null || !mayFollow || !hasWanted()) {
+        boolean canSend =
+                inFlight == 0
+                        || (hasNewPartitions
+                                && inFlight < MAX_IN_FLIGHT
+                                && session.isEstablished());
+        if (closed || backoffTask != null || !canSend || !hasActivePartitions()) {
             return;
         }
         long epoch = brokerEpoch.getAsLong();
         if (epoch < 0) {
             // Until this process is registered, another process may be running with the same broker
             // ID, and the leader would credit these fetches to it.
-            fetchIn(UNREGISTERED_MS);
+            fetchAfter(UNREGISTERED_BACKOFF_MS);
             return;
         }
         if (!directories.prepareFetch(partitions.values())) {
             return;
         }
-        hasArrivals = false;
-        underWay++;
+        hasNewPartitions = false;
+        inFlight++;
         meters.requests().mark(1);
         var request = session.next(epoch);
         long number = session.requests();
@@ -184,18 +189,18 @@ final class ReplicaFetcher
                 request,
                 settings.timeoutMs(),
                 outcome -> {
-                    underWay--;
+                    inFlight--;
                     if (!closed) {
-                        take(outcome, number);
+                        process(outcome, number);
                         appends.submit();
                         fetch();
                     }
                 });
     }
 
-    private boolean hasWanted() {
+    private boolean hasActivePartitions() {
         for (FollowedPartition partition : partitions.values()) {
-            if (!partition.pausing) {
+            if (!partition.paused) {
                 return true;
             }
         }
@@ -203,7 +208,7 @@ final class ReplicaFetcher
     }
 
     /// Processes an outcome. Fetching continues even if that fails.
-    private void take(PeerOutcome<FetchResponse> outcome, long request) {
+    private void process(PeerOutcome<FetchResponse> outcome, long request) {
         try {
             onOutcome(outcome, request);
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
@@ -214,7 +219,7 @@ final class ReplicaFetcher
 
     private void onOutcome(PeerOutcome<FetchResponse> outcome, long request) {
         switch (outcome) {
-            case PeerOutcome.Answered<FetchResponse>(FetchResponse response, _) ->
+            case PeerOutcome.Responded<FetchResponse>(FetchResponse response, _) ->
                     onResponse(response, request);
             case PeerOutcome.Failed<FetchResponse> failed -> onFailure(failed.reason());
             case PeerOutcome.Unsupported<FetchResponse> _ ->
@@ -227,17 +232,17 @@ final class ReplicaFetcher
             log.warn("Replica fetch from broker {} failed, retrying: {}", leaderId, reason);
         }
         session.reset(partitions.values());
-        if (pause == null) {
-            fetchIn(settings.pauseMs(failures++));
+        if (backoffTask == null) {
+            fetchAfter(settings.backoffMs(failures++));
         }
     }
 
-    private void fetchIn(long ms) {
-        pause =
+    private void fetchAfter(long ms) {
+        backoffTask =
                 loop.schedule(
                         ms,
                         () -> {
-                            pause = null;
+                            backoffTask = null;
                             fetch();
                         });
     }
@@ -256,7 +261,7 @@ final class ReplicaFetcher
                     }
                 }
                 if (request == session.requests()) {
-                    session.onAnswer(response, partitions.values());
+                    session.onResponse(response, partitions.values());
                 }
             }
             case FETCH_SESSION_ID_NOT_FOUND,
@@ -274,7 +279,7 @@ final class ReplicaFetcher
     private void onPartition(FetchableTopicResponse topic, PartitionData data, long request) {
         FollowedPartition partition =
                 partitions.get(new Key(topic.topicId(), data.partitionIndex()));
-        if (partition == null || partition.pausing) {
+        if (partition == null || partition.paused) {
             return;
         }
         if (partition.appendsIn != null) {
@@ -282,11 +287,11 @@ final class ReplicaFetcher
             return;
         }
         try {
-            if (partition.toldInRequest > request
-                    || partition.toldOffset != partition.endOffset()) {
-                onLateAnswer(partition, data);
+            if (partition.sentInRequest > request
+                    || partition.sentOffset != partition.endOffset()) {
+                onStaleResponse(partition, data);
             } else {
-                onAnswer(partition, data);
+                onPartitionResponse(partition, data);
             }
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
             onFailure(partition, e);
@@ -297,7 +302,10 @@ final class ReplicaFetcher
         if (!(failure instanceof LogFailureException)) {
             bugs.report("replicating " + partition, failure);
         } else if (partition.failures == 0) {
-            log.warn("Failed to append replicated records to {}, retrying: {}", partition, failure.getMessage());
+            log.warn(
+                    "Failed to append replicated records to {}, retrying: {}",
+                    partition,
+                    failure.getMessage());
         }
         partition.hasFailed = true;
         paused.pause(partition);
@@ -305,8 +313,8 @@ final class ReplicaFetcher
 
     /// Handles a response for an earlier position. Its records are dropped, but its high watermark
     /// and log start offset are applied, because the leader reports them only once.
-    private void onLateAnswer(FollowedPartition partition, PartitionData data) {
-        if (partition.mayKeepUp(data)) {
+    private void onStaleResponse(FollowedPartition partition, PartitionData data) {
+        if (partition.canAdoptOffsets(data)) {
             appends.add(new Append(partition, data, Unpooled.EMPTY_BUFFER, true));
         } else {
             reportPosition(partition);
@@ -315,30 +323,34 @@ final class ReplicaFetcher
 
     /// @return whether the position differs from the one last sent to the leader
     private boolean reportPosition(FollowedPartition partition) {
-        boolean hasMoved = partition.hasMoved();
-        if (hasMoved && !partition.pausing) {
-            session.want(partition);
+        boolean hasMoved = partition.hasPositionChanged();
+        if (hasMoved && !partition.paused) {
+            session.include(partition);
         }
         return hasMoved;
     }
 
-    private void onAnswer(FollowedPartition partition, PartitionData data) {
+    private void onPartitionResponse(FollowedPartition partition, PartitionData data) {
         ErrorCode error = ErrorCode.of(data.errorCode());
         switch (error) {
             case NONE -> {
                 if (data.divergingEpoch().epoch() >= 0) {
                     truncate(partition, data);
                 } else {
-                    take(partition, data);
+                    process(partition, data);
                 }
             }
             case OFFSET_OUT_OF_RANGE ->
                     // The leader's log does not contain the fetch offset.
-                    paused.askForBounds(partition);
+                    paused.resetOutOfRange(partition);
             case OFFSET_MOVED_TO_TIERED_STORAGE -> awaitLocalRecords(partition);
             default -> {
                 // Usually one of the two brokers has not learned of a leader change yet.
-                log.debug("Fetch from broker {} failed with {} for {}, retrying", leaderId, error, partition);
+                log.debug(
+                        "Fetch from broker {} failed with {} for {}, retrying",
+                        leaderId,
+                        error,
+                        partition);
                 paused.pause(partition);
             }
         }
@@ -360,7 +372,7 @@ final class ReplicaFetcher
         paused.pause(partition);
     }
 
-    private void take(FollowedPartition partition, PartitionData data) {
+    private void process(FollowedPartition partition, PartitionData data) {
         ByteBuf records = FollowedPartition.records(data);
         if (records.isReadable()) {
             partitions.putLast(partition.key(), partition);
@@ -382,10 +394,10 @@ final class ReplicaFetcher
             } else if (append.isLate) {
                 reportPosition(partition);
             } else {
-                onTaken(partition, append.data, append.records, append.outcome);
+                onAppendOutcome(partition, append.data, append.records, append.outcome);
             }
-            if (deferred != null && !partition.pausing) {
-                onLateAnswer(partition, deferred);
+            if (deferred != null && !partition.paused) {
+                onStaleResponse(partition, deferred);
             }
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
             onFailure(partition, e);
@@ -398,7 +410,7 @@ final class ReplicaFetcher
         paused.pause(partition);
     }
 
-    private void onTaken(
+    private void onAppendOutcome(
             FollowedPartition partition,
             PartitionData data,
             ByteBuf records,
@@ -408,24 +420,28 @@ final class ReplicaFetcher
             paused.pause(partition);
         } else if (partition.beginsWithinBatch(outcome)) {
             ByteBuf copy = Unpooled.copiedBuffer(records);
-            paused.onWorker(partition, () -> partition.takeFromWithinBatch(data, copy));
+            paused.truncateOnWorker(partition, () -> partition.appendFromWithinBatch(data, copy));
         } else if (outcome instanceof AppendOutcome.Rejected rejected) {
             log.error(
-                    "Failed to append records to {} from broker {} at offset {}, retrying: {}", partition, leaderId, partition.endOffset(), rejected.detail());
+                    "Failed to append records to {} from broker {} at offset {}, retrying: {}",
+                    partition,
+                    leaderId,
+                    partition.endOffset(),
+                    rejected.detail());
             partition.hasFailed = true;
             paused.pause(partition);
         } else {
             partition.failures = 0;
             partition.hasFailed = false;
-            partition.agrees = true;
+            partition.isValidated = true;
             throttle.count(partition.partition().topicPartition(), records.readableBytes());
             count(partition.partition(), records.readableBytes());
             if (reportPosition(partition)) {
                 awaitFlush(partition);
             }
             partition.isBehind = partition.endOffset() < data.highWatermark();
-            if (mustWait(partition)) {
-                paused.pause(partition, THROTTLED_MS);
+            if (isThrottled(partition)) {
+                paused.pause(partition, THROTTLE_BACKOFF_MS);
             }
         }
     }
@@ -442,7 +458,7 @@ final class ReplicaFetcher
     }
 
     /// Whether the partition must wait because the follower replication quota is exceeded.
-    private boolean mustWait(FollowedPartition partition) {
+    private boolean isThrottled(FollowedPartition partition) {
         return partition.isBehind
                 && throttle.isThrottled(partition.partition().topicPartition())
                 && throttle.isExceeded();
@@ -473,10 +489,10 @@ final class ReplicaFetcher
     }
 
     private void truncate(FollowedPartition partition, PartitionData data) {
-        var leaders =
+        var leaderEpochEnd =
                 new EpochEndOffset(
                         data.divergingEpoch().epoch(), data.divergingEpoch().endOffset());
-        paused.onWorker(partition, () -> partition.truncate(leaders));
+        paused.truncateOnWorker(partition, () -> partition.truncate(leaderEpochEnd));
     }
 
     // --- Pausing and resuming partitions ---------------------------------------------------------
@@ -488,26 +504,26 @@ final class ReplicaFetcher
     }
 
     @Override
-    public void leaveOut(FollowedPartition partition) {
+    public void exclude(FollowedPartition partition) {
         session.forget(partition);
-        partition.pausing = true;
+        partition.paused = true;
         partition.waitsForDirectory = false;
     }
 
     @Override
-    public void putBack(FollowedPartition partition) {
-        partition.pausing = false;
-        session.want(partition);
-        hasArrivals = true;
-        directories.onArrival();
+    public void include(FollowedPartition partition) {
+        partition.paused = false;
+        session.include(partition);
+        hasNewPartitions = true;
+        directories.onPartitionAdded();
     }
 
     @Override
-    public void goOn(FollowedPartition partition) {
-        if (mustWait(partition)) {
-            paused.pause(partition, THROTTLED_MS);
+    public void resumeFetching(FollowedPartition partition) {
+        if (isThrottled(partition)) {
+            paused.pause(partition, THROTTLE_BACKOFF_MS);
         } else {
-            arrive(partition);
+            activate(partition);
             fetch();
         }
     }

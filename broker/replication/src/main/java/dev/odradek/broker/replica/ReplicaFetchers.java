@@ -32,7 +32,7 @@ public final class ReplicaFetchers implements Replicator {
     private final ReplicationThrottle throttle;
     private final LongSupplier brokerEpoch;
     private final Clock clock;
-    private final Map<FetcherId, Crew> crews = new LinkedHashMap<>();
+    private final Map<FetcherId, FetcherAssignment> assignments = new LinkedHashMap<>();
     // These two maps are read by any thread.
     private final Map<TopicPartition, Followed> followed = new ConcurrentHashMap<>();
     private final Map<FetcherId, FetcherMeters> meters = new ConcurrentHashMap<>();
@@ -56,19 +56,19 @@ public final class ReplicaFetchers implements Replicator {
             return new FollowerLag(
                     fetcher.threadName(),
                     partition.partition().topicPartition(),
-                    partition.missing,
+                    partition.lag,
                     partition.hasFailed);
         }
     }
 
     /// The partitions assigned to one fetcher, which is created once its leader's address is known.
-    private static final class Crew {
-        private final Map<TopicPartition, FollowedPartition> members = new LinkedHashMap<>();
+    private static final class FetcherAssignment {
+        private final Map<TopicPartition, FollowedPartition> partitions = new LinkedHashMap<>();
         private final Map<TopicPartition, FollowedPartition> added = new LinkedHashMap<>();
         private @Nullable PeerAddress address;
         private @Nullable ReplicaFetcher fetcher;
 
-        void end() {
+        void closeFetcher() {
             if (fetcher != null) {
                 fetcher.close();
                 fetcher = null;
@@ -100,11 +100,11 @@ public final class ReplicaFetchers implements Replicator {
     public void follow(Partition partition) {
         TopicPartition id = partition.topicPartition();
         Leadership leadership = partition.leadership();
-        boolean led =
+        boolean needsNoFetcher =
                 leadership instanceof Leadership.Leading
                         || leadership.leaderId() == PartitionRegistration.NO_LEADER;
-        if (led) {
-            leave(id);
+        if (needsNoFetcher) {
+            remove(id);
             return;
         }
         Followed before = followed.get(id);
@@ -113,28 +113,29 @@ public final class ReplicaFetchers implements Replicator {
                 && before.partition().leaderEpoch() == leadership.epoch()) {
             return;
         }
-        leave(id);
+        remove(id);
         var now =
                 new Followed(
                         new FetcherId(
                                 leadership.leaderId(), Math.floorMod(id.hashCode(), perLeader)),
                         new FollowedPartition(partition, leadership.epoch()));
         followed.put(id, now);
-        Crew crew = crews.computeIfAbsent(now.fetcher(), _ -> new Crew());
-        crew.members.put(id, now.partition());
-        crew.added.put(id, now.partition());
+        FetcherAssignment assignment =
+                assignments.computeIfAbsent(now.fetcher(), _ -> new FetcherAssignment());
+        assignment.partitions.put(id, now.partition());
+        assignment.added.put(id, now.partition());
     }
 
     @Override
-    public void leave(TopicPartition id) {
+    public void remove(TopicPartition id) {
         Followed before = followed.remove(id);
-        Crew crew = before == null ? null : crews.get(before.fetcher());
-        if (before != null && crew != null) {
+        FetcherAssignment assignment = before == null ? null : assignments.get(before.fetcher());
+        if (before != null && assignment != null) {
             before.partition().retire();
-            crew.members.remove(id);
-            boolean isFetched = crew.added.remove(id) == null;
-            if (isFetched && crew.fetcher != null) {
-                crew.fetcher.remove(before.partition().key());
+            assignment.partitions.remove(id);
+            boolean isFetched = assignment.added.remove(id) == null;
+            if (isFetched && assignment.fetcher != null) {
+                assignment.fetcher.remove(before.partition().key());
             }
         }
     }
@@ -143,51 +144,51 @@ public final class ReplicaFetchers implements Replicator {
     /// whose leader's address has changed.
     @Override
     public void apply() {
-        Iterator<Map.Entry<FetcherId, Crew>> all = crews.entrySet().iterator();
+        Iterator<Map.Entry<FetcherId, FetcherAssignment>> all = assignments.entrySet().iterator();
         while (all.hasNext()) {
-            Map.Entry<FetcherId, Crew> entry = all.next();
-            Crew crew = entry.getValue();
-            if (crew.members.isEmpty()) {
-                crew.end();
+            Map.Entry<FetcherId, FetcherAssignment> entry = all.next();
+            FetcherAssignment assignment = entry.getValue();
+            if (assignment.partitions.isEmpty()) {
+                assignment.closeFetcher();
                 meters.remove(entry.getKey());
                 all.remove();
             } else {
-                apply(entry.getKey(), crew);
+                apply(entry.getKey(), assignment);
             }
         }
     }
 
-    private void apply(FetcherId id, Crew crew) {
+    private void apply(FetcherId id, FetcherAssignment assignment) {
         PeerAddress address = addresses.apply(id.leaderId());
-        if (!Objects.equals(address, crew.address)) {
-            crew.end();
+        if (!Objects.equals(address, assignment.address)) {
+            assignment.closeFetcher();
             meters.remove(id);
-            crew.address = address;
-            crew.members.replaceAll((partition, old) -> {
-                var renewed = old.anew();
+            assignment.address = address;
+            assignment.partitions.replaceAll((partition, old) -> {
+                var renewed = old.renew();
                 followed.put(partition, new Followed(id, renewed));
                 return renewed;
             });
-            crew.added.clear();
-            crew.added.putAll(crew.members);
+            assignment.added.clear();
+            assignment.added.putAll(assignment.partitions);
         }
-        if (address == null || crew.added.isEmpty()) {
+        if (address == null || assignment.added.isEmpty()) {
             return;
         }
-        if (crew.fetcher == null) {
-            var counted = new FetcherMeters(id.threadName(), address, clock);
-            meters.put(id, counted);
-            crew.fetcher =
+        if (assignment.fetcher == null) {
+            var fetcherMeters = new FetcherMeters(id.threadName(), address, clock);
+            meters.put(id, fetcherMeters);
+            assignment.fetcher =
                     new ReplicaFetcher(
                             id.leaderId(),
                             channels.open(address),
                             throttle,
                             settings,
                             brokerEpoch,
-                            counted);
+                            fetcherMeters);
         }
-        crew.fetcher.add(List.copyOf(crew.added.values()));
-        crew.added.clear();
+        assignment.fetcher.add(List.copyOf(assignment.added.values()));
+        assignment.added.clear();
     }
 
     /// The meters of each fetcher. May be called on any thread.
@@ -207,14 +208,14 @@ public final class ReplicaFetchers implements Replicator {
     }
 
     /// Changes the number of fetchers per leader and redistributes the partitions.
-    void spread(int fetchersPerLeader) {
+    void resize(int fetchersPerLeader) {
         if (fetchersPerLeader == perLeader) {
             return;
         }
         perLeader = fetchersPerLeader;
         for (Followed each : List.copyOf(followed.values())) {
             Partition partition = each.partition().partition();
-            leave(partition.topicPartition());
+            remove(partition.topicPartition());
             follow(partition);
         }
         apply();
@@ -223,8 +224,8 @@ public final class ReplicaFetchers implements Replicator {
     /// Stops all fetchers.
     public void close() {
         followed.values().forEach(each -> each.partition().retire());
-        crews.values().forEach(Crew::end);
-        crews.clear();
+        assignments.values().forEach(FetcherAssignment::closeFetcher);
+        assignments.clear();
         meters.clear();
         followed.clear();
     }

@@ -31,7 +31,7 @@ public final class Replication implements AutoCloseable {
     private final TaskQueue queue;
     private final LongSupplier lagMsMax;
     private final int brokerId;
-    private final ImageBrokers brokers;
+    private final ImageBrokerStates brokers;
     private final ReplicationThrottle leaderThrottle;
     private final ThrottledReplicas throttled;
     private final ReplicaContext context;
@@ -57,7 +57,7 @@ public final class Replication implements AutoCloseable {
         this.queue = queue;
         this.lagMsMax = limits.lagMsMax();
         this.brokerId = settings.brokerId();
-        this.brokers = new ImageBrokers(listener);
+        this.brokers = new ImageBrokerStates(listener);
         this.context =
                 new ReplicaContext(
                         settings.brokerId(),
@@ -72,7 +72,7 @@ public final class Replication implements AutoCloseable {
         this.fetchers =
                 new ReplicaFetchers(
                         settings, channels, brokers::address, followerThrottle, brokerEpoch, clock);
-        scheduleReview();
+        scheduleFollowerCheck();
     }
 
     /// The context for creating this node's partitions.
@@ -100,12 +100,14 @@ public final class Replication implements AutoCloseable {
     /// @param className `replica.selector.class`; if it is null or unsupported, consumers fetch
     ///   from the leader
     public ReplicaSelector selector(@Nullable String className) {
-        if (RackAwareReplicaSelector.KAFKAS_NAME.equals(className)) {
+        if (RackAwareReplicaSelector.KAFKA_CLASS_NAME.equals(className)) {
             return new RackAwareReplicaSelector(brokerId, brokers);
         }
         if (className != null) {
             log.warn(
-                    "replica.selector.class={} is not supported; consumers will fetch from" + " leaders", className);
+                    "replica.selector.class={} is not supported; consumers will fetch from"
+                            + " leaders",
+                    className);
         }
         return ReplicaSelector.LEADER;
     }
@@ -115,7 +117,7 @@ public final class Replication implements AutoCloseable {
         brokers.onImage(image);
         throttled.onImage(delta, image);
         if (!delta.brokers().isEmpty()) {
-            if (!queue.tryExecute(this::review)) {
+            if (!queue.tryExecute(this::checkFollowers)) {
                 // The node is shutting down, so followers no longer need checking.
                 return;
             }
@@ -124,20 +126,20 @@ public final class Replication implements AutoCloseable {
 
     /// Changes the number of fetchers per leader (`num.replica.fetchers`).
     public void fetchers(int perLeader) {
-        fetchers.spread(perLeader);
+        fetchers.resize(perLeader);
     }
 
-    private void scheduleReview() {
+    private void scheduleFollowerCheck() {
         queue.schedule(
                 Math.max(1, lagMsMax.getAsLong() / 2),
                 () -> {
-                    review();
-                    scheduleReview();
+                    checkFollowers();
+                    scheduleFollowerCheck();
                 });
     }
 
-    private void review() {
-        partitions.all().forEach(partition -> partition.reviewFollowers());
+    private void checkFollowers() {
+        partitions.all().forEach(partition -> partition.checkFollowers());
     }
 
     /// Stops all fetchers. The caller closes the queue.

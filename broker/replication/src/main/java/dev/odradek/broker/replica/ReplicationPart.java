@@ -20,10 +20,10 @@ import dev.odradek.broker.replica.local.DirectoryHandover;
 import dev.odradek.broker.replica.local.DirectoryMoves;
 import dev.odradek.broker.replica.local.HostedPartitions;
 import dev.odradek.broker.replica.local.LogDirFailureHandler;
+import dev.odradek.broker.replica.local.LogDirectoryMonitor;
 import dev.odradek.broker.replica.local.LogsPart;
 import dev.odradek.broker.replica.local.ReplicaApplier;
 import dev.odradek.broker.replica.local.SelfFencing;
-import dev.odradek.broker.replica.local.SpaceReview;
 import dev.odradek.broker.replica.local.TopicConfigChanges;
 import dev.odradek.broker.replica.local.TopicLogs;
 import dev.odradek.log.node.LogDirectories;
@@ -48,7 +48,7 @@ public final class ReplicationPart implements NodePart {
     private final Replication replication;
     private final DirectoryAssignments assignments;
     private final ReplicaApplier replicas;
-    private final SpaceReview spaceReview;
+    private final LogDirectoryMonitor spaceReview;
 
     public ReplicationPart(NodeContext node, LogsPart logs, MembershipPart membership) {
         this.node = node;
@@ -64,7 +64,7 @@ public final class ReplicationPart implements NodePart {
                         membership.controller()::assignReplicas,
                         lifecycle::brokerEpoch);
         LogDirectories directories = logs.directories();
-        directories.moves().host(new DirectoryMoves(partitions, assignments));
+        directories.moves().handler(new DirectoryMoves(partitions, assignments));
         var handover =
                 new DirectoryHandover(
                         node.nodeId(),
@@ -84,8 +84,8 @@ public final class ReplicationPart implements NodePart {
                         (image, topic) -> TopicLogs.of(node.live().topic(image, topic)),
                         assignments,
                         lifecycle::brokerEpoch);
-        this.spaceReview = new SpaceReview(queue, node.metadata(), replicas, handover);
-        directories.listen(new LogDirFailureHandler(node, replicas, lifecycle));
+        this.spaceReview = new LogDirectoryMonitor(queue, node.metadata(), replicas, handover);
+        directories.setListener(new LogDirFailureHandler(node, replicas, lifecycle));
     }
 
     /// The partitions with a replica on this broker.
@@ -126,7 +126,7 @@ public final class ReplicationPart implements NodePart {
     public void onFirstImage(ClusterImage first) {
         node.metadata()
                 .betweenImages(() -> {
-                    replicas.setStraysAside(first);
+                    replicas.markStrayLogs(first);
                     logs.startCleanup();
                 });
         spaceReview.begin();
@@ -153,7 +153,7 @@ public final class ReplicationPart implements NodePart {
     public void addMetrics(Metrics metrics) {
         metrics.gauge(
                 "kafka.server:type=AssignmentsManager,name=QueuedReplicaToDirAssignments",
-                assignments::waiting);
+                assignments::pending);
         TrafficMetrics.add(metrics, meters());
         FetcherMetrics.add(metrics, replication.fetchers(), logs());
         PartitionGauges.add(

@@ -29,12 +29,13 @@ final class ThrottledReplicas {
         for (ConfigResource changed : delta.configs().keySet()) {
             if (changed.type() == ConfigResource.Type.TOPIC) {
                 String topic = changed.name();
-                leaders.choose(
+                leaders.setThrottled(
                         topic,
-                        chosen(image, topic, TopicSettings.LEADER_REPLICATION_THROTTLED_REPLICAS));
-                followers.choose(
+                        throttledPartitions(
+                                image, topic, TopicSettings.LEADER_REPLICATION_THROTTLED_REPLICAS));
+                followers.setThrottled(
                         topic,
-                        chosen(
+                        throttledPartitions(
                                 image,
                                 topic,
                                 TopicSettings.FOLLOWER_REPLICATION_THROTTLED_REPLICAS));
@@ -42,16 +43,18 @@ final class ThrottledReplicas {
         }
     }
 
-    private Set<Integer> chosen(ClusterImage image, String topic, Setting<List<String>> setting) {
-        Set<Integer> chosen = new HashSet<>();
-        for (String replica : TopicConfig.own(image.configs().ofTopic(topic), setting)) {
+    private Set<Integer> throttledPartitions(
+            ClusterImage image, String topic, Setting<List<String>> setting) {
+        Set<Integer> throttledPartitions = new HashSet<>();
+        for (String replica :
+                TopicConfig.overrideOrDefault(image.configs().ofTopic(topic), setting)) {
             int colon = replica.indexOf(':');
             if (replica.equals(ALL)) {
-                chosen.add(ReplicationThrottle.ALL);
+                throttledPartitions.add(ReplicationThrottle.ALL);
             } else if (colon > 0 && replica.substring(colon + 1).equals(String.valueOf(brokerId))) {
-                chosen.add(Integer.parseInt(replica.substring(0, colon)));
+                throttledPartitions.add(Integer.parseInt(replica.substring(0, colon)));
             }
         }
-        return chosen;
+        return throttledPartitions;
     }
 }

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.broker.dispatch.FetchRights;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.ReplicaContext;
@@ -75,7 +75,7 @@ class ColdFetchTest {
                         LogDirectorySettings.defaults(List.of(DATA), null, -1),
                         _ -> config);
         var log = logs.create(new TopicPartition(TOPIC, 0), TOPIC_ID, config);
-        partition = new Partition(ReplicaContext.alone(BROKER, clock), log);
+        partition = new Partition(ReplicaContext.standalone(BROKER, clock), log);
         partition.apply(registration(BROKER, 0, List.of(BROKER), List.of(BROKER)));
         fetches =
                 new FetchService(
@@ -110,7 +110,13 @@ class ColdFetchTest {
                                 .partitionMaxBytes(5_000));
         request.topics().add(topic);
         loop.execute(() ->
-                giveUp = fetches.fetch(request, (short) 12, FetchRights.ALL, loop, answers::add));
+                giveUp =
+                        fetches.fetch(
+                                request,
+                                (short) 12,
+                                FetchAuthorization.ALLOW_ALL,
+                                loop,
+                                answers::add));
     }
 
     private static PartitionData data(FetchResponse response) {

@@ -63,7 +63,7 @@ class FetchContextTest {
                                             : BufferedRecords.EMPTY);
             reads.add(new PartitionRead(wanted, data, null));
         }
-        return context.answer(reads, ReadBound.HIGH_WATERMARK);
+        return context.buildResponse(reads, ReadBound.HIGH_WATERMARK);
     }
 
     private static List<Integer> told(FetchResponse response) {

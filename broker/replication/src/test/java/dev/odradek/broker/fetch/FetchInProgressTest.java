@@ -10,7 +10,7 @@ import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.task.WorkerPool;
-import dev.odradek.broker.dispatch.FetchRights;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
@@ -64,7 +64,8 @@ class FetchInProgressTest {
                 (topicId, topic, index, byTopicId) ->
                         topic.equals(TOPIC) && index == 0 && !deleted
                                 ? new PartitionLookup.Found(partition)
-                                : new PartitionLookup.NotHere(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+                                : new PartitionLookup.NotHosted(
+                                        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
         service =
                 pool ->
                         new FetchService(
@@ -124,7 +125,13 @@ class FetchInProgressTest {
 
     private void fetch(FetchRequest request) {
         loop.execute(() ->
-                giveUp = fetches.fetch(request, VERSION, FetchRights.ALL, loop, answers::add));
+                giveUp =
+                        fetches.fetch(
+                                request,
+                                VERSION,
+                                FetchAuthorization.ALLOW_ALL,
+                                loop,
+                                answers::add));
         tasks.runDue();
     }
 
@@ -197,15 +204,15 @@ class FetchInProgressTest {
 
         assertThat(waiting.waiting().requests()).isZero();
         assertThat(waiting.waiting().partitions()).isZero();
-        assertThat(waiting.expiredOfConsumers().count()).isZero();
+        assertThat(waiting.consumerExpirations().count()).isZero();
         assertThat(meters.traffic(Traffic.FETCH_REQUESTS).count()).isEqualTo(1);
         assertThat(meters.traffic(Traffic.BYTES_OUT).count()).isEqualTo(bytes(answers.getFirst()));
         assertThat(meters.traffic(Traffic.REPLICATION_BYTES_OUT).count()).isZero();
 
         fetch(0, 1, 1, 500, -1);
         tasks.runForMs(500);
-        assertThat(waiting.expiredOfConsumers().count()).isEqualTo(1);
-        assertThat(waiting.expiredOfFollowers().count()).isZero();
+        assertThat(waiting.consumerExpirations().count()).isEqualTo(1);
+        assertThat(waiting.followerExpirations().count()).isZero();
         assertThat(meters.traffic(Traffic.FETCH_REQUESTS).count()).isEqualTo(2);
     }
 
@@ -375,7 +382,7 @@ class FetchInProgressTest {
                             real.fetch(
                                     at(offset),
                                     VERSION,
-                                    FetchRights.ALL,
+                                    FetchAuthorization.ALLOW_ALL,
                                     thread,
                                     answered::complete);
                 });

@@ -128,7 +128,7 @@ class FetchSessionsTest {
 
     private static void touch(@Nullable FetchSession session, long nowMs) {
         if (session != null) {
-            session.take(1, true, java.util.Map.of(), List.of(), nowMs);
+            session.applyRequest(1, true, java.util.Map.of(), List.of(), nowMs);
         }
     }
 

@@ -10,7 +10,7 @@ import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.ThreadTasks;
 import dev.odradek.base.task.WorkerPool;
-import dev.odradek.broker.dispatch.FetchRights;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.ReplicationThrottle;
@@ -152,7 +152,9 @@ class QuietPartitionsTest {
     private void fetch(int waitMs, FetchRequest request) {
         request.maxWaitMs(waitMs);
         loop.execute(() -> {
-            var _ = fetches.fetch(request, VERSION, FetchRights.ALL, loop, answers::add);
+            var _ =
+                    fetches.fetch(
+                            request, VERSION, FetchAuthorization.ALLOW_ALL, loop, answers::add);
         });
         tasks.runDue();
     }
@@ -346,7 +348,11 @@ class QuietPartitionsTest {
                 thread.execute(() -> {
                     var _ =
                             real.fetch(
-                                    request, VERSION, FetchRights.ALL, thread, answered::complete);
+                                    request,
+                                    VERSION,
+                                    FetchAuthorization.ALLOW_ALL,
+                                    thread,
+                                    answered::complete);
                 });
                 for (int i = 0; i < round % 100 * 50; i++) {
                     Thread.onSpinWait();

@@ -11,7 +11,7 @@ import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.disk.HandleCache;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
-import dev.odradek.broker.dispatch.FetchRights;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.ReplicaContext;
@@ -98,7 +98,7 @@ class StalledDirectoryFetchTest {
                         _ -> config);
         for (int i = 0; i < PARTITIONS; i++) {
             var log = logs.create(new TopicPartition(TOPIC, i), TOPIC_ID, config);
-            var partition = new Partition(ReplicaContext.alone(BROKER, clock), log);
+            var partition = new Partition(ReplicaContext.standalone(BROKER, clock), log);
             partition.apply(registration(BROKER, 0, List.of(BROKER), List.of(BROKER)));
             partition.append(batch("x".repeat(200)), AppendOrigin.CLIENT, true);
             partitions.add(partition);
@@ -188,8 +188,9 @@ class StalledDirectoryFetchTest {
         }
         var request = new FetchRequest().minBytes(1).maxWaitMs(MAX_WAIT_MS).sessionEpoch(-1);
         request.topics().add(topic);
-        loop.execute(
-                () -> fetches.fetch(request, (short) 12, FetchRights.ALL, loop, responses::add));
+        loop.execute(() ->
+                fetches.fetch(
+                        request, (short) 12, FetchAuthorization.ALLOW_ALL, loop, responses::add));
     }
 
     private List<Integer> partitionsWithRecords() {

@@ -7,7 +7,7 @@ import dev.odradek.broker.config.TopicConfig;
 import dev.odradek.broker.config.file.QuickStart;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
-import dev.odradek.broker.config.setting.Standing;
+import dev.odradek.broker.config.setting.SupportLevel;
 import dev.odradek.broker.config.setting.Synonym;
 import dev.odradek.broker.config.table.Settings;
 import dev.odradek.broker.partition.BatchAppender;
@@ -316,7 +316,7 @@ class TopicSettingsTest {
         var claimed = new TreeSet<String>();
         Settings.of(Scope.TOPIC)
                 .forEach((name, setting) -> {
-                    if (setting.standing() == Standing.ACTED_ON) {
+                    if (setting.supportLevel() == SupportLevel.SUPPORTED) {
                         claimed.add(name);
                     }
                 });
@@ -367,7 +367,7 @@ class TopicSettingsTest {
     private String lookUp(Partition partition, Runnable change, long timestamp) {
         take(partition, gzipped(2 * KIBIBYTE));
         change.run();
-        return switch (OffsetQuery.answer(partition, timestamp, new ListOffsetsRequest())) {
+        return switch (OffsetQuery.lookUp(partition, timestamp, new ListOffsetsRequest())) {
             case OffsetQuery.Found found -> "offset " + found.offset();
             case OffsetQuery.Failed failed -> failed.error().name();
         };
@@ -377,7 +377,7 @@ class TopicSettingsTest {
         return switch (appender.append(
                 partition, batch, true, true, VerificationGuard.NONE, logs.clock().nanoTime())) {
             case BatchAppender.Appended _ -> "taken";
-            case BatchAppender.Refused refused -> refused.error().name();
+            case BatchAppender.Rejected refused -> refused.error().name();
         };
     }
 
@@ -407,7 +407,7 @@ class TopicSettingsTest {
             take(partition, batch(500, new byte[] {1}, new byte[10]));
         }
         change.run();
-        partition.log().upkeep().applyRetention();
+        partition.log().maintenance().applyRetention();
         return partition.log().logStartOffset();
     }
 
@@ -467,7 +467,7 @@ class TopicSettingsTest {
     private boolean filesStay(Partition partition, Runnable change) {
         change.run();
         take(partition, batch(500, 10));
-        partition.log().upkeep().applyRetention();
+        partition.log().maintenance().applyRetention();
         boolean soon = partition.log().config().retention().fileDeleteDelayMs() == 0;
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (soon && hasDeletedFiles(partition) && System.nanoTime() < deadline) {

@@ -85,9 +85,9 @@ class BlockedWriteTest {
         CommitWaiter expired = _ -> decided.add(ErrorCode.REQUEST_TIMED_OUT);
         partition.whenCommitted(1, expired);
         partition.whenCommitted(1, decided::add);
-        partition.forget(expired);
+        partition.removeWaiter(expired);
         assertThat(followerFetches(0, 1)).isEqualTo(NONE);
-        partition.reviewFollowers();
+        partition.checkFollowers();
 
         assertThat(decided).containsExactly(NONE);
         assertThat(partition.inSyncFollowersAt(1)).containsExactly(2);
@@ -104,10 +104,10 @@ class BlockedWriteTest {
         followerFetches(0, 1);
         CompletableFuture<ErrorCode> blocked = blockedAppend();
 
-        assertThat(partition.log().knowsProducer(7)).isTrue();
+        assertThat(partition.log().hasProducer(7)).isTrue();
         assertThat(partition.log().activeProducers()).hasSize(1);
         assertThat(partition.startVerification(8, (short) 0, 0, false))
-                .isInstanceOf(VerificationStart.Asked.class);
+                .isInstanceOf(VerificationStart.Required.class);
         assertThat(partition.deleteRecordsBefore(1, decided::add)).isEqualTo(NONE);
         assertThat(partition.log().logStartOffset()).isOne();
         partition.reconfigure(LogConfig.defaults().with(new FlushConfig(1, Long.MAX_VALUE)));
@@ -170,7 +170,9 @@ class BlockedWriteTest {
     void leadsOnlyAfterATruncationOfTheEarlierEpoch() throws Exception {
         elect(2, 1);
         var truncated =
-                gate.blockIn("truncate", () -> partition.follow(1, 0, log -> log.truncateTo(0)));
+                gate.blockIn(
+                        "truncate",
+                        () -> partition.writeAsFollower(1, 0, log -> log.truncateTo(0)));
 
         elect(BROKER, 2);
         assertThat(append(batch("early"))).isEqualTo(NOT_LEADER_OR_FOLLOWER);
@@ -197,7 +199,7 @@ class BlockedWriteTest {
     @Test
     void doesNotAcknowledgeOffsetsThatAnotherLeaderHasReplaced() {
         elect(2, 1);
-        partition.follow(1, 0, log -> log.truncateTo(0));
+        partition.writeAsFollower(1, 0, log -> log.truncateTo(0));
         elect(BROKER, 2);
         append(batch("other"));
         followerFetches(2, 1);
@@ -229,7 +231,7 @@ class BlockedWriteTest {
 
         assertThat(written.get()).isInstanceOf(AppendOutcome.Appended.class);
         assertThat(during)
-                .isInstanceOf(VerificationStart.Asked.class)
+                .isInstanceOf(VerificationStart.Required.class)
                 .isEqualTo(partition.startVerification(9, (short) 1, 0, true));
     }
 
@@ -241,8 +243,8 @@ class BlockedWriteTest {
                 gate.blockIn(
                         "write",
                         () ->
-                                partition.exchange(() -> {
-                                    original.upkeep().abandon();
+                                partition.replaceLog(() -> {
+                                    original.maintenance().abandon();
                                     copy.appendAsLeader(batch(7, 0, "a"), 0, AppendOrigin.CLIENT);
                                     return copy;
                                 }));

@@ -7,9 +7,9 @@ import static dev.odradek.broker.partition.TestLogs.registration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.partition.IsrProposals.Answer;
 import dev.odradek.broker.partition.IsrProposals.Member;
 import dev.odradek.broker.partition.IsrProposals.Proposal;
+import dev.odradek.broker.partition.IsrProposals.Result;
 import dev.odradek.log.AppendOutcome;
 import dev.odradek.log.LogConfig;
 import dev.odradek.log.ReplicaConfig;
@@ -43,7 +43,7 @@ class FollowersTest {
     private final Map<Integer, Long> epochs = new HashMap<>(Map.of(BROKER, 10L, 2, 20L, 3, 30L));
     private final Set<Integer> fenced = new HashSet<>();
     private final List<Proposal> proposals = new ArrayList<>();
-    private final List<Consumer<Answer>> answers = new ArrayList<>();
+    private final List<Consumer<Result>> answers = new ArrayList<>();
 
     private final BrokerStates brokers =
             new BrokerStates() {
@@ -140,7 +140,7 @@ class FollowersTest {
     }
 
     private void answer(int partitionEpoch, Integer... isr) {
-        answers.removeFirst().accept(new Answer(ErrorCode.NONE, 0, partitionEpoch, List.of(isr)));
+        answers.removeFirst().accept(new Result(ErrorCode.NONE, 0, partitionEpoch, List.of(isr)));
     }
 
     private static List<Integer> ids(Proposal proposal) {
@@ -170,7 +170,7 @@ class FollowersTest {
     void whatTheControllerMakesOfProposalsIsCounted() {
         partition.apply(state(0, List.of(BROKER, 2)));
         fetch(3, 0);
-        answers.removeFirst().accept(Answer.failed(ErrorCode.INELIGIBLE_REPLICA));
+        answers.removeFirst().accept(Result.failed(ErrorCode.INELIGIBLE_REPLICA));
         assertThat(meters.failedIsrUpdates().count()).isEqualTo(1);
 
         fetch(3, 0);
@@ -178,7 +178,7 @@ class FollowersTest {
         nowMs += 2 * LAG_MS;
         append();
         nowMs += 2 * LAG_MS;
-        partition.reviewFollowers();
+        partition.checkFollowers();
         answer(2, BROKER);
 
         assertThat(meters.isrExpands().count()).isEqualTo(1);
@@ -228,7 +228,7 @@ class FollowersTest {
         append();
         fetch(2, 2);
         nowMs += 2 * LAG_MS;
-        partition.reviewFollowers();
+        partition.checkFollowers();
         assertThat(highWatermark()).isEqualTo(1);
         answer(1, BROKER, 2, 3);
         assertThat(highWatermark()).isEqualTo(1);
@@ -262,7 +262,7 @@ class FollowersTest {
         assertThat(proposals).isEmpty();
 
         fenced.clear();
-        partition.reviewFollowers();
+        partition.checkFollowers();
 
         assertThat(proposals).hasSize(1);
     }
@@ -276,11 +276,11 @@ class FollowersTest {
         nowMs += 10 * LAG_MS;
         append();
         fetch(2, 2);
-        partition.reviewFollowers();
+        partition.checkFollowers();
         assertThat(proposals).as("3 was at the end until just now").isEmpty();
 
         nowMs += LAG_MS + 1;
-        partition.reviewFollowers();
+        partition.checkFollowers();
         assertThat(ids(proposals.getFirst())).containsExactly(BROKER, 2);
         assertThat(highWatermark()).isEqualTo(1);
 
@@ -298,7 +298,7 @@ class FollowersTest {
         nowMs += LAG_MS + 1;
         append();
         fetch(2, 2);
-        partition.reviewFollowers();
+        partition.checkFollowers();
         answer(1, BROKER, 2);
         assertThat(highWatermark()).isZero();
 
@@ -363,7 +363,7 @@ class FollowersTest {
         fenced.add(2);
         assertThat(highWatermark()).isZero();
 
-        answers.removeFirst().accept(Answer.failed(ErrorCode.INELIGIBLE_REPLICA));
+        answers.removeFirst().accept(Result.failed(ErrorCode.INELIGIBLE_REPLICA));
 
         assertThat(leading().maximalIsr()).containsExactly(BROKER);
         assertThat(highWatermark()).isEqualTo(1);
@@ -374,17 +374,17 @@ class FollowersTest {
     void anAnswerThatLeavesItOpenIsAskedAgainLater() {
         partition.apply(state(0, List.of(BROKER)));
         fetch(2, 0);
-        answers.removeFirst().accept(Answer.failed(ErrorCode.INVALID_UPDATE_VERSION));
+        answers.removeFirst().accept(Result.failed(ErrorCode.INVALID_UPDATE_VERSION));
         fetch(3, 0);
         assertThat(proposals).hasSize(1);
         assertThat(leading().maximalIsr()).containsExactly(BROKER, 2);
 
-        partition.reviewFollowers();
+        partition.checkFollowers();
         assertThat(proposals).hasSize(2);
         assertThat(proposals.getLast()).isEqualTo(proposals.getFirst());
 
         partition.apply(state(1, List.of(BROKER, 2)));
-        answers.removeFirst().accept(new Answer(ErrorCode.NONE, 0, 1, List.of(BROKER, 2)));
+        answers.removeFirst().accept(new Result(ErrorCode.NONE, 0, 1, List.of(BROKER, 2)));
         fetch(3, 0);
         assertThat(ids(proposals.getLast())).containsExactly(BROKER, 2, 3);
     }
@@ -394,7 +394,7 @@ class FollowersTest {
         partition.apply(state(0, List.of(BROKER)));
         fetch(2, 0);
 
-        answers.removeFirst().accept(Answer.failed(ErrorCode.UNKNOWN_SERVER_ERROR));
+        answers.removeFirst().accept(Result.failed(ErrorCode.UNKNOWN_SERVER_ERROR));
 
         assertThat(proposals).hasSize(2);
     }

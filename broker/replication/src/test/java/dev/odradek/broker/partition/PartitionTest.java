@@ -117,7 +117,7 @@ class PartitionTest {
                 });
         CommitWaiter forgotten = error -> told.add("forgotten " + error);
         partition.whenCommitted(1, forgotten);
-        partition.forget(forgotten);
+        partition.removeWaiter(forgotten);
         assertThat(told).isEmpty();
 
         partition.apply(registration(BROKER, 0, List.of(BROKER, 2), List.of(BROKER)));
@@ -128,7 +128,7 @@ class PartitionTest {
     }
 
     private static boolean anotherThreadGetsIn(Partition partition) {
-        var thread = new Thread(() -> partition.forget(_ -> {}));
+        var thread = new Thread(() -> partition.removeWaiter(_ -> {}));
         thread.start();
         try {
             return thread.join(java.time.Duration.ofSeconds(10));

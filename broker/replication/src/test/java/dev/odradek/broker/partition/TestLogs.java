@@ -56,7 +56,7 @@ public final class TestLogs implements AutoCloseable {
                 }
             };
 
-    private final ReplicaContext context = ReplicaContext.alone(BROKER, clock);
+    private final ReplicaContext context = ReplicaContext.standalone(BROKER, clock);
 
     public TestLogs(Path path) {
         this(path, new RealDisk());

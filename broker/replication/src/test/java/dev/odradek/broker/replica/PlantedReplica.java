@@ -13,7 +13,7 @@ public final class PlantedReplica {
     private PlantedReplica() {}
 
     public static Uuid truncatedToHighWatermark(Partition partition) {
-        partition.follow(
+        partition.writeAsFollower(
                 partition.leadership().epoch(),
                 0,
                 followed -> followed.truncateTo(followed.highWatermark()));
@@ -31,7 +31,7 @@ public final class PlantedReplica {
 
     public static void commitThenTruncate(
             ReplicaFetcher fetcher, FollowedPartition partition, PartitionData data) {
-        partition.take(data, Unpooled.EMPTY_BUFFER);
+        partition.append(data, Unpooled.EMPTY_BUFFER);
         try {
             Method truncate =
                     ReplicaFetcher.class.getDeclaredMethod(

@@ -159,13 +159,13 @@ class ReplicaFetcherTest {
 
     @Test
     void whoIsNoLongerThrottledGoesOnThoughTheRateIsExceeded() {
-        throttle.choose(ReplicaCluster.TOPIC, Set.of(ReplicationThrottle.ALL));
+        throttle.setThrottled(ReplicaCluster.TOPIC, Set.of(ReplicationThrottle.ALL));
         follow(orders(0));
         answer(7, record(0, 10));
         cluster.tasks.runForMs(1_500);
         assertThat(leader.waiting()).isZero();
 
-        throttle.choose(ReplicaCluster.TOPIC, Set.of());
+        throttle.setThrottled(ReplicaCluster.TOPIC, Set.of());
         cluster.tasks.runForMs(1_000);
 
         assertThat(throttle.isExceeded()).isTrue();

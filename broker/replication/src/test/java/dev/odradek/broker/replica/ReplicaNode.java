@@ -88,10 +88,10 @@ final class ReplicaNode {
                             Partition found =
                                     partitions.get(new TopicPartition(ReplicaCluster.TOPIC, index));
                             return found == null || !topicId.equals(cluster.topicId())
-                                    ? new PartitionLookup.NotHere(ErrorCode.UNKNOWN_TOPIC_ID)
+                                    ? new PartitionLookup.NotHosted(ErrorCode.UNKNOWN_TOPIC_ID)
                                     : new PartitionLookup.Found(found);
                         },
-                        replication.selector(RackAwareReplicaSelector.KAFKAS_NAME),
+                        replication.selector(RackAwareReplicaSelector.KAFKA_CLASS_NAME),
                         replication.leaderThrottle(),
                         new FetchSessions(100, 120_000, new Random(id)),
                         new ColdReads(workers, 4, clock),
@@ -125,10 +125,10 @@ final class ReplicaNode {
 
     private void reviewSpace(DirectoryHandover directories) {
         metadata.schedule(
-                DirectoryHandover.REVIEW_MS,
+                DirectoryHandover.CHECK_INTERVAL_MS,
                 () -> {
-                    applier.makeMissing(image);
-                    directories.review(image);
+                    applier.createMissingLogs(image);
+                    directories.check(image);
                     reviewSpace(directories);
                 });
     }

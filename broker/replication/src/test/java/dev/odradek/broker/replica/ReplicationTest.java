@@ -2,7 +2,7 @@ package dev.odradek.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.dispatch.FetchRights;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.partition.BrokerMeters;
 import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Traffic;
@@ -373,7 +373,7 @@ class ReplicationTest {
                         leader.fetches.fetch(
                                 request,
                                 (short) 17,
-                                FetchRights.ALL,
+                                FetchAuthorization.ALLOW_ALL,
                                 leader.loop,
                                 response ->
                                         errors.add(
@@ -395,7 +395,8 @@ class ReplicationTest {
     void consumersAreSentToTheReplicaInTheirRack() {
         createWithOneRecord();
         cluster.tasks.runForMs(600);
-        var selector = cluster.node(1).replication.selector(RackAwareReplicaSelector.KAFKAS_NAME);
+        var selector =
+                cluster.node(1).replication.selector(RackAwareReplicaSelector.KAFKA_CLASS_NAME);
 
         assertThat(selector.select(cluster.replica(1, 0), "rack-3", 1)).isEqualTo(3);
         assertThat(selector.select(cluster.replica(1, 0), "rack-1", 1)).isEqualTo(-1);

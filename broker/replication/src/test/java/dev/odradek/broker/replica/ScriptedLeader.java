@@ -99,12 +99,15 @@ final class ScriptedLeader implements PeerChannel {
     @Override
     @SuppressWarnings("unchecked") // the response is that of the request's API
     public <Q extends Message, R extends Message> void send(
-            Api<Q, R> api, RequestForm<Q> request, int timeoutMs, Consumer<PeerOutcome<R>> onDone) {
+            Api<Q, R> api,
+            RequestBuilder<Q> request,
+            int timeoutMs,
+            Consumer<PeerOutcome<R>> onDone) {
         waiting.add(
                 new Fetch(
-                        (FetchRequest) request.at(VERSION),
+                        (FetchRequest) request.build(VERSION),
                         response ->
-                                onDone.accept(new PeerOutcome.Answered<>((R) response, VERSION))));
+                                onDone.accept(new PeerOutcome.Responded<>((R) response, VERSION))));
     }
 
     @Override

@@ -99,7 +99,7 @@ class SlowDirectoryFetcherTest {
             var id = new TopicPartition("orders", partitions.size());
             partitions.add(
                     new Partition(
-                            ReplicaContext.alone(2, clock),
+                            ReplicaContext.standalone(2, clock),
                             logs.create(id, TOPIC_ID, config, new Uuid(31, directory))));
         }
     }
@@ -233,9 +233,9 @@ class SlowDirectoryFetcherTest {
         var followed = new FollowedPartition(partition, 0);
         PartitionData data = record(0, 0);
 
-        FollowedPartition successor = followed.anew();
+        FollowedPartition successor = followed.renew();
 
-        assertThat(followed.take(data, FollowedPartition.records(data))).isNull();
+        assertThat(followed.append(data, FollowedPartition.records(data))).isNull();
         assertThat(successor.endOffset()).isZero();
     }
 }

@@ -1,7 +1,7 @@
 package dev.odradek.broker.replica;
 
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.broker.dispatch.FetchRights;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.peer.PeerChannel;
@@ -64,16 +64,19 @@ final class TestChannel implements PeerChannel {
     @Override
     @SuppressWarnings("unchecked") // the response is that of the request's API
     public <Q extends Message, R extends Message> void send(
-            Api<Q, R> api, RequestForm<Q> request, int timeoutMs, Consumer<PeerOutcome<R>> onDone) {
+            Api<Q, R> api,
+            RequestBuilder<Q> request,
+            int timeoutMs,
+            Consumer<PeerOutcome<R>> onDone) {
         short version = api.key() == dev.odradek.wire.ApiKey.FETCH ? FETCH_VERSION : LIST_VERSION;
         var exchange =
                 new Exchange(
-                        request.at(version),
+                        request.build(version),
                         response ->
                                 onDone.accept(
                                         response == null
                                                 ? new PeerOutcome.Failed<>(false, "cut off")
-                                                : new PeerOutcome.Answered<>(
+                                                : new PeerOutcome.Responded<>(
                                                         (R) response, version)));
         var _ =
                 from.loop.schedule(
@@ -114,7 +117,7 @@ final class TestChannel implements PeerChannel {
                     to.fetches.fetch(
                             fetch,
                             FETCH_VERSION,
-                            FetchRights.ALL,
+                            FetchAuthorization.ALLOW_ALL,
                             to.loop,
                             response -> {
                                 buffer(response);
@@ -166,7 +169,7 @@ final class TestChannel implements PeerChannel {
         ErrorCode refused = partition.checkLeader(asked.currentLeaderEpoch());
         if (refused != ErrorCode.NONE) {
             answer.errorCode(refused.code());
-        } else if (OffsetQuery.answer(partition, asked.timestamp(), request)
+        } else if (OffsetQuery.lookUp(partition, asked.timestamp(), request)
                 instanceof OffsetQuery.Found found) {
             answer.offset(found.offset());
         }

@@ -89,7 +89,7 @@ class GroupCoordinatorTest {
     private void leadAll() {
         for (int i = 0; i < PARTITIONS; i++) {
             logs.put(i, new MemoryLog(i, 0));
-            groups.lead(log(i));
+            groups.onElection(log(i));
         }
         tasks.runDue();
     }
@@ -108,9 +108,9 @@ class GroupCoordinatorTest {
 
     /// Another node's turn and ours again: the group is loaded from its log.
     private void failover(String groupId, int batchBytesMax) {
-        MemoryLog next = logOf(groupId).next().batchBytesMax(batchBytesMax);
+        MemoryLog next = logOf(groupId).next().maxBatchBytes(batchBytesMax);
         logs.put(next.partition(), next);
-        groups.lead(next);
+        groups.onElection(next);
     }
 
     /// Where the responses to a request of `version` show up.
@@ -118,7 +118,7 @@ class GroupCoordinatorTest {
             Api<Q, R> api, int version, Q request) {
         var answers = new ArrayList<R>();
         var context = new RequestContext((short) version, 1, "c", 0, connection.state());
-        groups.ask(api, context, request, answers::add);
+        groups.submit(api, context, request, answers::add);
         return answers;
     }
 
@@ -311,7 +311,7 @@ class GroupCoordinatorTest {
     @Test
     void batchesEndBetweenDecisions() {
         leadAll();
-        MemoryLog log = logOf("g").batchBytesMax(2_000);
+        MemoryLog log = logOf("g").maxBatchBytes(2_000);
 
         for (int i = 0; i < 20; i++) {
             commit(commitRequest("g", 7, i));
@@ -325,7 +325,7 @@ class GroupCoordinatorTest {
     @Test
     void oversizedDecisionFailsAloneAndIsLoggedOnce() {
         leadAll();
-        MemoryLog log = logOf("g").batchBytesMax(2_000);
+        MemoryLog log = logOf("g").maxBatchBytes(2_000);
 
         try (var caught = new CaughtLog(RecordBatches.class.getName(), Level.SEVERE)) {
             var small = commit(commitRequest("g", 2, 1));
@@ -353,7 +353,7 @@ class GroupCoordinatorTest {
         OffsetCommitRequest large = commitRequest("g", 20_000, 1);
         assertThat(commitNow(large)).isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
 
-        logOf("g").batchBytesMax(8_000_000);
+        logOf("g").maxBatchBytes(8_000_000);
 
         assertThat(commitNow(large)).isEqualTo(ErrorCode.NONE);
         assertThat(logOf("g").recordCounts()).containsExactly(20_000);
@@ -362,7 +362,7 @@ class GroupCoordinatorTest {
     @Test
     void batchLimitAppliesToTheCompressedSize() {
         leadAll();
-        logOf("g").batchBytesMax(2_000).codec(Codec.of(Compression.GZIP));
+        logOf("g").maxBatchBytes(2_000).codec(Codec.of(Compression.GZIP));
 
         assertThat(commitNow(commitRequest("g", 100, 1))).isEqualTo(ErrorCode.NONE);
         assertThat(commitNow(commitRequest("g", 5_000, 2)))
@@ -379,7 +379,7 @@ class GroupCoordinatorTest {
     void deletionOfManyOffsetsSpansSeveralBatches(String cause) {
         leadAll();
         commitNow(commitRequest("g", 500, 1).retentionTimeMs(1));
-        MemoryLog log = logOf("g").batchBytesMax(2_000);
+        MemoryLog log = logOf("g").maxBatchBytes(2_000);
 
         switch (cause) {
             case "group deleted" ->
@@ -465,7 +465,7 @@ class GroupCoordinatorTest {
         String memberId = join("g", "").getFirst().memberId();
         var joined = join("g", memberId);
 
-        groups.resign(groups.partitionFor("g"));
+        groups.onResignation(groups.partitionFor("g"));
         tasks.runDue();
 
         assertThat(ErrorCode.of(joined.getFirst().errorCode()))

@@ -67,7 +67,7 @@ class TransactionCoordinatorTest {
                 }
 
                 @Override
-                public void nextProducerId(ProducerIdTaker taker) {
+                public void nextProducerId(ProducerIdCallback taker) {
                     producerIds.next(taker::onProducerId);
                 }
 
@@ -114,7 +114,7 @@ class TransactionCoordinatorTest {
         for (int i = 0; i < PARTITIONS; i++) {
             var log = new MemoryLog(i, 0);
             logs.put(i, log);
-            transactions.lead(log);
+            transactions.onElection(log);
         }
         tasks.runDue();
     }
@@ -249,9 +249,9 @@ class TransactionCoordinatorTest {
         assertThat(markers).hasSize(1);
 
         MemoryLog log = logOf("a");
-        transactions.resign(log.partition());
+        transactions.onResignation(log.partition());
         assertThat(states("a")).containsExactly("NOT_COORDINATOR");
-        transactions.lead(log.next());
+        transactions.onElection(log.next());
         tasks.runDue();
 
         assertThat(markers).extracting(TransactionMarkers::coordinatorEpoch).containsExactly(0, 1);

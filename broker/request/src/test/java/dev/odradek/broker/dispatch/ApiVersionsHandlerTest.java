@@ -59,7 +59,7 @@ class ApiVersionsHandlerTest {
 
         handler.handle(context(role, version), request(), reply);
 
-        var answer = new Answer(5, (short) 0, version, reply.get());
+        var answer = new OutgoingResponse(5, (short) 0, version, reply.get());
         assertThat(bytes(answer)).isEqualTo(kafkas(role, version));
     }
 
@@ -90,7 +90,7 @@ class ApiVersionsHandlerTest {
         }
 
         @Override
-        public void handle(RequestContext context, Q request, Reply<R> reply) {}
+        public void handle(RequestContext context, Q request, Responder<R> reply) {}
     }
 
     private static byte[] kafkas(ListenerRole role, short version) {
@@ -125,7 +125,7 @@ class ApiVersionsHandlerTest {
         return KafkaBytes.answer(5, (short) 0, data, version);
     }
 
-    private static byte[] bytes(Answer answer) {
+    private static byte[] bytes(OutgoingResponse answer) {
         byte[] all = {};
         for (FramePart part : answer.encode(UnpooledByteBufAllocator.DEFAULT)) {
             if (part instanceof FramePart.Bytes(ByteBuf bytes)) {

@@ -3,10 +3,10 @@ package dev.odradek.broker.forward;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.dispatch.TestConnection;
 import dev.odradek.broker.request.security.AclsDisabledHandler;
 import dev.odradek.sim.SimClock;
@@ -78,7 +78,7 @@ class EnvelopeHandlerTest {
         public void handle(
                 RequestContext context,
                 UnregisterBrokerRequest request,
-                Reply<UnregisterBrokerResponse> reply) {
+                Responder<UnregisterBrokerResponse> reply) {
             contexts.add(context);
             reply.send(
                     new UnregisterBrokerResponse()

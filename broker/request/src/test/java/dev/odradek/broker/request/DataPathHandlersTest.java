@@ -10,9 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.broker.coordinator.cluster.TopicAutoCreation;
 import dev.odradek.broker.dispatch.CaughtReply;
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.dispatch.TestConnection;
 import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.broker.partition.BatchAppender;
@@ -366,8 +366,8 @@ class DataPathHandlersTest {
 
     private long entries(@Nullable List<MetadataRequestTopic> topics) {
         var reported = new AtomicLong(-1);
-        Reply<MetadataResponse> reply =
-                new Reply<>() {
+        Responder<MetadataResponse> reply =
+                new Responder<>() {
                     @Override
                     public void build(long entries, Runnable work) {
                         reported.set(entries);
@@ -377,7 +377,7 @@ class DataPathHandlersTest {
                     public void send(MetadataResponse response) {}
 
                     @Override
-                    public void none() {}
+                    public void sendNothing() {}
 
                     @Override
                     public void closeConnection(String reason) {}
@@ -465,7 +465,7 @@ class DataPathHandlersTest {
         var partitions = new Partitions();
         Partition internal =
                 new Partition(
-                        ReplicaContext.alone(BROKER, logs.clock()),
+                        ReplicaContext.standalone(BROKER, logs.clock()),
                         logs.logs.create(
                                 new dev.odradek.wire.TopicPartition("__consumer_offsets", 0),
                                 id,

@@ -55,18 +55,21 @@ public final class ApiVersionsHandler
 
     @Override
     public void handle(
-            RequestContext context, ApiVersionsRequest request, Reply<ApiVersionsResponse> reply) {
+            RequestContext context,
+            ApiVersionsRequest request,
+            Responder<ApiVersionsResponse> responder) {
         if (context.apiVersion() >= SOFTWARE_NAME_SINCE) {
             var software =
                     new ClientSoftware(
                             request.clientSoftwareName(), request.clientSoftwareVersion());
             if (!software.isValid()) {
-                reply.send(new ApiVersionsResponse().errorCode(ErrorCode.INVALID_REQUEST.code()));
+                responder.send(
+                        new ApiVersionsResponse().errorCode(ErrorCode.INVALID_REQUEST.code()));
                 return;
             }
             context.connection().software(software);
         }
-        reply.send(response(context));
+        responder.send(response(context));
     }
 
     private ApiVersionsResponse response(RequestContext context) {

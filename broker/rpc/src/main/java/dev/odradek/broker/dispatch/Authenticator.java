@@ -10,14 +10,14 @@ public interface Authenticator {
     ///
     /// @param frame as for [RequestDispatcher#dispatch]
     /// @return false if the frame is an ordinary request that should go to the dispatcher
-    boolean takes(ByteBuf frame, ResponseSlot slot);
+    boolean intercept(ByteBuf frame, ResponseSlot slot);
 
     /// Applies the outcome of authentication to the connection.
     interface Gate {
         /// Lifts the request size limit for unauthenticated clients.
         void open();
 
-        /// Logs and counts the failure ahead of a delayed [#refuse], so that a client cannot avoid
+        /// Logs and counts the failure ahead of a delayed [#reject], so that a client cannot avoid
         /// the log by disconnecting during the delay.
         ///
         /// @param detail for the log
@@ -26,7 +26,7 @@ public interface Authenticator {
         /// Closes the connection after the pending responses have been sent.
         ///
         /// @param detail for the log
-        void refuse(String detail);
+        void reject(String detail);
     }
 
     /// Creates the authenticators for the connections of one listener. May be called on any thread.

@@ -26,11 +26,11 @@ public final class ConnectionState {
     private volatile Principal principal = Principal.ANONYMOUS;
     private volatile ClientSoftware software =
             new ClientSoftware(UNKNOWN_SOFTWARE, UNKNOWN_SOFTWARE);
-    private volatile boolean loggedIn;
+    private volatile boolean saslAuthenticated;
     private volatile boolean open = true;
-    private volatile boolean awaitsLogin;
+    private volatile boolean awaitsAuthentication;
     private volatile @Nullable SSLSession tls;
-    private volatile PrincipalBuilder.@Nullable Built built;
+    private volatile PrincipalBuilder.@Nullable CustomPrincipal customPrincipal;
 
     // Accessed only on the event loop.
     private final Set<Runnable> closeListeners = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -115,24 +115,24 @@ public final class ConnectionState {
     }
 
     /// Sets the principal that authenticated with SASL.
-    public void loggedIn(Principal client) {
-        loggedIn = true;
+    public void saslAuthenticated(Principal client) {
+        saslAuthenticated = true;
         principal = client;
     }
 
     /// Whether the client has authenticated to this node with SASL.
-    public boolean hasLoggedIn() {
-        return loggedIn;
+    public boolean isSaslAuthenticated() {
+        return saslAuthenticated;
     }
 
     /// Whether the client still has to authenticate. [#principal()] is meaningless until it has.
-    public boolean awaitsLogin() {
-        return awaitsLogin;
+    public boolean awaitsAuthentication() {
+        return awaitsAuthentication;
     }
 
     /// Sets whether the client still has to authenticate.
-    public void awaitsLogin(boolean awaited) {
-        awaitsLogin = awaited;
+    public void awaitsAuthentication(boolean awaited) {
+        awaitsAuthentication = awaited;
     }
 
     /// The TLS session, or null if the connection does not use TLS.
@@ -147,15 +147,15 @@ public final class ConnectionState {
 
     /// The result of the custom principal builder, or null if there is no builder or its last
     /// result is not for the current principal.
-    public PrincipalBuilder.@Nullable Built built() {
-        PrincipalBuilder.Built last = built;
+    public PrincipalBuilder.@Nullable CustomPrincipal customPrincipal() {
+        PrincipalBuilder.CustomPrincipal last = customPrincipal;
         return last != null && last.principal().equals(principal) ? last : null;
     }
 
     /// Stores the result of the custom principal builder. Called on any thread, before
     /// [#principal(Principal)] completes authentication.
-    public void builtAs(PrincipalBuilder.Built named) {
-        built = named;
+    public void setCustomPrincipal(PrincipalBuilder.CustomPrincipal value) {
+        customPrincipal = value;
     }
 
     public ClientSoftware software() {
@@ -163,8 +163,8 @@ public final class ConnectionState {
     }
 
     /// Sets the software name and version that the client reported.
-    public void software(ClientSoftware named) {
-        software = named;
+    public void software(ClientSoftware value) {
+        software = value;
     }
 
     /// Whether a response can still reach the client. Once false, it stays false.
@@ -183,16 +183,16 @@ public final class ConnectionState {
     }
 
     /// Removes a listener registered with [#whenClosed]. Called on the event loop.
-    public void forget(Runnable listener) {
+    public void removeCloseListener(Runnable listener) {
         closeListeners.remove(listener);
     }
 
     /// Marks the connection as closed and notifies the close listeners. Called on the event loop.
     public void closed() {
         open = false;
-        List<Runnable> told = List.copyOf(closeListeners);
+        List<Runnable> listeners = List.copyOf(closeListeners);
         closeListeners.clear();
-        told.forEach(Runnable::run);
+        listeners.forEach(Runnable::run);
     }
 
     @Override

@@ -33,15 +33,15 @@ final class LargeResponseSlot implements ResponseSlot {
     }
 
     @Override
-    public void answer(Answer answer) {
+    public void respond(OutgoingResponse answer) {
         answer.encodeAhead();
-        slot.answer(answer);
+        slot.respond(answer);
         finish();
     }
 
     @Override
-    public void nothing() {
-        slot.nothing();
+    public void completeWithoutResponse() {
+        slot.completeWithoutResponse();
         finish();
     }
 

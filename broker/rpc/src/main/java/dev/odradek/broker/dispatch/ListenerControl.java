@@ -22,7 +22,7 @@ public interface ListenerControl {
 
     /// Closes the connections waiting for [#serve], and closes new ones until it is called. Does
     /// nothing once the listeners are serving.
-    void turnAway(ListenerRole role);
+    void rejectConnections(ListenerRole role);
 
     /// Closes the connections of the listeners with this role, and new ones until the next
     /// [#serve].

@@ -9,38 +9,38 @@ import org.jspecify.annotations.Nullable;
 public interface PrincipalBuilder {
     /// A principal built by the plug-in.
     ///
-    /// @param own the plug-in's own principal object, which is passed to other plug-ins
-    /// @param forwarded the serialized principal, for forwarding to other nodes
+    /// @param pluginPrincipal the plug-in's own principal object, which is passed to other plug-ins
+    /// @param serialized the serialized principal, for forwarding to other nodes
     @SuppressWarnings("ArrayRecordComponent") // Passed along, never compared.
-    record Built(Principal principal, Object own, byte[] forwarded) {}
+    record CustomPrincipal(Principal principal, Object pluginPrincipal, byte[] serialized) {}
 
     /// Builds the principal from the client's address and, if it presented one, its certificate.
     ///
-    /// @throws RefusedException if the client is rejected
-    Built build(ConnectionState connection);
+    /// @throws PrincipalRejectedException if the client is rejected
+    CustomPrincipal build(ConnectionState connection);
 
     /// Builds the principal of a client that has authenticated with SASL.
     ///
-    /// @param login the mechanism's SASL server, or null if it has none
+    /// @param saslServer the mechanism's SASL server, or null if it has none
     /// @param principal the principal that the mechanism authenticated
-    /// @throws RefusedException if the client is rejected
-    Built build(
+    /// @throws PrincipalRejectedException if the client is rejected
+    CustomPrincipal build(
             ConnectionState connection,
             String mechanism,
-            @Nullable SaslServer login,
+            @Nullable SaslServer saslServer,
             Principal principal);
 
     /// Deserializes the principal of a forwarded request.
     ///
-    /// @throws RefusedException if the bytes are not a valid principal
-    Built read(byte[] forwarded);
+    /// @throws PrincipalRejectedException if the bytes are not a valid principal
+    CustomPrincipal deserialize(byte[] serialized);
 
     /// No principal could be built. If the plug-in was at fault, the cause has been logged.
-    final class RefusedException extends RuntimeException {
+    final class PrincipalRejectedException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         /// @param message for the log
-        public RefusedException(String message) {
+        public PrincipalRejectedException(String message) {
             super(message, null, false, false);
         }
     }

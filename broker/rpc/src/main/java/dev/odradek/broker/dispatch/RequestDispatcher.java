@@ -57,23 +57,24 @@ public final class RequestDispatcher {
             List<? extends RequestHandler<?, ?>> handlers,
             RequestQuotas quotas,
             @Nullable LargeResponses largeResponses) {
-        var placed = new EnumMap<ListenerRole, List<@Nullable Route<?, ?>>>(ListenerRole.class);
+        var routesByRole =
+                new EnumMap<ListenerRole, List<@Nullable Route<?, ?>>>(ListenerRole.class);
         for (ListenerRole role : ListenerRole.values()) {
-            placed.put(role, new ArrayList<>());
+            routesByRole.put(role, new ArrayList<>());
         }
         for (RequestHandler<?, ?> handler : handlers) {
             var route = new Route<>(handler, quotas, largeResponses);
             for (ListenerRole role : handler.listeners()) {
-                place(placed.getOrDefault(role, List.of()), route, role);
+                addRoute(routesByRole.getOrDefault(role, List.of()), route, role);
             }
         }
-        routes = placed;
+        routes = routesByRole;
     }
 
     /// Installs the authenticators. Must be called before the first connection is served.
     ///
     /// @param byListener keyed by listener name; other listeners require no authentication
-    public void authenticate(Map<String, Authenticator.Factory> byListener) {
+    public void installAuthenticators(Map<String, Authenticator.Factory> byListener) {
         authenticators = Map.copyOf(byListener);
     }
 
@@ -90,7 +91,8 @@ public final class RequestDispatcher {
             ConnectionState connection, ByteBuf frame, long receivedNanos, ResponseSlot slot) {
         if (frame.readableBytes() < KEY_AND_VERSION_BYTES) {
             slot.close(
-                    CloseReason.FRAME_SIZE, "a request of " + frame.readableBytes() + " bytes is too short for a header");
+                    CloseReason.FRAME_SIZE,
+                    "a request of " + frame.readableBytes() + " bytes is too short for a header");
             return;
         }
         int sizeBytes = frame.readableBytes();
@@ -98,14 +100,20 @@ public final class RequestDispatcher {
         short version = frame.getShort(frame.readerIndex() + Short.BYTES);
         Route<?, ?> route = find(connection.role(), key);
         if (route == null) {
-            slot.close(CloseReason.UNSUPPORTED_API, "API key " + key + " is not supported on this listener");
+            slot.close(
+                    CloseReason.UNSUPPORTED_API,
+                    "API key " + key + " is not supported on this listener");
             return;
         }
         boolean served = route.versions().contains(version);
         if (!served && route.key() != ApiKey.API_VERSIONS) {
             slot.close(
                     CloseReason.UNSUPPORTED_API,
-                    route.key() + " version " + version + " is not in the supported range " + route.versions());
+                    route.key()
+                            + " version "
+                            + version
+                            + " is not in the supported range "
+                            + route.versions());
             return;
         }
         try {
@@ -113,7 +121,7 @@ public final class RequestDispatcher {
             var header = RequestHeader.read(reader, route.requestHeaderVersion(version));
             if (!served) {
                 slot.releaseFrame();
-                slot.answer(unsupportedApiVersions(header.correlationId(), route.versions()));
+                slot.respond(unsupportedApiVersions(header.correlationId(), route.versions()));
                 return;
             }
             String clientId = header.clientId();
@@ -174,7 +182,7 @@ public final class RequestDispatcher {
         return routes.getOrDefault(role, List.of());
     }
 
-    private static void place(
+    private static void addRoute(
             List<@Nullable Route<?, ?>> byKey, Route<?, ?> route, ListenerRole role) {
         int key = route.key().id();
         if (byKey.size() <= key) {
@@ -189,7 +197,8 @@ public final class RequestDispatcher {
 
     /// Clients send the highest version they know, so an unsupported version gets a response that
     /// every version can parse. Source: KIP-511.
-    private static Answer unsupportedApiVersions(int correlationId, ServedVersions served) {
+    private static OutgoingResponse unsupportedApiVersions(
+            int correlationId, ServedVersions served) {
         var response = new ApiVersionsResponse().errorCode(ErrorCode.UNSUPPORTED_VERSION.code());
         response.apiKeys()
                 .add(
@@ -198,6 +207,7 @@ public final class RequestDispatcher {
                                 .minVersion(served.lowest())
                                 .maxVersion(served.highest()));
         short headerVersion = Apis.API_VERSIONS.responseHeaderVersion(UNSUPPORTED_VERSION_BODY);
-        return new Answer(correlationId, headerVersion, UNSUPPORTED_VERSION_BODY, response);
+        return new OutgoingResponse(
+                correlationId, headerVersion, UNSUPPORTED_VERSION_BODY, response);
     }
 }

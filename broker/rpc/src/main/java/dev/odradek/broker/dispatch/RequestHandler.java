@@ -39,7 +39,7 @@ public interface RequestHandler<Q extends Message, R extends Message> {
     }
 
     /// Whether a request holds views of its frame. If so, the frame is retained until the handler
-    /// responds or reports through [FrameReading] that it has finished with it.
+    /// responds or reports through [FrameProgress] that it has finished with it.
     default boolean readsFrame() {
         return false;
     }
@@ -59,5 +59,5 @@ public interface RequestHandler<Q extends Message, R extends Message> {
     /// An exception from the handler is a bug: it is logged and the client receives [#failure].
     /// Only a [dev.odradek.wire.codec.MalformedMessageException], caused by bytes nested in the
     /// request, closes the connection instead.
-    void handle(RequestContext context, Q request, Reply<R> reply);
+    void handle(RequestContext context, Q request, Responder<R> responder);
 }

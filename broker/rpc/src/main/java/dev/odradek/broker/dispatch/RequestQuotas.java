@@ -24,7 +24,7 @@ public interface RequestQuotas {
                     public void handled() {}
 
                     @Override
-                    public int answered(@Nullable Message response) {
+                    public int completed(@Nullable Message response) {
                         return 0;
                     }
                 };
@@ -34,12 +34,12 @@ public interface RequestQuotas {
 
         /// Records additional work for the request. Called on its event loop, or on the worker that
         /// builds its response.
-        default void worked(long nanos) {}
+        default void recordWork(long nanos) {}
 
         /// Records the request once its response is ready. Called on any thread.
         ///
         /// @param response null if the client expects no response
         /// @return the throttle time in ms
-        int answered(@Nullable Message response);
+        int completed(@Nullable Message response);
     }
 }

@@ -11,7 +11,7 @@ public interface ResponseSlot {
     /// event loop.
     ///
     /// @param request owned by the handler; must not be retained
-    default void begins(RequestContext context, Message request) {}
+    default void onRequestStart(RequestContext context, Message request) {}
 
     /// Releases the frame before the response is ready, which lets the connection's next request
     /// start. Called on the event loop.
@@ -33,10 +33,10 @@ public interface ResponseSlot {
     }
 
     /// Completes the slot with a response, and takes ownership of it.
-    void answer(Answer answer);
+    void respond(OutgoingResponse response);
 
     /// Completes the slot without a response.
-    void nothing();
+    void completeWithoutResponse();
 
     /// Completes the slot and closes the connection once earlier responses have been sent.
     void close(CloseReason reason, String detail);

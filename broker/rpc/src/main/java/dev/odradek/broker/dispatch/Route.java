@@ -71,8 +71,8 @@ final class Route<Q extends Message, R extends Message> {
         return api.requestHeaderVersion(version);
     }
 
-    Answer answer(RequestContext context, R response) {
-        return new Answer(
+    OutgoingResponse toOutgoing(RequestContext context, R response) {
+        return new OutgoingResponse(
                 context.correlationId(),
                 api.responseHeaderVersion(context.apiVersion()),
                 context.apiVersion(),
@@ -86,28 +86,28 @@ final class Route<Q extends Message, R extends Message> {
     void start(MessageReader reader, RequestContext context, int sizeBytes, ResponseSlot slot) {
         requests.increment();
         Q request = api.readRequest(reader, context.apiVersion());
-        slot.begins(context, request);
+        slot.onRequestStart(context, request);
         if (!handler.readsFrame()) {
             // The message holds copies, so a long-pending request does not pin its frame.
             slot.releaseFrame();
         }
         RequestQuotas.Charge charge = quotas.begin(context, request, sizeBytes);
-        var reply = new ReplyOnce<>(this, context, slot, charge);
+        var responder = new SingleUseResponder<>(this, context, slot, charge);
         try {
-            handler.handle(context, request, reply);
+            handler.handle(context, request, responder);
             charge.handled();
         } catch (MalformedMessageException e) {
-            if (reply.tryClaim()) {
+            if (responder.tryClaim()) {
                 slot.close(CloseReason.MALFORMED, key() + ": " + e.getMessage());
             }
         } catch (OutOfMemoryError e) {
             // Closing frees the request's memory. Its outcome is unknown, so no response is sent.
             failures.increment();
-            if (reply.tryClaim()) {
+            if (responder.tryClaim()) {
                 slot.close(CloseReason.MEMORY, key() + ": " + e.getMessage());
             }
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            onBug(bug, request, reply, context, slot);
+            onBug(bug, request, responder, context, slot);
         }
     }
 
@@ -126,18 +126,18 @@ final class Route<Q extends Message, R extends Message> {
     private void onBug(
             Throwable bug,
             Q request,
-            ReplyOnce<R> reply,
+            SingleUseResponder<R> responder,
             RequestContext context,
             ResponseSlot slot) {
         logBug(bug, context);
-        if (!reply.tryClaim()) {
+        if (!responder.tryClaim()) {
             return;
         }
         R response = handler.failure(request, context.apiVersion());
         if (response == null) {
             slot.close(CloseReason.BUG, "a " + key() + " request failed");
         } else {
-            slot.answer(answer(context, response));
+            slot.respond(toOutgoing(context, response));
         }
     }
 }

@@ -13,13 +13,13 @@ public final class NodeApiVersions {
 
     private record Range(short lowest, short highest) {}
 
-    private final Map<ApiKey, Range> theirs = new EnumMap<>(ApiKey.class);
+    private final Map<ApiKey, Range> peerRanges = new EnumMap<>(ApiKey.class);
 
-    NodeApiVersions(ApiVersionsResponse told) {
-        for (ApiVersionsResponse.ApiVersion api : told.apiKeys()) {
+    NodeApiVersions(ApiVersionsResponse response) {
+        for (ApiVersionsResponse.ApiVersion api : response.apiKeys()) {
             ApiKey key = ApiKey.of(api.apiKey());
             if (key != null) {
-                theirs.put(key, new Range(api.minVersion(), api.maxVersion()));
+                peerRanges.put(key, new Range(api.minVersion(), api.maxVersion()));
             }
         }
     }
@@ -28,7 +28,7 @@ public final class NodeApiVersions {
     ///
     /// @param cap the highest version that this node may use
     public short highest(Api<?, ?> api, short cap) {
-        Range range = theirs.get(api.key());
+        Range range = peerRanges.get(api.key());
         if (range == null) {
             return NONE;
         }

@@ -20,7 +20,10 @@ public interface PeerChannel extends AutoCloseable {
     /// @param timeoutMs how long to wait for the response, from now; if an in-flight request times
     ///   out, the connection is closed
     <Q extends Message, R extends Message> void send(
-            Api<Q, R> api, RequestForm<Q> request, int timeoutMs, Consumer<PeerOutcome<R>> onDone);
+            Api<Q, R> api,
+            RequestBuilder<Q> request,
+            int timeoutMs,
+            Consumer<PeerOutcome<R>> onDone);
 
     /// Closes the connection and fails the pending requests. May be called on any thread.
     @Override
@@ -30,12 +33,12 @@ public interface PeerChannel extends AutoCloseable {
     ///
     /// @param <Q> the request
     @FunctionalInterface
-    interface RequestForm<Q extends Message> {
-        Q at(short version);
+    interface RequestBuilder<Q extends Message> {
+        Q build(short version);
 
         /// Overridden by a request that embeds another, whose version must suit the peer too.
-        default Q at(short version, NodeApiVersions peer) {
-            return at(version);
+        default Q build(short version, NodeApiVersions peer) {
+            return build(version);
         }
     }
 }

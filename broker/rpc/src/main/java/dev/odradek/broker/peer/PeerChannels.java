@@ -29,10 +29,10 @@ public final class PeerChannels implements AutoCloseable {
     private final Peers peers;
     private final Clock clock;
     private final int nodeId;
-    private final @Nullable PeerLogin login;
+    private final @Nullable PeerAuthenticator authenticator;
     // Guarded by this.
     private final Map<Key, PipelinedChannel> shared = new HashMap<>();
-    private final List<PipelinedChannel> opened = new ArrayList<>();
+    private final List<PipelinedChannel> dedicated = new ArrayList<>();
     private final Map<String, PeerMeters> meters = new ConcurrentHashMap<>();
     private int nextLoop;
     private boolean closed;
@@ -42,12 +42,14 @@ public final class PeerChannels implements AutoCloseable {
         this(peers, clock, nodeId, null);
     }
 
-    /// @param login authenticates each connection; null if the other nodes do not require SASL
-    public PeerChannels(Peers peers, Clock clock, int nodeId, @Nullable PeerLogin login) {
+    /// @param authenticator authenticates each connection; null if the other nodes do not require
+    ///   SASL
+    public PeerChannels(
+            Peers peers, Clock clock, int nodeId, @Nullable PeerAuthenticator authenticator) {
         this.peers = peers;
         this.clock = clock;
         this.nodeId = nodeId;
-        this.login = login;
+        this.authenticator = authenticator;
     }
 
     /// Returns the channel shared by all callers with this purpose and address. It is closed with
@@ -58,8 +60,9 @@ public final class PeerChannels implements AutoCloseable {
         var key = new Key(purpose, address);
         PipelinedChannel known = shared.get(key);
         if (known == null) {
-            TaskQueue loop = Purposes.isControl(purpose) ? peers.controlLoop() : loopInTurn();
-            known = make(purpose, address, loop, VersionCap.STABLE);
+            TaskQueue loop =
+                    ChannelNames.isControl(purpose) ? peers.controlLoop() : nextRoundRobinLoop();
+            known = create(purpose, address, loop, VersionCap.STABLE);
             shared.put(key, known);
         }
         return known;
@@ -77,9 +80,9 @@ public final class PeerChannels implements AutoCloseable {
     /// @param loop one of [Peers#loops]
     public synchronized PeerChannel open(
             String purpose, PeerAddress address, TaskQueue loop, VersionCap cap) {
-        PipelinedChannel channel = make(purpose, address, loop, cap);
-        opened.removeIf(PipelinedChannel::isClosed);
-        opened.add(channel);
+        PipelinedChannel channel = create(purpose, address, loop, cap);
+        dedicated.removeIf(PipelinedChannel::isClosed);
+        dedicated.add(channel);
         return channel;
     }
 
@@ -98,15 +101,15 @@ public final class PeerChannels implements AutoCloseable {
     /// Closes the connections of the shared channels to an address. Pending requests fail; later
     /// requests reconnect.
     public void disconnect(PeerAddress address) {
-        var there = new ArrayList<PipelinedChannel>();
+        var matching = new ArrayList<PipelinedChannel>();
         synchronized (this) {
             shared.forEach((key, channel) -> {
                 if (key.address().equals(address)) {
-                    there.add(channel);
+                    matching.add(channel);
                 }
             });
         }
-        there.forEach(PipelinedChannel::disconnect);
+        matching.forEach(PipelinedChannel::disconnect);
     }
 
     /// Closes all connections. Later requests fail immediately.
@@ -116,14 +119,14 @@ public final class PeerChannels implements AutoCloseable {
         synchronized (this) {
             closed = true;
             all = new ArrayList<>(shared.values());
-            all.addAll(opened);
+            all.addAll(dedicated);
             shared.clear();
-            opened.clear();
+            dedicated.clear();
         }
         all.forEach(PeerChannel::close);
     }
 
-    private PipelinedChannel make(
+    private PipelinedChannel create(
             String purpose, PeerAddress address, TaskQueue loop, VersionCap cap) {
         var channel =
                 new PipelinedChannel(
@@ -132,7 +135,7 @@ public final class PeerChannels implements AutoCloseable {
                         address,
                         loop,
                         cap,
-                        login,
+                        authenticator,
                         purpose + "-" + nodeId,
                         meters(purpose));
         if (closed) {
@@ -144,7 +147,7 @@ public final class PeerChannels implements AutoCloseable {
     /// Returns the loop with the fewest open dedicated channels, such as those of replica fetchers.
     private TaskQueue leastUsedLoop() {
         var channels = new HashMap<TaskQueue, Integer>();
-        for (PipelinedChannel channel : opened) {
+        for (PipelinedChannel channel : dedicated) {
             if (!channel.isClosed()) {
                 channels.merge(channel.loop(), 1, Integer::sum);
             }
@@ -153,7 +156,7 @@ public final class PeerChannels implements AutoCloseable {
                 peers.loops(), Comparator.comparingInt(loop -> channels.getOrDefault(loop, 0)));
     }
 
-    private TaskQueue loopInTurn() {
+    private TaskQueue nextRoundRobinLoop() {
         List<TaskQueue> loops = peers.loops();
         return loops.get(Math.floorMod(nextLoop++, loops.size()));
     }

@@ -8,14 +8,14 @@ import dev.odradek.base.time.Clock;
 /// @param opened connections opened
 /// @param closed connections closed
 /// @param requests frames sent, including those for version negotiation and authentication
-/// @param answers frames received
+/// @param responses frames received
 public record PeerMeters(
         Meter opened,
         Meter closed,
         Meter requests,
         Meter requestBytes,
-        Meter answers,
-        Meter answerBytes) {
+        Meter responses,
+        Meter responseBytes) {
 
     static PeerMeters of(Clock clock) {
         return new PeerMeters(

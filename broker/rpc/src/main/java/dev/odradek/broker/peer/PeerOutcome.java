@@ -10,7 +10,7 @@ public sealed interface PeerOutcome<R extends Message> {
     ///
     /// @param response its records are views of the frame, valid until the callback returns
     /// @param version the version of the request and response
-    record Answered<R extends Message>(R response, short version) implements PeerOutcome<R> {}
+    record Responded<R extends Message>(R response, short version) implements PeerOutcome<R> {}
 
     /// The request was not sent: no version that both nodes support can encode it. The channel has
     /// logged the reason.

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /// A request together with the callback for its outcome.
 final class PendingRequest<Q extends Message, R extends Message> {
     private final Api<Q, R> api;
-    private final PeerChannel.RequestForm<Q> request;
+    private final PeerChannel.RequestBuilder<Q> request;
     private final int timeoutMs;
     private final long deadlineNanos;
     private final Consumer<PeerOutcome<R>> onDone;
@@ -21,7 +21,7 @@ final class PendingRequest<Q extends Message, R extends Message> {
     /// @param deadlineNanos as [dev.odradek.base.time.Clock#nanoTime]
     PendingRequest(
             Api<Q, R> api,
-            PeerChannel.RequestForm<Q> request,
+            PeerChannel.RequestBuilder<Q> request,
             int timeoutMs,
             long deadlineNanos,
             Consumer<PeerOutcome<R>> onDone) {
@@ -48,14 +48,14 @@ final class PendingRequest<Q extends Message, R extends Message> {
     ///
     /// @throws dev.odradek.wire.codec.UnsupportedVersionException if the request cannot be
     ///   represented in the version
-    ByteBuf write(RequestWriter requests, short agreed, NodeApiVersions peer) {
-        version = agreed;
+    ByteBuf write(RequestWriter requests, short negotiated, NodeApiVersions peer) {
+        version = negotiated;
         correlationId = requests.nextCorrelationId();
-        Message message = request.at(agreed, peer);
-        if (agreed < api.highestStableVersion()) {
-            message = RequestDowngrade.to(agreed, message);
+        Message message = request.build(negotiated, peer);
+        if (negotiated < api.highestStableVersion()) {
+            message = RequestDowngrade.to(negotiated, message);
         }
-        return requests.write(api, agreed, correlationId, message);
+        return requests.write(api, negotiated, correlationId, message);
     }
 
     /// Parses the response.
@@ -64,12 +64,13 @@ final class PendingRequest<Q extends Message, R extends Message> {
     /// @throws MalformedMessageException if the frame is not a valid response to this request
     Runnable read(ByteBuf frame) {
         var reader = new MessageReader(frame);
-        int answered = ResponseFrames.readHeader(reader, api, version).correlationId();
-        if (answered != correlationId) {
+        int receivedId = ResponseFrames.readHeader(reader, api, version).correlationId();
+        if (receivedId != correlationId) {
             throw new MalformedMessageException(
-                    0, "response has correlation ID " + answered + " instead of " + correlationId);
+                    0,
+                    "response has correlation ID " + receivedId + " instead of " + correlationId);
         }
-        var outcome = new PeerOutcome.Answered<>(api.readResponse(reader, version), version);
+        var outcome = new PeerOutcome.Responded<>(api.readResponse(reader, version), version);
         return () -> onDone.accept(outcome);
     }
 

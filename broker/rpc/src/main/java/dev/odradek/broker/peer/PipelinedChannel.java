@@ -42,35 +42,36 @@ final class PipelinedChannel implements PeerChannel {
     private static final long NANOS_PER_MS = 1_000_000;
 
     /// Kafka rejects reauthentication at shorter intervals.
-    private static final long LOGIN_MS_MIN = 1_000;
+    private static final long REAUTHENTICATION_MS_MIN = 1_000;
 
     /// The fraction of the session lifetime after which a connection reauthenticates, as in Kafka's
     /// clients.
-    private static final double SESSION_SHARE = 0.85;
+    private static final double REAUTHENTICATION_FRACTION = 0.85;
 
     private final Peers peers;
     private final Clock clock;
     private final PeerAddress address;
     private final TaskQueue loop;
     private final VersionCap cap;
-    private final @Nullable PeerLogin login;
+    private final @Nullable PeerAuthenticator authenticator;
     private final RequestWriter requests;
     private final PeerMeters meters;
 
     private final ArrayDeque<PendingRequest<?, ?>> waiting = new ArrayDeque<>();
-    private final ArrayDeque<PendingRequest<?, ?>> underWay = new ArrayDeque<>();
+    private final ArrayDeque<PendingRequest<?, ?>> inFlight = new ArrayDeque<>();
     private final ReconnectSchedule reconnects = new ReconnectSchedule();
     private final RateLimitedLog unsupported = RateLimitedLog.forFailures(log);
     private @Nullable Link link;
     private @Nullable NodeApiVersions versions;
     private @Nullable ScheduledTask reconnect;
-    private @Nullable ScheduledTask watch;
-    private long watchNanos;
+    private @Nullable ScheduledTask timeoutTask;
+    private long timeoutTaskNanos;
     private boolean isUnreachable;
-    private boolean isRejected;
+    private boolean authenticationFailed;
     private volatile boolean closed;
 
-    /// @param login authenticates each connection; null if the other node does not require SASL
+    /// @param authenticator authenticates each connection; null if the other node does not require
+    ///   SASL
     /// @param clientId the client ID in the channel's requests
     /// @param meters count the channel's traffic; may be shared with other channels
     PipelinedChannel(
@@ -79,7 +80,7 @@ final class PipelinedChannel implements PeerChannel {
             PeerAddress address,
             TaskQueue loop,
             VersionCap cap,
-            @Nullable PeerLogin login,
+            @Nullable PeerAuthenticator authenticator,
             String clientId,
             PeerMeters meters) {
         this.peers = peers;
@@ -87,7 +88,7 @@ final class PipelinedChannel implements PeerChannel {
         this.address = address;
         this.loop = loop;
         this.cap = cap;
-        this.login = login;
+        this.authenticator = authenticator;
         this.requests = new RequestWriter(clientId);
         this.meters = meters;
     }
@@ -99,7 +100,10 @@ final class PipelinedChannel implements PeerChannel {
 
     @Override
     public <Q extends Message, R extends Message> void send(
-            Api<Q, R> api, RequestForm<Q> request, int timeoutMs, Consumer<PeerOutcome<R>> onDone) {
+            Api<Q, R> api,
+            RequestBuilder<Q> request,
+            int timeoutMs,
+            Consumer<PeerOutcome<R>> onDone) {
         long deadline = clock.nanoTime() + timeoutMs * NANOS_PER_MS;
         var pending = new PendingRequest<>(api, request, timeoutMs, deadline, onDone);
         onLoop(() -> begin(pending));
@@ -109,7 +113,7 @@ final class PipelinedChannel implements PeerChannel {
     public void close() {
         onLoop(() -> {
             closed = true;
-            end("the channel is closed");
+            closeConnection("the channel is closed");
             failAll(waiting, false, "the channel is closed");
         });
     }
@@ -117,7 +121,7 @@ final class PipelinedChannel implements PeerChannel {
     /// Closes the connection and fails all pending requests. May be called on any thread.
     void disconnect() {
         onLoop(() -> {
-            end("the connection was closed by this node");
+            closeConnection("the connection was closed by this node");
             failAll(waiting, false, "the connection was closed by this node");
         });
     }
@@ -141,7 +145,7 @@ final class PipelinedChannel implements PeerChannel {
 
     /// Delivers an outcome in a separate task, so that the callback cannot reenter the operation in
     /// progress.
-    private void later(Runnable outcome) {
+    private void deliverLater(Runnable outcome) {
         if (!loop.tryExecute(outcome)) {
             outcome.run();
         }
@@ -149,32 +153,32 @@ final class PipelinedChannel implements PeerChannel {
 
     private void begin(PendingRequest<?, ?> pending) {
         if (closed) {
-            later(() -> pending.fail(false, "the channel is closed"));
+            deliverLater(() -> pending.fail(false, "the channel is closed"));
             return;
         }
         Link open = link;
-        if (open != null && versions != null && open.isSessionEnding()) {
-            open.logIn();
+        if (open != null && versions != null && open.needsReauthentication()) {
+            open.authenticate();
         }
-        NodeApiVersions agreed = versions;
-        if (agreed != null && open != null) {
-            transmit(pending, open, agreed);
+        NodeApiVersions negotiated = versions;
+        if (negotiated != null && open != null) {
+            transmit(pending, open, negotiated);
         } else {
             waiting.add(pending);
             connect();
         }
-        watchUntil(pending.deadlineNanos());
+        scheduleTimeoutCheck(pending.deadlineNanos());
     }
 
-    private void transmit(PendingRequest<?, ?> pending, Link open, NodeApiVersions agreed) {
-        short version = agreed.highest(pending.api(), cap.highest(pending.api()));
+    private void transmit(PendingRequest<?, ?> pending, Link open, NodeApiVersions negotiated) {
+        short version = negotiated.highest(pending.api(), cap.highest(pending.api()));
         if (version == NodeApiVersions.NONE) {
             failUnsupported(pending, "the node supports no usable version of this API");
             return;
         }
         ByteBuf frame;
         try {
-            frame = pending.write(requests, version, agreed);
+            frame = pending.write(requests, version, negotiated);
         } catch (UnsupportedVersionException e) {
             failUnsupported(pending, String.valueOf(e.getMessage()));
             return;
@@ -182,17 +186,17 @@ final class PipelinedChannel implements PeerChannel {
             bugs.report(
                     "writing a %s v%d request to %s".formatted(pending.api(), version, address),
                     bug);
-            later(() -> pending.fail(false, "the request could not be written"));
+            deliverLater(() -> pending.fail(false, "the request could not be written"));
             return;
         }
-        underWay.add(pending);
+        inFlight.add(pending);
         open.send(frame);
     }
 
     private void failUnsupported(PendingRequest<?, ?> pending, String reason) {
         unsupported.warn(
                 "%s request to %s was not sent: %s".formatted(pending.api(), address, reason));
-        later(pending::unsupported);
+        deliverLater(pending::unsupported);
     }
 
     /// Connects now, or once the reconnect backoff has elapsed.
@@ -219,41 +223,41 @@ final class PipelinedChannel implements PeerChannel {
     }
 
     /// Marks the connection as ready and sends the queued requests.
-    private void onAgreed(Link open, NodeApiVersions agreed) {
-        versions = agreed;
-        isRejected = false;
+    private void onReady(Link open, NodeApiVersions negotiated) {
+        versions = negotiated;
+        authenticationFailed = false;
         if (isUnreachable) {
             isUnreachable = false;
             log.info("Connection to node at {} was reestablished", address);
         }
         for (var next = waiting.poll(); next != null; next = waiting.poll()) {
-            transmit(next, open, agreed);
+            transmit(next, open, negotiated);
         }
     }
 
     /// Handles a connection that failed or was closed by the other node.
-    private void onEnded(PeerEvents.Ending ending) {
-        boolean refused = ending == PeerEvents.Ending.REFUSED;
+    private void onDisconnected(PeerEvents.DisconnectCause ending) {
+        boolean refused = ending == PeerEvents.DisconnectCause.REFUSED;
         String reason =
                 switch (ending) {
                     case REFUSED -> "connection refused by " + address;
                     case UNREACHABLE -> address + " is unreachable";
                     case RESET -> "the connection to " + address + " was closed";
                 };
-        end(reason);
+        closeConnection(reason);
         if (refused) {
             failAll(waiting, true, reason);
         }
-        goOn(reason);
+        reconnectIfNeeded(reason);
     }
 
     /// Closes the connection because the other node timed out or violated the protocol.
-    private void breakOff(String reason) {
-        end(reason);
-        goOn(reason);
+    private void abort(String reason) {
+        closeConnection(reason);
+        reconnectIfNeeded(reason);
     }
 
-    private void end(String reason) {
+    private void closeConnection(String reason) {
         if (link != null) {
             if (link.needsBackoff) {
                 reconnects.onFailure(clock.monotonicMs());
@@ -262,10 +266,10 @@ final class PipelinedChannel implements PeerChannel {
             link = null;
         }
         versions = null;
-        failAll(underWay, false, reason);
+        failAll(inFlight, false, reason);
     }
 
-    private void goOn(String reason) {
+    private void reconnectIfNeeded(String reason) {
         if (reconnects.isFailing() && !isUnreachable) {
             isUnreachable = true;
             log.info("Connection to node at {} could not be established: {}", address, reason);
@@ -279,71 +283,74 @@ final class PipelinedChannel implements PeerChannel {
         List<PendingRequest<?, ?>> failed = List.copyOf(all);
         all.clear();
         for (PendingRequest<?, ?> pending : failed) {
-            later(() -> pending.fail(refused, reason));
+            deliverLater(() -> pending.fail(refused, reason));
         }
     }
 
-    /// Ensures that [#onTime] runs no later than `deadlineNanos`. A single timer checks all pending
-    /// requests, so completed requests need no cancellation.
-    private void watchUntil(long deadlineNanos) {
-        if (watch != null) {
-            if (watchNanos - deadlineNanos <= 0) {
+    /// Ensures that [#checkTimeouts] runs no later than `deadlineNanos`. A single timer checks all
+    /// pending requests, so completed requests need no cancellation.
+    private void scheduleTimeoutCheck(long deadlineNanos) {
+        if (timeoutTask != null) {
+            if (timeoutTaskNanos - deadlineNanos <= 0) {
                 return;
             }
-            watch.cancel();
+            timeoutTask.cancel();
         }
         long waitNanos = Math.max(0, deadlineNanos - clock.nanoTime());
-        watchNanos = deadlineNanos;
-        watch = loop.schedule((waitNanos + NANOS_PER_MS - 1) / NANOS_PER_MS, this::onTime);
+        timeoutTaskNanos = deadlineNanos;
+        timeoutTask =
+                loop.schedule((waitNanos + NANOS_PER_MS - 1) / NANOS_PER_MS, this::checkTimeouts);
     }
 
-    private void onTime() {
-        watch = null;
+    private void checkTimeouts() {
+        timeoutTask = null;
         long now = clock.nanoTime();
-        if (link != null && versions == null && link.setupUntilNanos - now <= 0) {
-            breakOff("connection setup with " + address + " timed out");
+        if (link != null && versions == null && link.setupDeadlineNanos - now <= 0) {
+            abort("connection setup with " + address + " timed out");
         }
-        for (PendingRequest<?, ?> pending : underWay) {
+        for (PendingRequest<?, ?> pending : inFlight) {
             if (pending.deadlineNanos() - now <= 0) {
                 if (link != null && versions != null) {
                     // The request may have spent most of its timeout waiting for this connection.
                     // Another backoff would do the same to the next request.
                     link.needsBackoff = false;
                 }
-                breakOff(
-                        "%s request to %s timed out after %d ms".formatted(pending.api(), address, pending.timeoutMs()));
+                abort(
+                        "%s request to %s timed out after %d ms"
+                                .formatted(pending.api(), address, pending.timeoutMs()));
                 break;
             }
         }
         waiting.removeIf(pending -> {
             boolean late = pending.deadlineNanos() - now <= 0;
             if (late) {
-                later(() -> pending.fail(false, "timed out waiting for a connection to " + address));
+                deliverLater(() ->
+                        pending.fail(false, "timed out waiting for a connection to " + address));
             }
             return late;
         });
-        underWay.forEach(pending -> watchUntil(pending.deadlineNanos()));
-        waiting.forEach(pending -> watchUntil(pending.deadlineNanos()));
+        inFlight.forEach(pending -> scheduleTimeoutCheck(pending.deadlineNanos()));
+        waiting.forEach(pending -> scheduleTimeoutCheck(pending.deadlineNanos()));
         if (link != null && versions == null) {
-            watchUntil(link.setupUntilNanos);
+            scheduleTimeoutCheck(link.setupDeadlineNanos);
         }
     }
 
     /// One connection, from the connect attempt until it closes.
-    private final class Link implements PeerEvents, LoginSequence.Line {
+    private final class Link implements PeerEvents, SaslClientSequence.Transport {
         private final VersionNegotiation negotiation = new VersionNegotiation(requests);
-        private long setupUntilNanos = clock.nanoTime() + reconnects.setupMs() * NANOS_PER_MS;
+        private long setupDeadlineNanos = clock.nanoTime() + reconnects.setupMs() * NANOS_PER_MS;
         private @Nullable PeerConnection connection;
-        private @Nullable NodeApiVersions agreed;
-        private boolean hasSessionEnd;
-        private long loginAgainNanos;
+        private @Nullable NodeApiVersions negotiated;
+        private boolean sessionExpires;
+        private long reauthenticateAtNanos;
         private boolean needsBackoff = true;
         private boolean isOpen;
 
         void begin() {
             connection = peers.connect(address, loop, this);
-            send(negotiation.question());
-            watchUntil(setupUntilNanos);
+            send(negotiation.request());
+            scheduleTimeoutCheck(setupDeadlineNanos);
         }
 
         void send(ByteBuf frame) {
@@ -378,100 +385,107 @@ final class PipelinedChannel implements PeerChannel {
                 return;
             }
             long nowNanos = clock.nanoTime();
-            meters.answers().mark(1, nowNanos);
-            meters.answerBytes().mark(frame.readableBytes(), nowNanos);
-            if (agreed == null) {
+            meters.responses().mark(1, nowNanos);
+            meters.responseBytes().mark(frame.readableBytes(), nowNanos);
+            if (negotiated == null) {
                 onVersions(frame);
                 return;
             }
-            PendingRequest<?, ?> first = underWay.poll();
+            PendingRequest<?, ?> first = inFlight.poll();
             if (first == null) {
-                breakOff(address + " sent a response with no request in flight");
+                abort(address + " sent a response with no request in flight");
                 return;
             }
-            Runnable answer;
+            Runnable delivery;
             try {
-                answer = first.read(frame);
+                delivery = first.read(frame);
             } catch (MalformedMessageException e) {
-                underWay.addFirst(first);
-                breakOff("%s sent a malformed %s response: %s".formatted(address, first.api(), e.getMessage()));
+                inFlight.addFirst(first);
+                abort(
+                        "%s sent a malformed %s response: %s"
+                                .formatted(address, first.api(), e.getMessage()));
                 return;
             } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-                underWay.addFirst(first);
-                breakOff("failed to parse the %s response from %s".formatted(first.api(), address));
+                inFlight.addFirst(first);
+                abort("failed to parse the %s response from %s".formatted(first.api(), address));
                 throw bug;
             }
             if (versions != null) {
                 needsBackoff = false;
                 reconnects.onSuccess();
             }
-            answer.run();
+            delivery.run();
         }
 
         @Override
-        public void onClosed(Ending ending) {
+        public void onClosed(DisconnectCause ending) {
             if (equals(link)) {
-                onEnded(ending);
+                onDisconnected(ending);
             }
         }
 
         private void onVersions(ByteBuf frame) {
-            NodeApiVersions theirs;
+            NodeApiVersions peerVersions;
             try {
-                theirs = negotiation.onAnswer(frame);
+                peerVersions = negotiation.onResponse(frame);
             } catch (MalformedMessageException e) {
-                breakOff("%s sent an invalid ApiVersions response: %s".formatted(address, e.getMessage()));
+                abort(
+                        "%s sent an invalid ApiVersions response: %s"
+                                .formatted(address, e.getMessage()));
                 return;
             }
-            agreed = theirs;
-            if (theirs == null) {
-                send(negotiation.question());
-            } else if (login == null) {
-                onAgreed(this, theirs);
+            negotiated = peerVersions;
+            if (peerVersions == null) {
+                send(negotiation.request());
+            } else if (authenticator == null) {
+                onReady(this, peerVersions);
             } else {
-                logIn();
+                authenticate();
             }
         }
 
         /// Whether to reauthenticate before the next request. The other node closes connections
         /// whose session has expired.
-        boolean isSessionEnding() {
-            return hasSessionEnd && loginAgainNanos - clock.nanoTime() <= 0;
+        boolean needsReauthentication() {
+            return sessionExpires && reauthenticateAtNanos - clock.nanoTime() <= 0;
         }
 
         /// Starts authentication, and queues all other requests until it completes.
-        void logIn() {
-            if (login != null) {
+        void authenticate() {
+            if (authenticator != null) {
                 versions = null;
-                setupUntilNanos = lastAnswerNanos() + reconnects.setupMs() * NANOS_PER_MS;
-                watchUntil(setupUntilNanos);
-                new LoginSequence(login, address, this).begin();
+                setupDeadlineNanos =
+                        lastInFlightDeadlineNanos() + reconnects.setupMs() * NANOS_PER_MS;
+                scheduleTimeoutCheck(setupDeadlineNanos);
+                new SaslClientSequence(authenticator, address, this).begin();
             }
         }
 
         /// Returns the latest deadline of the in-flight requests, whose responses precede the
         /// authentication responses.
-        private long lastAnswerNanos() {
+        private long lastInFlightDeadlineNanos() {
             long last = clock.nanoTime();
-            for (PendingRequest<?, ?> pending : underWay) {
+            for (PendingRequest<?, ?> pending : inFlight) {
                 last = pending.deadlineNanos() - last > 0 ? pending.deadlineNanos() : last;
             }
             return last;
         }
 
         @Override
-        public <Q extends Message, R extends Message> void ask(
+        public <Q extends Message, R extends Message> void sendSasl(
                 Api<Q, R> api, Q request, Consumer<R> onAnswer) {
-            if (agreed == null) {
+            if (negotiated == null) {
                 return;
             }
             Consumer<PeerOutcome<R>> onDone =
                     outcome -> {
                         switch (outcome) {
-                            case PeerOutcome.Answered<R> answered ->
+                            case PeerOutcome.Responded<R> answered ->
                                     onAnswer.accept(answered.response());
                             case PeerOutcome.Unsupported<R> _ ->
-                                    then(() -> onRefused("the node does not support " + api));
+                                    runIfOpen(() ->
+                                            onAuthenticationFailed(
+                                                    "the node does not support " + api));
                             case PeerOutcome.Failed<R> _ -> {
                                 // The connection was closed.
                             }
@@ -479,13 +493,13 @@ final class PipelinedChannel implements PeerChannel {
                     };
             int timeoutMs = (int) reconnects.setupMs();
             transmit(
-                    new PendingRequest<>(api, _ -> request, timeoutMs, setupUntilNanos, onDone),
+                    new PendingRequest<>(api, _ -> request, timeoutMs, setupDeadlineNanos, onDone),
                     this,
-                    agreed);
+                    negotiated);
         }
 
         @Override
-        public void then(Runnable task) {
+        public void runIfOpen(Runnable task) {
             onLoop(() -> {
                 if (equals(link)) {
                     task.run();
@@ -494,26 +508,28 @@ final class PipelinedChannel implements PeerChannel {
         }
 
         @Override
-        public void onLogin(long sessionMs) {
-            hasSessionEnd = sessionMs > 0;
-            loginAgainNanos =
+        public void onAuthenticated(long sessionMs) {
+            sessionExpires = sessionMs > 0;
+            reauthenticateAtNanos =
                     clock.nanoTime()
-                            + Math.max(LOGIN_MS_MIN, (long) (sessionMs * SESSION_SHARE))
+                            + Math.max(
+                                            REAUTHENTICATION_MS_MIN,
+                                            (long) (sessionMs * REAUTHENTICATION_FRACTION))
                                     * NANOS_PER_MS;
-            if (agreed != null) {
-                onAgreed(this, agreed);
+            if (negotiated != null) {
+                onReady(this, negotiated);
             }
         }
 
         @Override
-        public void onRefused(String reason) {
-            String refusal = "Authentication to %s failed: %s".formatted(address, reason);
-            if (!isRejected) {
-                isRejected = true;
+        public void onAuthenticationFailed(String reason) {
+            String failure = "Authentication to %s failed: %s".formatted(address, reason);
+            if (!authenticationFailed) {
+                authenticationFailed = true;
                 isUnreachable = true;
-                log.warn("{}. Retrying with backoff", refusal);
+                log.warn("{}. Retrying with backoff", failure);
             }
-            breakOff(refusal);
+            abort(failure);
         }
     }
 }

@@ -26,8 +26,9 @@ final class VersionNegotiation {
         this.requests = requests;
     }
 
-    /// Encodes the ApiVersions request, to be sent initially and whenever [#onAnswer] returns null.
-    ByteBuf question() {
+    /// Encodes the ApiVersions request, to be sent initially and whenever [#onResponse] returns
+    /// null.
+    ByteBuf request() {
         var request =
                 new ApiVersionsRequest()
                         .clientSoftwareName(PeerChannels.SOFTWARE_NAME)
@@ -38,16 +39,17 @@ final class VersionNegotiation {
 
     /// @return the peer's versions, or null if the request must be repeated with a lower version
     /// @throws MalformedMessageException if the frame is not a valid response, or carries an error
-    @Nullable NodeApiVersions onAnswer(ByteBuf frame) {
+    @Nullable NodeApiVersions onResponse(ByteBuf frame) {
         var reader = new MessageReader(frame);
-        int answered = ResponseFrames.readHeader(reader, API, version).correlationId();
-        if (answered != correlationId) {
+        int receivedId = ResponseFrames.readHeader(reader, API, version).correlationId();
+        if (receivedId != correlationId) {
             throw new MalformedMessageException(
-                    0, "response has correlation ID " + answered + " instead of " + correlationId);
+                    0,
+                    "response has correlation ID " + receivedId + " instead of " + correlationId);
         }
         short code = reader.remaining() < Short.BYTES ? 0 : frame.getShort(frame.readerIndex());
         if (code == ErrorCode.UNSUPPORTED_VERSION.code() && version > 0) {
-            version = offered(API.readResponse(reader, (short) 0));
+            version = fallbackVersion(API.readResponse(reader, (short) 0));
             return null;
         }
         ApiVersionsResponse response = API.readResponse(reader, version);
@@ -59,8 +61,8 @@ final class VersionNegotiation {
     }
 
     /// Returns the highest version below the current one that the error response offers, or 0.
-    private short offered(ApiVersionsResponse refusal) {
-        for (ApiVersionsResponse.ApiVersion api : refusal.apiKeys()) {
+    private short fallbackVersion(ApiVersionsResponse errorResponse) {
+        for (ApiVersionsResponse.ApiVersion api : errorResponse.apiKeys()) {
             if (api.apiKey() == ApiKey.API_VERSIONS.id()) {
                 return (short) Math.clamp(api.maxVersion(), 0, version - 1);
             }

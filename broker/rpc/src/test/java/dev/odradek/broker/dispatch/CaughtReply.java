@@ -6,7 +6,7 @@ import dev.odradek.wire.codec.Message;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps how a request ended, and sees to it that it ends once.
-public final class CaughtReply<R extends Message> implements Reply<R> {
+public final class CaughtReply<R extends Message> implements Responder<R> {
     private @Nullable R response;
     private String end = "waits";
     private String closedFor = "";
@@ -32,8 +32,8 @@ public final class CaughtReply<R extends Message> implements Reply<R> {
     }
 
     @Override
-    public FrameReading frameReading() {
-        return new FrameReading() {
+    public FrameProgress frameProgress() {
+        return new FrameProgress() {
             @Override
             public void finished() {
                 isFrameFinished = true;
@@ -53,7 +53,7 @@ public final class CaughtReply<R extends Message> implements Reply<R> {
     }
 
     @Override
-    public void none() {
+    public void sendNothing() {
         end("none");
     }
 

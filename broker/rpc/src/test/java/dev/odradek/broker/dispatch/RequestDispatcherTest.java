@@ -35,26 +35,26 @@ class RequestDispatcherTest {
         public void handle(
                 RequestContext context,
                 ListGroupsRequest request,
-                Reply<ListGroupsResponse> reply) {
+                Responder<ListGroupsResponse> reply) {
             throw error;
         }
     }
 
     /// Notes how a request ends.
     private static final class Slot implements ResponseSlot {
-        final List<Answer> answers = new ArrayList<>();
+        final List<OutgoingResponse> answers = new ArrayList<>();
         final List<CloseReason> closed = new ArrayList<>();
 
         @Override
         public void releaseFrame() {}
 
         @Override
-        public void answer(Answer answer) {
+        public void respond(OutgoingResponse answer) {
             answers.add(answer);
         }
 
         @Override
-        public void nothing() {}
+        public void completeWithoutResponse() {}
 
         @Override
         public void close(CloseReason reason, String detail) {

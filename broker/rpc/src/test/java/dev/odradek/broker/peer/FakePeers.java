@@ -141,7 +141,7 @@ public final class FakePeers implements Peers {
             loop.execute(events::onOpen);
         }
 
-        public void end(PeerEvents.Ending ending) {
+        public void end(PeerEvents.DisconnectCause ending) {
             loop.execute(() -> events.onClosed(ending));
         }
     }

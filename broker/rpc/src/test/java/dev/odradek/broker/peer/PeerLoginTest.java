@@ -31,7 +31,7 @@ class PeerLoginTest {
     private final List<String> outcomes = new ArrayList<>();
 
     /// Says hello, and is content with any greeting but a rude one.
-    private static final class Polite implements PeerLogin {
+    private static final class Polite implements PeerAuthenticator {
         @Override
         public String mechanism() {
             return "POLITE";
@@ -43,7 +43,7 @@ class PeerLoginTest {
                     onStep.accept(
                             switch (new String(challenge, UTF_8)) {
                                 case "" -> new Step.Send("hello".getBytes(UTF_8));
-                                case "rude" -> new Step.GiveUp("it is rude");
+                                case "rude" -> new Step.Fail("it is rude");
                                 default -> new Step.Done();
                             });
         }

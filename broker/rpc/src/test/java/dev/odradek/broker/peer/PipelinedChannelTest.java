@@ -3,7 +3,7 @@ package dev.odradek.broker.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.net.PeerAddress;
-import dev.odradek.base.net.PeerEvents.Ending;
+import dev.odradek.base.net.PeerEvents.DisconnectCause;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
@@ -54,7 +54,7 @@ class PipelinedChannelTest {
 
     private static String text(PeerOutcome<BrokerHeartbeatResponse> outcome) {
         return switch (outcome) {
-            case PeerOutcome.Answered<BrokerHeartbeatResponse> answered ->
+            case PeerOutcome.Responded<BrokerHeartbeatResponse> answered ->
                     "v" + answered.version() + " " + answered.response().throttleTimeMs();
             case PeerOutcome.Unsupported<BrokerHeartbeatResponse> _ -> "unsupported";
             case PeerOutcome.Failed<BrokerHeartbeatResponse> failed ->
@@ -74,7 +74,7 @@ class PipelinedChannelTest {
         tasks.runDue();
     }
 
-    private void end(Ending ending) {
+    private void end(DisconnectCause ending) {
         peers.last().end(ending);
         tasks.runDue();
     }
@@ -98,15 +98,15 @@ class PipelinedChannelTest {
         send(1);
         agree();
         answer(7);
-        end(Ending.RESET);
+        end(DisconnectCause.RESET);
 
         PeerMeters meters = channels.meters("test");
         assertThat(meters.opened().count()).isEqualTo(1);
         assertThat(meters.closed().count()).isEqualTo(1);
         assertThat(meters.requests().count()).isEqualTo(2);
-        assertThat(meters.answers().count()).isEqualTo(2);
+        assertThat(meters.responses().count()).isEqualTo(2);
         assertThat(meters.requestBytes().count()).isPositive();
-        assertThat(meters.answerBytes().count()).isPositive();
+        assertThat(meters.responseBytes().count()).isPositive();
         assertThat(channels.meters("other").requests().count()).isZero();
     }
 
@@ -166,7 +166,7 @@ class PipelinedChannelTest {
         agree();
         answer(10);
         send(2);
-        end(Ending.RESET);
+        end(DisconnectCause.RESET);
         assertThat(outcomes).containsExactly("1: v2 10", "2: failed");
 
         send(3);
@@ -181,14 +181,14 @@ class PipelinedChannelTest {
     void aRefusalIsToldAtOnceAndTheNextTryWaits() {
         send(1);
         send(2);
-        end(Ending.REFUSED);
+        end(DisconnectCause.REFUSED);
         assertThat(outcomes).containsExactly("1: refused", "2: refused");
 
         send(3);
         assertThat(peers.tries()).isEqualTo(1);
         tasks.runForMs(50);
         assertThat(peers.tries()).isEqualTo(2);
-        end(Ending.REFUSED);
+        end(DisconnectCause.REFUSED);
 
         assertThat(outcomes).endsWith("3: refused");
     }
@@ -197,7 +197,7 @@ class PipelinedChannelTest {
     void whatWaitsForAConnectionHasItsOwnTime() {
         send(1, 1000);
         send(2, 5000);
-        end(Ending.UNREACHABLE);
+        end(DisconnectCause.UNREACHABLE);
         tasks.runForMs(999);
         assertThat(outcomes).isEmpty();
 
@@ -245,7 +245,7 @@ class PipelinedChannelTest {
         for (int i = 0; i < 6; i++) {
             send(1);
             tasks.runForMs(1000);
-            end(Ending.REFUSED);
+            end(DisconnectCause.REFUSED);
         }
     }
 
@@ -254,7 +254,7 @@ class PipelinedChannelTest {
         send(1, 20_000);
         for (int delayMs : new int[] {50, 100, 200, 400, 800, 1000, 1000}) {
             int before = peers.tries();
-            end(Ending.UNREACHABLE);
+            end(DisconnectCause.UNREACHABLE);
             tasks.runForMs(delayMs - 1);
             assertThat(peers.tries()).isEqualTo(before);
 
@@ -389,7 +389,7 @@ class PipelinedChannelTest {
                 continue;
             }
             switch (random.nextInt(12)) {
-                case 0 -> end(Ending.values()[random.nextInt(3)]);
+                case 0 -> end(DisconnectCause.values()[random.nextInt(3)]);
                 case 1 -> link.receive(Unpooled.buffer().writeLong(random.nextLong()));
                 case 2 -> tasks.runForMs(random.nextInt(1000));
                 default -> serve(link);

@@ -88,19 +88,19 @@ public final class Pem {
                             : "found " + keys.size() + " private keys, but expected exactly one");
         }
         Entry key = keys.getFirst();
-        EncryptedPrivateKeyInfo encrypted = encrypted(key.content());
-        if (encrypted == null) {
-            return decoded(new PKCS8EncodedKeySpec(key.content()), key.label());
+        EncryptedPrivateKeyInfo encryptedKey = encryptedKey(key.content());
+        if (encryptedKey == null) {
+            return decode(new PKCS8EncodedKeySpec(key.content()), key.label());
         }
         if (password == null) {
             throw new InvalidKeySpecException(
                     "the private key is encrypted: set " + passwordSetting);
         }
-        return decoded(decrypted(encrypted, password, passwordSetting), PRIVATE_KEY);
+        return decode(decrypt(encryptedKey, password, passwordSetting), PRIVATE_KEY);
     }
 
     /// Returns null if `content` is not an encrypted key.
-    private static @Nullable EncryptedPrivateKeyInfo encrypted(byte[] content) {
+    private static @Nullable EncryptedPrivateKeyInfo encryptedKey(byte[] content) {
         try {
             return new EncryptedPrivateKeyInfo(content);
         } catch (IOException _) {
@@ -115,7 +115,7 @@ public final class Pem {
             String label = matcher.group(1).trim();
             if (label.endsWith(kind)) {
                 String base64 = HEADER.matcher(matcher.group(2)).replaceAll("");
-                entries.add(new Entry(label, decoded(base64)));
+                entries.add(new Entry(label, decode(base64)));
             }
         }
         return entries;
@@ -123,7 +123,7 @@ public final class Pem {
 
     /// Returns an empty array for invalid Base64, which then fails to parse as a certificate or
     /// key.
-    private static byte[] decoded(String base64) {
+    private static byte[] decode(String base64) {
         try {
             return Base64.getMimeDecoder().decode(base64);
         } catch (IllegalArgumentException _) {
@@ -131,7 +131,7 @@ public final class Pem {
         }
     }
 
-    private static PKCS8EncodedKeySpec decrypted(
+    private static PKCS8EncodedKeySpec decrypt(
             EncryptedPrivateKeyInfo info, Password password, Setting<?> passwordSetting)
             throws GeneralSecurityException {
         AlgorithmParameters parameters = info.getAlgParameters();
@@ -150,11 +150,14 @@ public final class Pem {
             return info.getKeySpec(cipher);
         } catch (GeneralSecurityException _) {
             throw new InvalidKeySpecException(
-                    "the private key could not be decrypted (" + algorithm + "): check " + passwordSetting);
+                    "the private key could not be decrypted ("
+                            + algorithm
+                            + "): check "
+                            + passwordSetting);
         }
     }
 
-    private static PrivateKey decoded(PKCS8EncodedKeySpec spec, String label)
+    private static PrivateKey decode(PKCS8EncodedKeySpec spec, String label)
             throws GeneralSecurityException {
         for (String algorithm : KEY_ALGORITHMS) {
             try {
@@ -165,9 +168,13 @@ public final class Pem {
         }
         if (!label.equals(PRIVATE_KEY) && !label.equals("ENCRYPTED " + PRIVATE_KEY)) {
             throw new InvalidKeySpecException(
-                    "the key is a BEGIN " + label + " entry, but must be in PKCS #8 format: convert it with openssl" + " pkcs8 -topk8");
+                    "the key is a BEGIN "
+                            + label
+                            + " entry, but must be in PKCS #8 format: convert it with openssl"
+                            + " pkcs8 -topk8");
         }
         throw new InvalidKeySpecException(
-                "the private key is corrupt, or its algorithm is not one of " + String.join(", ", KEY_ALGORITHMS));
+                "the private key is corrupt, or its algorithm is not one of "
+                        + String.join(", ", KEY_ALGORITHMS));
     }
 }

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 
 /// Reads small files that operators provide and name in settings, such as keys and certificates.
 public final class SmallFile {
-    private static final long BYTES_MAX = 16L * 1024 * 1024;
+    private static final long MAX_SIZE_BYTES = 16L * 1024 * 1024;
 
     private SmallFile() {}
 
@@ -19,7 +19,7 @@ public final class SmallFile {
         long sizeBytes;
         try {
             sizeBytes = disk.sizeBytes(path);
-            if (sizeBytes > 0 && sizeBytes <= BYTES_MAX) {
+            if (sizeBytes > 0 && sizeBytes <= MAX_SIZE_BYTES) {
                 return disk.read(path);
             }
         } catch (NoSuchFileException _) {
@@ -31,6 +31,7 @@ public final class SmallFile {
         }
         // A device or a pipe reports a size of 0, and reading it might never finish.
         throw new IOException(
-                "the file size is %d bytes, but must be between 1 and %d".formatted(sizeBytes, BYTES_MAX));
+                "the file size is %d bytes, but must be between 1 and %d"
+                        .formatted(sizeBytes, MAX_SIZE_BYTES));
     }
 }

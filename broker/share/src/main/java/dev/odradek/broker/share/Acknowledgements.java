@@ -1,6 +1,6 @@
 package dev.odradek.broker.share;
 
-import dev.odradek.broker.share.ShareSession.Shared;
+import dev.odradek.broker.share.ShareSession.PartitionId;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.ShareAcknowledgeRequest;
 import dev.odradek.wire.message.ShareFetchRequest;
@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 final class Acknowledgements {
     private static final int FIRST_VERSION_WITH_RENEWAL = 2;
 
-    private final Map<Shared, List<Acknowledgement>> given = new LinkedHashMap<>();
+    private final Map<PartitionId, List<Acknowledgement>> byPartition = new LinkedHashMap<>();
 
     /// The result of the acknowledgements for one partition.
     ///
     /// @param reason the error message, or null
-    record Result(Shared partition, ErrorCode error, @Nullable String reason) {}
+    record Result(PartitionId partition, ErrorCode error, @Nullable String reason) {}
 
     /// Extracts the acknowledgements piggybacked on a fetch. Partitions without any are omitted.
     static Acknowledgements of(ShareFetchRequest request) {
@@ -28,7 +28,7 @@ final class Acknowledgements {
         for (var topic : request.topics()) {
             for (var partition : topic.partitions()) {
                 if (!partition.acknowledgementBatches().isEmpty()) {
-                    var of = new Shared(topic.topicId(), partition.partitionIndex());
+                    var of = new PartitionId(topic.topicId(), partition.partitionIndex());
                     for (var each : partition.acknowledgementBatches()) {
                         all.add(of, each.firstOffset(), each.lastOffset(), each.acknowledgeTypes());
                     }
@@ -42,8 +42,8 @@ final class Acknowledgements {
         var all = new Acknowledgements();
         for (var topic : request.topics()) {
             for (var partition : topic.partitions()) {
-                var of = new Shared(topic.topicId(), partition.partitionIndex());
-                all.given.putIfAbsent(of, new ArrayList<>());
+                var of = new PartitionId(topic.topicId(), partition.partitionIndex());
+                all.byPartition.putIfAbsent(of, new ArrayList<>());
                 for (var each : partition.acknowledgementBatches()) {
                     all.add(of, each.firstOffset(), each.lastOffset(), each.acknowledgeTypes());
                 }
@@ -52,38 +52,42 @@ final class Acknowledgements {
         return all;
     }
 
-    private void add(Shared partition, long firstOffset, long lastOffset, List<Byte> types) {
-        given.computeIfAbsent(partition, _ -> new ArrayList<>(1))
+    private void add(PartitionId partition, long firstOffset, long lastOffset, List<Byte> types) {
+        byPartition
+                .computeIfAbsent(partition, _ -> new ArrayList<>(1))
                 .add(new Acknowledgement(firstOffset, lastOffset, types));
     }
 
     boolean isEmpty() {
-        return given.isEmpty();
+        return byPartition.isEmpty();
     }
 
-    List<Shared> partitions() {
-        return List.copyOf(given.keySet());
+    List<PartitionId> partitions() {
+        return List.copyOf(byPartition.keySet());
     }
 
     /// Applies or rejects the acknowledgements of one partition.
     interface Target {
         void acknowledge(
-                Shared partition, List<Acknowledgement> batches, StateWriter.Callback answer);
+                PartitionId partition,
+                List<Acknowledgement> batches,
+                StateWriter.Callback callback);
     }
 
     /// Validates the acknowledgements and passes them to `target`, partition by partition.
     ///
     /// @param isRenewal whether the request is flagged as renewing acquisition locks
-    /// @param then receives all results once they are complete, on any thread
-    void give(short version, boolean isRenewal, Target target, Consumer<List<Result>> then) {
-        var results = new ArrayList<Result>(given.size());
-        int expected = given.size();
+    /// @param onComplete receives all results once they are complete, on any thread
+    void dispatch(
+            short version, boolean isRenewal, Target target, Consumer<List<Result>> onComplete) {
+        var results = new ArrayList<Result>(byPartition.size());
+        int expected = byPartition.size();
         if (expected == 0) {
-            then.accept(results);
+            onComplete.accept(results);
             return;
         }
-        given.forEach((partition, batches) -> {
-            StateWriter.Callback answer =
+        byPartition.forEach((partition, batches) -> {
+            StateWriter.Callback callback =
                     (error, reason) -> {
                         boolean isLast;
                         synchronized (results) {
@@ -91,15 +95,16 @@ final class Acknowledgements {
                             isLast = results.size() == expected;
                         }
                         if (isLast) {
-                            then.accept(results);
+                            onComplete.accept(results);
                         }
                     };
             if (areValid(batches, version, isRenewal)) {
-                target.acknowledge(partition, batches, answer);
+                target.acknowledge(partition, batches, callback);
             } else {
-                answer.onResult(
+                callback.onResult(
                         ErrorCode.INVALID_REQUEST,
-                        "The acknowledgement batches are out of order or have an invalid" + " acknowledge type.");
+                        "The acknowledgement batches are out of order or have an invalid"
+                                + " acknowledge type.");
             }
         });
     }

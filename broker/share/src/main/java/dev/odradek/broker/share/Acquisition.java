@@ -17,7 +17,7 @@ final class Acquisition {
 
     private final InFlightRecords records;
     private final String member;
-    private final Wanted wanted;
+    private final AcquireLimits limits;
     private final FetchedBatches fetched;
     private final int recordLocksMax;
     private final int deliveriesMax;
@@ -29,19 +29,19 @@ final class Acquisition {
     private long until;
 
     /// The number of records that may still be acquired.
-    private int left;
+    private int remaining;
 
     /// @param fetched the batches that were read from the log
     Acquisition(
             InFlightRecords records,
             String member,
-            Wanted wanted,
+            AcquireLimits limits,
             FetchedBatches fetched,
             ShareFetchConfig config,
             long nowMs) {
         this.records = records;
         this.member = member;
-        this.wanted = wanted;
+        this.limits = limits;
         this.fetched = fetched;
         this.recordLocksMax = config.recordLocksMax();
         this.deliveriesMax = config.deliveryCountLimit();
@@ -56,18 +56,18 @@ final class Acquisition {
     /// @return the acquired records in offset order, possibly empty
     List<AcquiredRecords> acquire(long fetchOffset) {
         if (fetched.isEmpty()
-                || wanted.recordsMax() <= 0
+                || limits.recordsMax() <= 0
                 || fetched.lastOffset() < records.startOffset()) {
             return List.of();
         }
         until = fetched.lastOffset();
-        left = Math.min(wanted.recordsMax(), recordLocksMax - records.size());
-        if (left <= 0) {
+        remaining = Math.min(limits.recordsMax(), recordLocksMax - records.size());
+        if (remaining <= 0) {
             if (fetchOffset > records.endOffset()) {
                 return List.of();
             }
             // The in-flight limit is reached, but released records can be delivered again.
-            left = (int) Math.min(wanted.recordsMax(), records.endOffset() - fetchOffset + 1);
+            remaining = (int) Math.min(limits.recordsMax(), records.endOffset() - fetchOffset + 1);
             until = Math.min(until, records.endOffset());
         }
         records.archiveCompacted(fetchOffset, fetched.firstOffset());
@@ -88,15 +88,15 @@ final class Acquisition {
             index++;
         }
         long next = from;
-        while (left > 0 && index < records.batchCount()) {
+        while (remaining > 0 && index < records.batchCount()) {
             InFlightBatch batch = records.batch(index);
             if (batch.firstOffset() > until) {
                 break;
             }
-            if (records.hasUnknown() && next < batch.firstOffset()) {
+            if (records.hasUnknownGaps() && next < batch.firstOffset()) {
                 acquireNew(next, batch.firstOffset() - 1);
                 index = records.floor(batch.firstOffset());
-                if (left <= 0) {
+                if (remaining <= 0) {
                     break;
                 }
             }
@@ -104,7 +104,7 @@ final class Acquisition {
             acquireAgain(batch);
             index++;
         }
-        if (left > 0) {
+        if (remaining > 0) {
             int last = records.floor(until);
             long begin = last < 0 ? from : Math.max(from, records.batch(last).lastOffset() + 1);
             if (begin <= until) {
@@ -112,7 +112,7 @@ final class Acquisition {
             }
         }
         if (!acquired.isEmpty()) {
-            records.moveUnknown(acquired.getLast().lastOffset() + 1);
+            records.advanceUnknownGaps(acquired.getLast().lastOffset() + 1);
         }
     }
 
@@ -121,16 +121,16 @@ final class Acquisition {
     private void acquireAgain(InFlightBatch batch) {
         long from = Math.max(batch.firstOffset(), fetched.firstOffset());
         long to = Math.min(batch.lastOffset(), until);
-        boolean isSuspicious = mostDeliveries(batch, from, to) >= suspiciousDeliveries;
+        boolean isSuspicious = maxDeliveryCount(batch, from, to) >= suspiciousDeliveries;
         if (isSuspicious && !acquired.isEmpty()) {
-            left = 0;
+            remaining = 0;
             return;
         }
         int taken = 0;
-        int takenMax = wanted.isRecordLimit() ? left : Integer.MAX_VALUE;
+        int takenMax = limits.isRecordLimit() ? remaining : Integer.MAX_VALUE;
         int suspiciousMax = 0;
         AcquiredRecords last = null;
-        for (Stretch each = batch.stretches();
+        for (RecordRange each = batch.ranges();
                 each != null && each.firstOffset <= to && taken < takenMax;
                 each = each.next) {
             if (!each.isAvailable() || each.lastOffset < from) {
@@ -145,13 +145,13 @@ final class Acquisition {
                 suspiciousMax =
                         Math.max(1, batch.size() >> (deliveries - suspiciousDeliveries + 1));
             }
-            int most = isLastDelivery ? 1 : takenMax - taken;
+            int max = isLastDelivery ? 1 : takenMax - taken;
             if (suspiciousMax > taken) {
-                most = Math.min(most, suspiciousMax - taken);
+                max = Math.min(max, suspiciousMax - taken);
             }
             long first = Math.max(each.firstOffset, from);
-            each = each.within(first, Math.min(to, most - 1 + first));
-            give(each);
+            each = each.within(first, Math.min(to, max - 1 + first));
+            lock(each);
             taken += each.size();
             if (last != null
                     && last.lastOffset() + 1 == each.firstOffset
@@ -166,24 +166,24 @@ final class Acquisition {
             }
         }
         if (taken > 0) {
-            batch.join();
-            left = isSuspicious ? 0 : left - taken;
+            batch.mergeRanges();
+            remaining = isSuspicious ? 0 : remaining - taken;
         }
     }
 
-    private int mostDeliveries(InFlightBatch batch, long from, long to) {
-        int most = 0;
-        for (Stretch each = batch.stretches();
+    private int maxDeliveryCount(InFlightBatch batch, long from, long to) {
+        int max = 0;
+        for (RecordRange each = batch.ranges();
                 each != null && each.firstOffset <= to;
                 each = each.next) {
             if (each.isAvailable() && each.lastOffset >= from) {
-                most = Math.max(most, each.deliveryCount);
+                max = Math.max(max, each.deliveryCount);
             }
         }
-        return most;
+        return max;
     }
 
-    private void give(Stretch stretch) {
+    private void lock(RecordRange stretch) {
         stretch.state = RecordState.ACQUIRED;
         stretch.deliveryCount++;
         stretch.member = member;
@@ -198,45 +198,45 @@ final class Acquisition {
             return;
         }
         long last = to;
-        if (left < last - first + 1) {
-            last = fetched.endOfBatchWith(first + left - 1);
-            if (records.hasUnknown()) {
+        if (remaining < last - first + 1) {
+            last = fetched.endOfBatchWith(first + remaining - 1);
+            if (records.hasUnknownGaps()) {
                 last = Math.min(last, to);
             }
         }
         int index = records.floor(first) + 1;
-        if (wanted.isRecordLimit()) {
-            Stretch all = new Stretch(first, last, RecordState.AVAILABLE, 0);
+        if (limits.isRecordLimit()) {
+            RecordRange all = new RecordRange(first, last, RecordState.AVAILABLE, 0);
             records.add(index, new InFlightBatch(all));
-            Stretch taken = all.within(first, Math.min(last, first + left - 1));
-            give(taken);
+            RecordRange taken = all.within(first, Math.min(last, first + remaining - 1));
+            lock(taken);
             acquired.add(acquired(taken.firstOffset, taken.lastOffset, 1));
-            left -= taken.size();
+            remaining -= taken.size();
             if (taken.lastOffset < last) {
                 records.searchAgainFrom(first);
             }
         } else {
             long begin = first;
-            int batchSize = Math.max(1, wanted.batchSize());
+            int batchSize = Math.max(1, limits.batchSize());
             if (last - first + 1 > batchSize) {
                 for (int i = 0; i < fetched.size() && fetched.firstOffset(i) <= last; i++) {
                     long boundary = fetched.firstOffset(i);
                     if (boundary - begin >= batchSize) {
-                        giveNew(index++, begin, boundary - 1);
+                        lockNewBatch(index++, begin, boundary - 1);
                         begin = boundary;
                     }
                 }
             }
-            giveNew(index, begin, last);
-            left -= (int) (last - first + 1);
+            lockNewBatch(index, begin, last);
+            remaining -= (int) (last - first + 1);
         }
         records.extendTo(first, last);
-        records.moveUnknown(acquired.getLast().lastOffset() + 1);
+        records.advanceUnknownGaps(acquired.getLast().lastOffset() + 1);
     }
 
-    private void giveNew(int index, long first, long last) {
-        Stretch all = new Stretch(first, last, RecordState.AVAILABLE, 0);
-        give(all);
+    private void lockNewBatch(int index, long first, long last) {
+        RecordRange all = new RecordRange(first, last, RecordState.AVAILABLE, 0);
+        lock(all);
         records.add(index, new InFlightBatch(all));
         acquired.add(acquired(first, last, 1));
     }

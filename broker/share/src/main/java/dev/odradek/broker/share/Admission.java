@@ -15,15 +15,16 @@ sealed interface Admission {
     /// @param offset the fetch offset
     /// @param bound the upper bound of the read
     /// @param inFlightUntil the last offset that has been delivered before
-    /// @param seen the share-partition's progress when the turn began
-    record Turn(long offset, ReadBound bound, long inFlightUntil, Seen seen) implements Admission {}
+    /// @param progress the share-partition's progress when the turn began
+    record Turn(long offset, ReadBound bound, long inFlightUntil, Progress progress)
+            implements Admission {}
 
     /// The progress of a share-partition. A reader gains nothing from another turn until it
     /// changes.
     ///
     /// @param end the end of the readable log
     /// @param changes the number of other events that may have made records available
-    record Seen(long end, long changes) {
-        static final Seen NOTHING = new Seen(-1, -1);
+    record Progress(long end, long changes) {
+        static final Progress NOTHING = new Progress(-1, -1);
     }
 }

@@ -16,9 +16,9 @@ final class GroupConfigs implements Function<String, ShareFetchConfig> {
 
     private final LiveConfig live;
     private final MetadataCache cluster;
-    private volatile @Nullable Known last;
+    private volatile @Nullable Cache last;
 
-    private record Known(
+    private record Cache(
             BrokerConfig broker,
             ConfigsImage image,
             BoundedCache<String, ShareFetchConfig> groups) {}
@@ -33,15 +33,15 @@ final class GroupConfigs implements Function<String, ShareFetchConfig> {
     public ShareFetchConfig apply(String groupId) {
         BrokerConfig broker = live.current();
         ConfigsImage image = cluster.image().configs();
-        Known known = last;
-        if (known == null || known.broker() != broker || known.image() != image) {
-            known = new Known(broker, image, new BoundedCache<>(GROUPS_MAX));
-            last = known;
+        Cache cache = last;
+        if (cache == null || cache.broker() != broker || cache.image() != image) {
+            cache = new Cache(broker, image, new BoundedCache<>(GROUPS_MAX));
+            last = cache;
         }
-        ShareFetchConfig config = known.groups().get(groupId);
+        ShareFetchConfig config = cache.groups().get(groupId);
         if (config == null) {
             config = ShareFetchConfig.of(broker, image.of(ConfigResource.group(groupId)));
-            known.groups().putIfAbsent(groupId, config);
+            cache.groups().putIfAbsent(groupId, config);
         }
         return config;
     }

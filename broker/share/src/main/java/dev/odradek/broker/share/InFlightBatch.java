@@ -3,18 +3,18 @@ package dev.odradek.broker.share;
 import dev.odradek.base.check.OwnedBy;
 import org.jspecify.annotations.Nullable;
 
-/// Records that were first delivered together. The batch is a single [Stretch] until the states of
-/// its records diverge.
+/// Records that were first delivered together. The batch is a single [RecordRange] until the states
+/// of its records diverge.
 @OwnedBy("its InFlightRecords")
 final class InFlightBatch {
     private final long firstOffset;
     private final long lastOffset;
-    private final Stretch stretches;
+    private final RecordRange ranges;
 
-    InFlightBatch(Stretch all) {
+    InFlightBatch(RecordRange all) {
         this.firstOffset = all.firstOffset;
         this.lastOffset = all.lastOffset;
-        this.stretches = all;
+        this.ranges = all;
     }
 
     long firstOffset() {
@@ -30,20 +30,20 @@ final class InFlightBatch {
     }
 
     /// Returns the head of the linked list of ranges.
-    Stretch stretches() {
-        return stretches;
+    RecordRange ranges() {
+        return ranges;
     }
 
     /// Merges adjacent ranges that have the same state.
-    void join() {
-        for (Stretch each = stretches; each != null; each = each.next) {
-            each.joinNext();
+    void mergeRanges() {
+        for (RecordRange each = ranges; each != null; each = each.next) {
+            each.mergeNext();
         }
     }
 
     /// Returns the first range that is available for delivery, or null.
-    @Nullable Stretch firstAvailable() {
-        for (Stretch each = stretches; each != null; each = each.next) {
+    @Nullable RecordRange firstAvailable() {
+        for (RecordRange each = ranges; each != null; each = each.next) {
             if (each.isAvailable()) {
                 return each;
             }
@@ -55,7 +55,7 @@ final class InFlightBatch {
     /// first record is not.
     long settledUntil() {
         long until = firstOffset - 1;
-        for (Stretch each = stretches; each != null && each.isSettled(); each = each.next) {
+        for (RecordRange each = ranges; each != null && each.isSettled(); each = each.next) {
             until = each.lastOffset;
         }
         return until;
@@ -64,7 +64,7 @@ final class InFlightBatch {
     @Override
     public String toString() {
         var text = new StringBuilder("batch ").append(firstOffset).append("..").append(lastOffset);
-        for (Stretch each = stretches; each != null; each = each.next) {
+        for (RecordRange each = ranges; each != null; each = each.next) {
             text.append(' ')
                     .append(each.firstOffset)
                     .append(':')

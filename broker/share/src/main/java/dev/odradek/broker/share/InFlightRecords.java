@@ -59,14 +59,16 @@ final class InFlightRecords {
         for (StateBatch batch : written) {
             if (batch.firstOffset() < next || batch.lastOffset() < batch.firstOffset()) {
                 throw new IllegalArgumentException(
-                        ("State batch for offsets %d to %d is invalid; expected a range starting" + " at or after %d").formatted(batch.firstOffset(), batch.lastOffset(), next));
+                        ("State batch for offsets %d to %d is invalid; expected a range starting"
+                                        + " at or after %d")
+                                .formatted(batch.firstOffset(), batch.lastOffset(), next));
             }
             if (batch.firstOffset() > next && records.unknownFrom == NONE) {
                 records.unknownFrom = next;
             }
             next = batch.lastOffset() + 1;
             var all =
-                    new Stretch(
+                    new RecordRange(
                             batch.firstOffset(),
                             batch.lastOffset(),
                             RecordState.of(batch.deliveryState()),
@@ -145,7 +147,7 @@ final class InFlightRecords {
         if (batches.isEmpty()) {
             return endOffset;
         }
-        long unknown = hasUnknown() ? unknownFrom : Long.MAX_VALUE;
+        long unknown = hasUnknownGaps() ? unknownFrom : Long.MAX_VALUE;
         for (int i = Math.max(0, floor(Math.min(searchFrom, unknown))); i < batches.size(); i++) {
             InFlightBatch batch = batches.get(i);
             if (batch.firstOffset() > unknown) {
@@ -154,7 +156,7 @@ final class InFlightRecords {
             if (unknown != Long.MAX_VALUE) {
                 unknown = Math.max(unknown, batch.lastOffset() + 1);
             }
-            Stretch available = batch.firstAvailable();
+            RecordRange available = batch.firstAvailable();
             if (available != null) {
                 searchFrom = Math.max(searchFrom, batch.firstOffset());
                 return available.firstOffset;
@@ -166,7 +168,7 @@ final class InFlightRecords {
 
     /// Whether a fetch can acquire anything: the in-flight limit is not reached, or some records
     /// await redelivery.
-    boolean hasRoom(ShareFetchConfig config) {
+    boolean canAcquire(ShareFetchConfig config) {
         if (size() < config.recordLocksMax() || nextFetchOffset() <= endOffset) {
             return true;
         }
@@ -182,7 +184,7 @@ final class InFlightRecords {
     void archiveCompacted(long fetchOffset, long foundOffset) {
         if (fetchOffset < foundOffset) {
             completed += archive(fetchOffset, foundOffset - 1, RecordState.AVAILABLE);
-            skipUnknown(foundOffset);
+            skipUnknownGaps(foundOffset);
         }
     }
 
@@ -204,42 +206,42 @@ final class InFlightRecords {
                 break;
             }
             boolean changed = false;
-            for (Stretch each = batch.stretches(); each != null; each = each.next) {
+            for (RecordRange each = batch.ranges(); each != null; each = each.next) {
                 if ((state == null || each.state == state)
                         && each.lastOffset >= from
                         && each.firstOffset <= to) {
                     each = each.within(from, to);
                     each.state = RecordState.ARCHIVED;
-                    each.isArchivedForGood = true;
-                    each.member = Stretch.NOBODY;
+                    each.isPermanentlyArchived = true;
+                    each.member = RecordRange.NO_MEMBER;
                     each.lockedUntilMs = 0;
                     count += each.size();
                     changed = true;
                 }
             }
             if (changed) {
-                batch.join();
+                batch.mergeRanges();
             }
         }
         return count;
     }
 
     /// Whether gaps between the batches may hold records to deliver.
-    boolean hasUnknown() {
+    boolean hasUnknownGaps() {
         return unknownFrom != NONE && unknownTo == endOffset;
     }
 
     /// Stops looking for records before `offset`, because the log no longer has them.
-    private void skipUnknown(long offset) {
+    private void skipUnknownGaps(long offset) {
         if (unknownFrom != NONE) {
             unknownFrom = Math.max(unknownFrom, offset);
         }
     }
 
     /// Records that the gaps before `offset` have been delivered.
-    void moveUnknown(long offset) {
+    void advanceUnknownGaps(long offset) {
         if (unknownFrom != NONE) {
-            unknownFrom = hasUnknown() && offset <= unknownTo ? offset : NONE;
+            unknownFrom = hasUnknownGaps() && offset <= unknownTo ? offset : NONE;
         }
     }
 
@@ -247,7 +249,7 @@ final class InFlightRecords {
     long nextExpiryMs() {
         long next = Long.MAX_VALUE;
         for (InFlightBatch batch : batches) {
-            for (Stretch each = batch.stretches(); each != null; each = each.next) {
+            for (RecordRange each = batch.ranges(); each != null; each = each.next) {
                 if (each.state == RecordState.ACQUIRED) {
                     next = Math.min(next, each.lockedUntilMs);
                 }
@@ -263,13 +265,13 @@ final class InFlightRecords {
         int settled = 0;
         long from = startOffset;
         for (InFlightBatch batch : batches) {
-            if (hasUnknown() && batch.lastOffset() >= unknownFrom) {
+            if (hasUnknownGaps() && batch.lastOffset() >= unknownFrom) {
                 break;
             }
             long until = batch.settledUntil();
-            long gone = until - Math.max(batch.firstOffset(), startOffset) + 1;
-            if (gone > 0) {
-                completed -= (int) gone;
+            long settledCount = until - Math.max(batch.firstOffset(), startOffset) + 1;
+            if (settledCount > 0) {
+                completed -= (int) settledCount;
                 from = until + 1;
             }
             if (until < batch.lastOffset()) {
@@ -285,7 +287,7 @@ final class InFlightRecords {
             } else {
                 // The log has no records between two batches, unless that gap is unknown.
                 long next = batches.getFirst().firstOffset();
-                from = Math.max(from, hasUnknown() ? Math.min(unknownFrom, next) : next);
+                from = Math.max(from, hasUnknownGaps() ? Math.min(unknownFrom, next) : next);
             }
         }
         boolean moved = from > startOffset;
@@ -301,7 +303,7 @@ final class InFlightRecords {
             return false;
         }
         for (InFlightBatch batch : batches) {
-            for (Stretch each = batch.stretches(); each != null; each = each.next) {
+            for (RecordRange each = batch.ranges(); each != null; each = each.next) {
                 long first = Math.max(each.firstOffset, startOffset);
                 long last = Math.min(each.lastOffset, logStartOffset - 1);
                 if (each.state.isFinal() && first <= last) {
@@ -311,7 +313,7 @@ final class InFlightRecords {
         }
         batches.removeIf(batch -> batch.lastOffset() < logStartOffset);
         archive(startOffset, logStartOffset - 1, null);
-        skipUnknown(logStartOffset);
+        skipUnknownGaps(logStartOffset);
         startOffset = logStartOffset;
         if (batches.isEmpty() || endOffset < startOffset) {
             endOffset = startOffset;

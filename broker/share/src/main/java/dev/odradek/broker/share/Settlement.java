@@ -49,16 +49,16 @@ final class Settlement {
         return new Accepted(change);
     }
 
-    private @Nullable Rejected acknowledge(Acknowledgement given, StateChange change) {
-        long from = Math.max(given.firstOffset(), records.startOffset());
+    private @Nullable Rejected acknowledge(Acknowledgement acknowledgement, StateChange change) {
+        long from = Math.max(acknowledgement.firstOffset(), records.startOffset());
         int index = records.floor(from);
         if (index < 0) {
             return new Rejected(
                     ErrorCode.INVALID_RECORD_STATE,
                     "The records from offset %d on are not in flight.".formatted(from));
         }
-        long known = records.batch(records.floor(given.lastOffset())).lastOffset();
-        if (known < given.lastOffset()) {
+        long known = records.batch(records.floor(acknowledgement.lastOffset())).lastOffset();
+        if (known < acknowledgement.lastOffset()) {
             return new Rejected(
                     ErrorCode.INVALID_REQUEST,
                     "Offset %d is beyond the acquired records."
@@ -66,11 +66,11 @@ final class Settlement {
         }
         for (; index < records.batchCount(); index++) {
             InFlightBatch batch = records.batch(index);
-            if (batch.firstOffset() > given.lastOffset()) {
+            if (batch.firstOffset() > acknowledgement.lastOffset()) {
                 break;
             }
-            for (Stretch each = batch.stretches(); each != null; each = each.next) {
-                if (each.lastOffset < from || each.firstOffset > given.lastOffset()) {
+            for (RecordRange each = batch.ranges(); each != null; each = each.next) {
+                if (each.lastOffset < from || each.firstOffset > acknowledgement.lastOffset()) {
                     continue;
                 }
                 if (each.state != RecordState.ACQUIRED) {
@@ -86,8 +86,8 @@ final class Settlement {
                                     .formatted(Math.max(from, each.firstOffset)));
                 }
                 long first = Math.max(each.firstOffset, from);
-                byte type = given.typeOf(first);
-                long last = Math.min(given.lastOf(type, first), each.lastOffset);
+                byte type = acknowledgement.typeOf(first);
+                long last = Math.min(acknowledgement.lastOf(type, first), each.lastOffset);
                 if (type == Acknowledgement.RENEW && !config.renewsLocks()) {
                     return new Rejected(
                             ErrorCode.INVALID_RECORD_STATE,
@@ -97,15 +97,15 @@ final class Settlement {
                 if (type == Acknowledgement.RENEW) {
                     each.lockedUntilMs = nowMs + config.recordLockMs();
                 } else {
-                    change(each, after(type), change);
+                    change(each, stateAfter(type), change);
                 }
             }
-            batch.join();
+            batch.mergeRanges();
         }
         return null;
     }
 
-    private static RecordState after(byte type) {
+    private static RecordState stateAfter(byte type) {
         return switch (type) {
             case Acknowledgement.ACCEPT -> RecordState.ACKNOWLEDGED;
             case Acknowledgement.RELEASE -> RecordState.AVAILABLE;
@@ -117,26 +117,26 @@ final class Settlement {
     StateChange release(String member) {
         var change = new StateChange(member);
         for (InFlightBatch batch : records.inOrder()) {
-            for (Stretch each = batch.stretches(); each != null; each = each.next) {
+            for (RecordRange each = batch.ranges(); each != null; each = each.next) {
                 if (each.state == RecordState.ACQUIRED && each.member.equals(member)) {
                     change(each, RecordState.AVAILABLE, change);
                 }
             }
-            batch.join();
+            batch.mergeRanges();
         }
         return change;
     }
 
     /// Starts a state transition, which takes effect once it is written.
-    private void change(Stretch stretch, RecordState state, StateChange change) {
-        boolean isGivenUp =
+    private void change(RecordRange recordRange, RecordState state, StateChange change) {
+        boolean limitReached =
                 state == RecordState.AVAILABLE
-                        && stretch.deliveryCount >= config.deliveryCountLimit();
-        stretch.state = isGivenUp ? RecordState.ARCHIVED : state;
-        stretch.member = Stretch.NOBODY;
-        stretch.change = change;
-        records.addCompleted(stretch.state.isFinal() ? stretch.size() : 0);
-        change.add(stretch);
+                        && recordRange.deliveryCount >= config.deliveryCountLimit();
+        recordRange.state = limitReached ? RecordState.ARCHIVED : state;
+        recordRange.member = RecordRange.NO_MEMBER;
+        recordRange.change = change;
+        records.addCompleted(recordRange.state.isFinal() ? recordRange.size() : 0);
+        change.add(recordRange);
     }
 
     /// Commits a change that was written, or rolls back one that could not be written. After a
@@ -154,18 +154,18 @@ final class Settlement {
                 if (batch.firstOffset() > range.lastOffset()) {
                     break;
                 }
-                for (Stretch each = batch.stretches(); each != null; each = each.next) {
+                for (RecordRange each = batch.ranges(); each != null; each = each.next) {
                     if (each.change == change) {
                         each.change = null;
-                        if (!isWritten && !each.isArchivedForGood) {
+                        if (!isWritten && !each.isPermanentlyArchived) {
                             rollBack(each, change);
                         } else {
                             each.lockedUntilMs = 0;
                         }
-                        noteAvailable(each);
+                        trackAvailable(each);
                     }
                 }
-                batch.join();
+                batch.mergeRanges();
             }
         }
         if (isWritten) {
@@ -173,42 +173,43 @@ final class Settlement {
         }
     }
 
-    private void rollBack(Stretch stretch, StateChange change) {
-        boolean wasFinal = stretch.state.isFinal();
-        if (stretch.lockedUntilMs > nowMs) {
-            stretch.state = RecordState.ACQUIRED;
-            stretch.member = change.member();
+    private void rollBack(RecordRange recordRange, StateChange change) {
+        boolean wasFinal = recordRange.state.isFinal();
+        if (recordRange.lockedUntilMs > nowMs) {
+            recordRange.state = RecordState.ACQUIRED;
+            recordRange.member = change.member();
         } else {
-            stretch.state =
-                    stretch.deliveryCount >= config.deliveryCountLimit()
+            recordRange.state =
+                    recordRange.deliveryCount >= config.deliveryCountLimit()
                             ? RecordState.ARCHIVED
                             : RecordState.AVAILABLE;
-            stretch.lockedUntilMs = 0;
+            recordRange.lockedUntilMs = 0;
         }
         records.addCompleted(
-                (stretch.state.isFinal() ? stretch.size() : 0) - (wasFinal ? stretch.size() : 0));
+                (recordRange.state.isFinal() ? recordRange.size() : 0)
+                        - (wasFinal ? recordRange.size() : 0));
     }
 
-    private void noteAvailable(Stretch stretch) {
-        if (stretch.state == RecordState.AVAILABLE) {
-            records.searchAgainFrom(stretch.firstOffset);
+    private void trackAvailable(RecordRange recordRange) {
+        if (recordRange.state == RecordState.AVAILABLE) {
+            records.searchAgainFrom(recordRange.firstOffset);
         }
     }
 
     /// Releases the records whose locks have expired. Takes effect immediately, whether or not the
     /// change can be written.
     StateChange expire() {
-        var change = new StateChange(Stretch.NOBODY);
+        var change = new StateChange(RecordRange.NO_MEMBER);
         for (InFlightBatch batch : records.inOrder()) {
-            for (Stretch each = batch.stretches(); each != null; each = each.next) {
+            for (RecordRange each = batch.ranges(); each != null; each = each.next) {
                 if (each.state == RecordState.ACQUIRED && each.lockedUntilMs <= nowMs) {
                     change(each, RecordState.AVAILABLE, change);
                     each.change = null;
                     each.lockedUntilMs = 0;
-                    noteAvailable(each);
+                    trackAvailable(each);
                 }
             }
-            batch.join();
+            batch.mergeRanges();
         }
         return change;
     }

@@ -5,8 +5,8 @@ import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.disk.ResidentReads;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.partition.DelayedRequestCounter;
 import dev.odradek.broker.partition.Partition;
-import dev.odradek.broker.partition.WaitingRequests;
 import dev.odradek.wire.ErrorCode;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,16 +28,16 @@ import org.jspecify.annotations.Nullable;
 /// partitions.
 @OwnedBy("the event loop of its connection, or a worker thread during a read from disk")
 final class ShareFetchInProgress implements ShareReader {
-    private static final Path NOWHERE = Path.of("");
+    private static final Path NO_DIRECTORY = Path.of("");
 
     private final Limits limits;
-    private final List<SharedRead> reads;
+    private final List<SharePartitionRead> reads;
     private final ColdReads coldReads;
-    private final WaitingRequests waiting;
+    private final DelayedRequestCounter waiting;
     private final ShareFetchMeters meters;
-    private final long beganNanos;
+    private final long startNanos;
     private final TaskQueue loop;
-    private final Consumer<List<SharedRead>> answer;
+    private final Consumer<List<SharePartitionRead>> callback;
 
     // The index of the next partition to read in this pass.
     private int next;
@@ -46,13 +46,13 @@ final class ShareFetchInProgress implements ShareReader {
     private @Nullable ScheduledTask timer;
     // The number of partitions that had already failed when the wait began. They do not end the
     // wait for the others, or the client would retry in a tight loop.
-    private int failedAtFirst;
+    private int initialFailures;
     // Whether the wait for an open partition has ended and been recorded.
     private boolean isAdmitted;
-    private boolean timeIsUp;
-    private boolean readingElsewhere;
+    private boolean timedOut;
+    private boolean readingOnWorker;
     // Also read by worker threads, to skip unnecessary reads.
-    private volatile boolean answered;
+    private volatile boolean completed;
 
     /// @param bytesMax the maximum size of all records, except that the first batch may be larger
     /// @param bytesMin the size below which the fetch waits for more records
@@ -60,28 +60,28 @@ final class ShareFetchInProgress implements ShareReader {
     record Limits(
             String groupId,
             String member,
-            Wanted wanted,
+            AcquireLimits acquireLimits,
             int bytesMax,
             int bytesMin,
             long waitMsMax) {}
 
-    /// @param answer receives the completed reads on `loop`, or an empty list after [#giveUp]
+    /// @param callback receives the completed reads on `loop`, or an empty list after [#cancel]
     ShareFetchInProgress(
             Limits limits,
-            List<SharedRead> reads,
+            List<SharePartitionRead> reads,
             ColdReads coldReads,
-            WaitingRequests waiting,
+            DelayedRequestCounter waiting,
             ShareFetchMeters meters,
             TaskQueue loop,
-            Consumer<List<SharedRead>> answer) {
+            Consumer<List<SharePartitionRead>> callback) {
         this.limits = limits;
         this.reads = reads;
         this.coldReads = coldReads;
         this.waiting = waiting;
         this.meters = meters;
-        this.beganNanos = meters.nanoTime();
+        this.startNanos = meters.nanoTime();
         this.loop = loop;
-        this.answer = answer;
+        this.callback = callback;
     }
 
     /// Starts the fetch. Must be called on the event loop.
@@ -99,22 +99,22 @@ final class ShareFetchInProgress implements ShareReader {
 
     /// Cancels the fetch because the response is no longer needed. Must be called on the event
     /// loop.
-    void giveUp() {
-        if (!answered) {
-            answered = true;
+    void cancel() {
+        if (!completed) {
+            completed = true;
             endWait();
-            answer.accept(List.of());
-            if (!readingElsewhere) {
+            callback.accept(List.of());
+            if (!readingOnWorker) {
                 leave();
             }
         }
     }
 
     private void wake() {
-        if (readingElsewhere) {
+        if (readingOnWorker) {
             return;
         }
-        if (answered) {
+        if (completed) {
             // The turn was granted after the fetch completed.
             leave();
         } else {
@@ -123,7 +123,7 @@ final class ShareFetchInProgress implements ShareReader {
     }
 
     private void onTimeout() {
-        timeIsUp = true;
+        timedOut = true;
         meters.expiredFetches().mark(1);
         wake();
     }
@@ -132,17 +132,17 @@ final class ShareFetchInProgress implements ShareReader {
         next = 0;
         foundRecords = 0;
         foundBytes = 0;
-        readHere();
+        readResident();
     }
 
     /// Reads the data in the page cache, and hands the first read that needs the disk to a worker.
-    private void readHere() {
-        while (!ResidentReads.attempt(() -> readOn(_ -> true))) {
-            SharedRead cold = reads.get(next);
+    private void readResident() {
+        while (!ResidentReads.attempt(() -> readRemaining(_ -> true))) {
+            SharePartitionRead cold = reads.get(next);
             if (coldReads.isStalled(directory(cold)) && !isInOneDirectory()) {
                 cold.skip(this);
                 next++;
-            } else if (isLeftToWorker(directory(cold))) {
+            } else if (handOffToWorker(directory(cold))) {
                 return;
             }
         }
@@ -150,13 +150,14 @@ final class ShareFetchInProgress implements ShareReader {
     }
 
     /// Reads the remaining partitions, until there is enough data or a partition is not `allowed`.
-    private void readOn(Predicate<SharedRead> allowed) {
+    private void readRemaining(Predicate<SharePartitionRead> allowed) {
         while (next < reads.size()
-                && foundRecords < limits.wanted().recordsMax()
+                && foundRecords < limits.acquireLimits().recordsMax()
                 && (foundBytes == 0 || foundBytes < limits.bytesMax())
                 && allowed.test(reads.get(next))) {
-            SharedRead each = reads.get(next);
-            each.read(this, limits.wanted(), limits.bytesMax() - foundBytes, foundBytes == 0);
+            SharePartitionRead each = reads.get(next);
+            each.read(
+                    this, limits.acquireLimits(), limits.bytesMax() - foundBytes, foundBytes == 0);
             foundRecords += each.recordCount();
             foundBytes += each.sizeBytes();
             next++;
@@ -165,36 +166,36 @@ final class ShareFetchInProgress implements ShareReader {
 
     /// @return false if the workers have shut down, in which case everything was read on this
     ///   thread
-    private boolean isLeftToWorker(Path directory) {
-        readingElsewhere = true;
-        if (coldReads.execute(directory, () -> readElsewhere(ColdReads.logDirectory(directory)))) {
+    private boolean handOffToWorker(Path directory) {
+        readingOnWorker = true;
+        if (coldReads.execute(directory, () -> readOnWorker(ColdReads.logDirectory(directory)))) {
             return true;
         }
         // The node is shutting down.
-        readingElsewhere = false;
-        readOn(_ -> true);
+        readingOnWorker = false;
+        readRemaining(_ -> true);
         return false;
     }
 
     /// Runs on a worker thread, which blocks only on its own log directory.
-    private void readElsewhere(Path logDirectory) {
+    private void readOnWorker(Path logDirectory) {
         // After an unexpected exception, the fetch completes with the records read so far.
-        Runnable then = this::onRead;
+        Runnable continuation = this::onRead;
         try {
-            if (!answered) {
-                readOn(each -> logDirectory(each).equals(logDirectory));
+            if (!completed) {
+                readRemaining(each -> logDirectory(each).equals(logDirectory));
             }
-            then = this::afterWorker;
+            continuation = this::afterWorker;
         } finally {
-            comeBack(then);
+            resumeOnLoop(continuation);
         }
     }
 
-    private void comeBack(Runnable then) {
+    private void resumeOnLoop(Runnable continuation) {
         boolean isAccepted =
                 loop.tryExecute(() -> {
-                    readingElsewhere = false;
-                    then.run();
+                    readingOnWorker = false;
+                    continuation.run();
                 });
         if (!isAccepted) {
             // The event loop has shut down, and the connection with it.
@@ -203,10 +204,10 @@ final class ShareFetchInProgress implements ShareReader {
     }
 
     private void afterWorker() {
-        if (answered) {
+        if (completed) {
             leave();
         } else {
-            readHere();
+            readResident();
         }
     }
 
@@ -214,93 +215,96 @@ final class ShareFetchInProgress implements ShareReader {
         return reads.stream().map(ShareFetchInProgress::logDirectory).distinct().count() == 1;
     }
 
-    private static Path directory(SharedRead read) {
+    private static Path directory(SharePartitionRead read) {
         Partition partition = read.partition();
-        return partition == null ? NOWHERE : partition.log().directory();
+        return partition == null ? NO_DIRECTORY : partition.log().directory();
     }
 
-    private static Path logDirectory(SharedRead read) {
+    private static Path logDirectory(SharePartitionRead read) {
         return ColdReads.logDirectory(directory(read));
     }
 
     private void onRead() {
-        if (answered) {
+        if (completed) {
             leave();
-        } else if (isDue()) {
-            handOut();
+        } else if (canComplete()) {
+            acquireAndComplete();
         } else {
             await();
         }
     }
 
-    private boolean isDue() {
-        if (timeIsUp || limits.waitMsMax() == 0 || foundBytes >= limits.bytesMin()) {
+    private boolean canComplete() {
+        if (timedOut || limits.waitMsMax() == 0 || foundBytes >= limits.bytesMin()) {
             return true;
         }
         int failed = countFailed();
-        return failed == reads.size() || (timer != null && failed > failedAtFirst);
+        return failed == reads.size() || (timer != null && failed > initialFailures);
     }
 
     private int countFailed() {
         int failed = 0;
-        for (SharedRead each : reads) {
+        for (SharePartitionRead each : reads) {
             failed += each.hasFailed() ? 1 : 0;
         }
         return failed;
     }
 
-    private void handOut() {
-        int left = limits.wanted().recordsMax();
-        boolean hasNothing = foundBytes > 0;
-        for (SharedRead each : reads) {
+    private void acquireAndComplete() {
+        int left = limits.acquireLimits().recordsMax();
+        boolean acquiredNothing = foundBytes > 0;
+        for (SharePartitionRead each : reads) {
             each.acquire(
                     this,
                     limits.member(),
-                    new Wanted(left, limits.wanted().batchSize(), limits.wanted().isRecordLimit()));
+                    new AcquireLimits(
+                            left,
+                            limits.acquireLimits().batchSize(),
+                            limits.acquireLimits().isRecordLimit()));
             left -= each.acquiredCount();
-            hasNothing &= each.acquiredCount() == 0 && each.error() == ErrorCode.NONE;
+            acquiredNothing &= each.acquiredCount() == 0 && each.error() == ErrorCode.NONE;
         }
-        if (hasNothing && !timeIsUp && limits.waitMsMax() > 0) {
+        if (acquiredNothing && !timedOut && limits.waitMsMax() > 0) {
             // Everything that was read is archived. Later records may still be deliverable.
             await();
             return;
         }
-        answered = true;
-        measure();
+        completed = true;
+        recordMetrics();
         boolean hasWaited = timer != null;
         endWait();
-        answer.accept(reads);
+        callback.accept(reads);
         if (hasWaited) {
             leave();
         }
     }
 
     /// Records the outcome of the last pass over the partitions in the group's meters.
-    private void measure() {
-        ShareFetchMeters.OfGroup group = meters.groups().get(limits.groupId());
+    private void recordMetrics() {
+        ShareFetchMeters.PerGroupMeters group = meters.groups().get(limits.groupId());
         if (group == null) {
             // The session has been closed.
             return;
         }
         int open = 0;
-        for (SharedRead each : reads) {
+        for (SharePartitionRead each : reads) {
             open += each.isOpen() ? 1 : 0;
         }
-        if (!isAdmitted && (open > 0 || answered)) {
+        if (!isAdmitted && (open > 0 || completed)) {
             isAdmitted = true;
-            group.waits().recordMicrosSince(beganNanos);
+            group.waits().recordMicrosSince(startNanos);
         }
-        if (answered) {
+        if (completed) {
             group.openPercent().record(100L * open / reads.size());
         }
     }
 
     private void await() {
         if (!isAdmitted) {
-            measure();
+            recordMetrics();
         }
         if (timer == null) {
-            failedAtFirst = countFailed();
+            initialFailures = countFailed();
             timer = loop.schedule(limits.waitMsMax(), this::onTimeout);
             waiting.begin(reads.size());
         }

@@ -22,7 +22,7 @@ public final class ShareFetchMeters {
     private final Histogram loads;
     private final Meter expiredFetches;
     private final Meter evictedSessions;
-    private final Map<String, OfGroup> groups = new ConcurrentHashMap<>();
+    private final Map<String, PerGroupMeters> groups = new ConcurrentHashMap<>();
     private final Map<PartitionKey, SharePartitionMeters> partitions = new ConcurrentHashMap<>();
 
     /// The contention among the members of a group. A partition is closed to a fetch while its
@@ -31,7 +31,7 @@ public final class ShareFetchMeters {
     /// @param openPercent the percentage of each fetch's partitions that were open to it on
     ///   completion
     /// @param waits the time that each fetch waited for an open partition, in ms
-    public record OfGroup(Histogram openPercent, Histogram waits) {}
+    public record PerGroupMeters(Histogram openPercent, Histogram waits) {}
 
     public record PartitionKey(String groupId, TopicPartition partition) {}
 
@@ -69,7 +69,7 @@ public final class ShareFetchMeters {
 
     /// Returns a live view of the meters of the groups that have a session on this broker, by group
     /// ID.
-    public Map<String, OfGroup> groups() {
+    public Map<String, PerGroupMeters> groups() {
         return groups;
     }
 
@@ -84,7 +84,8 @@ public final class ShareFetchMeters {
 
     void onFirstSession(String groupId) {
         groups.put(
-                groupId, new OfGroup(new Histogram(clock, 1), new Histogram(clock, MICROS_IN_MS)));
+                groupId,
+                new PerGroupMeters(new Histogram(clock, 1), new Histogram(clock, MICROS_IN_MS)));
     }
 
     void onLastSessionEnded(String groupId) {

@@ -4,14 +4,14 @@ import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.config.ShareFetchConfig;
 import dev.odradek.broker.dispatch.ConnectionState;
-import dev.odradek.broker.dispatch.FetchRights;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.fetch.FetchService;
+import dev.odradek.broker.partition.DelayedRequestCounter;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
-import dev.odradek.broker.partition.WaitingRequests;
 import dev.odradek.broker.share.Acknowledgements.Result;
-import dev.odradek.broker.share.ShareSession.Shared;
+import dev.odradek.broker.share.ShareSession.PartitionId;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.ShareAcknowledgeRequest;
 import dev.odradek.wire.message.ShareAcknowledgeResponse;
@@ -42,7 +42,7 @@ public final class ShareFetchService {
     private final ShareFetchMeters meters;
     private final ShareSessions sessions;
     private final SharePartitions partitions;
-    private final WaitingRequests waiting = new WaitingRequests();
+    private final DelayedRequestCounter waiting = new DelayedRequestCounter();
 
     /// @param sessionsMax `group.share.max.share.sessions`
     public ShareFetchService(
@@ -61,7 +61,7 @@ public final class ShareFetchService {
     }
 
     /// Returns the fetches that are waiting for records.
-    public WaitingRequests waiting() {
+    public DelayedRequestCounter waiting() {
         return waiting;
     }
 
@@ -85,55 +85,60 @@ public final class ShareFetchService {
 
     /// Starts handling a fetch and its piggybacked acknowledgements.
     ///
-    /// @param answer receives the response on the connection's event loop, with a top-level error
+    /// @param callback receives the response on the connection's event loop, with a top-level error
     ///   if the whole request is rejected
     public void fetch(
             RequestContext client,
             ShareFetchRequest request,
             String groupId,
             String memberId,
-            FetchRights rights,
-            Consumer<ShareFetchResponse> answer) {
+            FetchAuthorization rights,
+            Consumer<ShareFetchResponse> callback) {
         var acknowledgements = Acknowledgements.of(request);
         int epoch = request.shareSessionEpoch();
         if ((request.isRenewAck() && wantsRecords(request))
-                || (epoch == ShareSessions.FIRST && !acknowledgements.isEmpty())) {
-            answer.accept(failed(ErrorCode.INVALID_REQUEST));
+                || (epoch == ShareSessions.INITIAL_EPOCH && !acknowledgements.isEmpty())) {
+            callback.accept(failed(ErrorCode.INVALID_REQUEST));
             return;
         }
-        List<Shared> named = named(request);
+        List<PartitionId> requestedPartitions = requestedPartitions(request);
         ShareSessions.Current session;
-        if (epoch == ShareSessions.FIRST) {
-            if (!open(client.connection(), groupId, memberId, named)) {
+        if (epoch == ShareSessions.INITIAL_EPOCH) {
+            if (!open(client.connection(), groupId, memberId, requestedPartitions)) {
                 // Delay the error, or the client would retry immediately.
                 client.loop()
                         .schedule(
                                 Math.clamp(request.maxWaitMs(), 0, limits.waitMsMax()),
-                                () -> answer.accept(failed(ErrorCode.SHARE_SESSION_LIMIT_REACHED)));
+                                () ->
+                                        callback.accept(
+                                                failed(ErrorCode.SHARE_SESSION_LIMIT_REACHED)));
                 return;
             }
-            session = new ShareSessions.Current(named, new HashSet<>(named));
+            session =
+                    new ShareSessions.Current(
+                            requestedPartitions, new HashSet<>(requestedPartitions));
         } else {
-            switch (sessions.use(groupId, memberId, epoch, named, forgotten(request))) {
-                case ShareSessions.Refused(ErrorCode error) -> {
-                    answer.accept(failed(error));
+            switch (sessions.use(
+                    groupId, memberId, epoch, requestedPartitions, forgotten(request))) {
+                case ShareSessions.Rejected(ErrorCode error) -> {
+                    callback.accept(failed(error));
                     return;
                 }
                 case ShareSessions.Current current -> session = current;
             }
         }
-        List<Shared> read = session.partitions();
+        List<PartitionId> read = session.partitions();
         var fetch =
-                new ShareFetchAnswer(
-                        client, groupId, memberId, epoch, session.unreported(), answer);
-        Set<Shared> asked = new LinkedHashSet<>(read);
-        asked.addAll(acknowledgements.partitions());
-        TopicAccess.find(
+                new PendingResponse(
+                        client, groupId, memberId, epoch, session.unreported(), callback);
+        Set<PartitionId> toAuthorize = new LinkedHashSet<>(read);
+        toAuthorize.addAll(acknowledgements.partitions());
+        TopicAccess.authorize(
                 rights,
-                List.copyOf(asked),
+                List.copyOf(toAuthorize),
                 client.loop(),
                 access -> {
-                    acknowledgements.give(
+                    acknowledgements.dispatch(
                             client.apiVersion(),
                             request.isRenewAck(),
                             target(groupId, memberId, access),
@@ -154,20 +159,22 @@ public final class ShareFetchService {
                 || request.maxWaitMs() != 0;
     }
 
-    private static List<Shared> named(ShareFetchRequest request) {
-        var named = new ArrayList<Shared>();
+    private static List<PartitionId> requestedPartitions(ShareFetchRequest request) {
+        var requestedPartitions = new ArrayList<PartitionId>();
         for (var topic : request.topics()) {
             for (var partition : topic.partitions()) {
-                named.add(new Shared(topic.topicId(), partition.partitionIndex()));
+                requestedPartitions.add(
+                        new PartitionId(topic.topicId(), partition.partitionIndex()));
             }
         }
-        return named;
+        return requestedPartitions;
     }
 
-    private static List<Shared> forgotten(ShareFetchRequest request) {
-        var forgotten = new ArrayList<Shared>();
+    private static List<PartitionId> forgotten(ShareFetchRequest request) {
+        var forgotten = new ArrayList<PartitionId>();
         for (var topic : request.forgottenTopicsData()) {
-            topic.partitions().forEach(each -> forgotten.add(new Shared(topic.topicId(), each)));
+            topic.partitions()
+                    .forEach(each -> forgotten.add(new PartitionId(topic.topicId(), each)));
         }
         return forgotten;
     }
@@ -177,59 +184,59 @@ public final class ShareFetchService {
     }
 
     /// Assembles the response to one fetch from the read and acknowledgement results.
-    private final class ShareFetchAnswer {
+    private final class PendingResponse {
         private final RequestContext client;
         private final String groupId;
         private final String memberId;
         private final int epoch;
-        private final Set<Shared> unreported;
-        private final Consumer<ShareFetchResponse> answer;
+        private final Set<PartitionId> unreported;
+        private final Consumer<ShareFetchResponse> callback;
         private @Nullable List<Result> acknowledged;
-        private @Nullable Map<Shared, PartitionData> found;
-        private @Nullable Runnable giveUp;
+        private @Nullable Map<PartitionId, PartitionData> found;
+        private @Nullable Runnable cancelFetch;
 
-        ShareFetchAnswer(
+        PendingResponse(
                 RequestContext client,
                 String groupId,
                 String memberId,
                 int epoch,
-                Set<Shared> unreported,
-                Consumer<ShareFetchResponse> answer) {
+                Set<PartitionId> unreported,
+                Consumer<ShareFetchResponse> callback) {
             this.client = client;
             this.groupId = groupId;
             this.memberId = memberId;
             this.epoch = epoch;
             this.unreported = unreported;
-            this.answer = answer;
+            this.callback = callback;
         }
 
-        void start(ShareFetchRequest request, List<Shared> read, TopicAccess access) {
+        void start(ShareFetchRequest request, List<PartitionId> read, TopicAccess access) {
             int bytesMax = Math.min(request.maxBytes(), limits.responseBytesMax());
             // After the connection has closed, no session would ever close the share-partitions
             // opened here.
-            boolean isGone = !client.connection().isOpen();
-            if (isGone || read.isEmpty() || bytesMax <= 0 || request.maxRecords() <= 0) {
+            boolean isDisconnected = !client.connection().isOpen();
+            if (isDisconnected || read.isEmpty() || bytesMax <= 0 || request.maxRecords() <= 0) {
                 onRead(List.of());
                 return;
             }
-            var wanted =
+            var requested =
                     new ShareFetchInProgress.Limits(
                             groupId,
                             memberId,
-                            new Wanted(
+                            new AcquireLimits(
                                     request.maxRecords(),
                                     request.batchSize(),
                                     request.shareAcquireMode() == RECORD_LIMIT),
                             bytesMax,
                             Math.min(request.minBytes(), bytesMax),
                             Math.clamp(request.maxWaitMs(), 0, limits.waitMsMax()));
-            List<SharedRead> reads =
+            List<SharePartitionRead> reads =
                     read.stream()
                             .map(each -> toRead(groupId, each, unreported.contains(each), access))
                             .toList();
             var fetch =
                     new ShareFetchInProgress(
-                            wanted,
+                            requested,
                             reads,
                             coldReads,
                             waiting,
@@ -241,8 +248,8 @@ public final class ShareFetchService {
                             });
             fetch.start();
             if (found == null) {
-                Runnable end = fetch::giveUp;
-                giveUp = end;
+                Runnable end = fetch::cancel;
+                cancelFetch = end;
                 client.connection().whenClosed(end);
             }
         }
@@ -259,14 +266,14 @@ public final class ShareFetchService {
 
         private void onAcknowledged(List<Result> results) {
             acknowledged = results;
-            maybeAnswer();
+            maybeRespond();
         }
 
-        private void onRead(List<SharedRead> reads) {
-            var partitions = new LinkedHashMap<Shared, PartitionData>();
+        private void onRead(List<SharePartitionRead> reads) {
+            var partitions = new LinkedHashMap<PartitionId, PartitionData>();
             boolean hasError = false;
-            for (SharedRead each : reads) {
-                PartitionData data = each.answer(unreported.contains(each.shared()));
+            for (SharePartitionRead each : reads) {
+                PartitionData data = each.toResponse(unreported.contains(each.shared()));
                 if (data != null) {
                     partitions.put(each.shared(), data);
                     hasError |= each.error() != ErrorCode.NONE;
@@ -276,43 +283,44 @@ public final class ShareFetchService {
                 sessions.onReported(groupId, memberId, partitions);
             }
             found = partitions;
-            if (giveUp != null) {
-                client.connection().forget(giveUp);
+            if (cancelFetch != null) {
+                client.connection().removeCloseListener(cancelFetch);
             }
-            maybeAnswer();
+            maybeRespond();
         }
 
-        private void maybeAnswer() {
+        private void maybeRespond() {
             if (found == null || acknowledged == null) {
                 return;
             }
             ShareFetchResponse response =
-                    ShareAnswers.of(found, acknowledged)
+                    ShareResponses.of(found, acknowledged)
                             .acquisitionLockTimeoutMs(config(groupId).recordLockMs());
-            if (epoch == ShareSessions.LAST) {
+            if (epoch == ShareSessions.FINAL_EPOCH) {
                 close(groupId, memberId);
             }
-            answer.accept(response);
+            callback.accept(response);
         }
     }
 
     /// @param isNew whether the session has not read the partition before
-    private SharedRead toRead(String groupId, Shared wanted, boolean isNew, TopicAccess access) {
-        ErrorCode error = access.refusal(wanted);
+    private SharePartitionRead toRead(
+            String groupId, PartitionId requested, boolean isNew, TopicAccess access) {
+        ErrorCode error = access.errorFor(requested);
         SharePartition source = null;
         if (error == ErrorCode.NONE) {
-            switch (lookup.find(wanted.topicId(), "", wanted.partition(), true)) {
+            switch (lookup.find(requested.topicId(), "", requested.partition(), true)) {
                 case PartitionLookup.Found(Partition partition) -> {
                     source = partitions.open(groupId, partition);
                     error = source == null ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.NONE;
                 }
-                case PartitionLookup.NotHere(ErrorCode reason) -> error = reason;
+                case PartitionLookup.NotHosted(ErrorCode reason) -> error = reason;
             }
         }
         if (source != null) {
             source.verify(isNew);
         }
-        return new SharedRead(wanted, source, error);
+        return new SharePartitionRead(requested, source, error);
     }
 
     private ShareFetchConfig config(String groupId) {
@@ -321,62 +329,62 @@ public final class ShareFetchService {
 
     /// Starts handling a ShareAcknowledge request.
     ///
-    /// @param answer receives the response on any thread, with a top-level error if the whole
+    /// @param callback receives the response on any thread, with a top-level error if the whole
     ///   request is rejected
     public void acknowledge(
             RequestContext client,
             ShareAcknowledgeRequest request,
             String groupId,
             String memberId,
-            FetchRights rights,
-            Consumer<ShareAcknowledgeResponse> answer) {
+            FetchAuthorization rights,
+            Consumer<ShareAcknowledgeResponse> callback) {
         int epoch = request.shareSessionEpoch();
-        ErrorCode refused = ErrorCode.INVALID_SHARE_SESSION_EPOCH;
-        if (epoch != ShareSessions.FIRST) {
-            refused =
+        ErrorCode errorCode = ErrorCode.INVALID_SHARE_SESSION_EPOCH;
+        if (epoch != ShareSessions.INITIAL_EPOCH) {
+            errorCode =
                     sessions.use(groupId, memberId, epoch, List.of(), List.of())
-                                    instanceof ShareSessions.Refused(ErrorCode error)
+                                    instanceof ShareSessions.Rejected(ErrorCode error)
                             ? error
                             : ErrorCode.NONE;
         }
-        if (refused != ErrorCode.NONE) {
-            answer.accept(new ShareAcknowledgeResponse().errorCode(refused.code()));
+        if (errorCode != ErrorCode.NONE) {
+            callback.accept(new ShareAcknowledgeResponse().errorCode(errorCode.code()));
             return;
         }
         var acknowledgements = Acknowledgements.of(request);
-        TopicAccess.find(
+        TopicAccess.authorize(
                 rights,
                 acknowledgements.partitions(),
                 client.loop(),
                 access ->
-                        acknowledgements.give(
+                        acknowledgements.dispatch(
                                 client.apiVersion(),
                                 request.isRenewAck(),
                                 target(groupId, memberId, access),
                                 results -> {
                                     new ShareTraffic(lookup, access).acknowledged(results);
-                                    if (epoch == ShareSessions.LAST) {
+                                    if (epoch == ShareSessions.FINAL_EPOCH) {
                                         close(groupId, memberId);
                                     }
-                                    answer.accept(
-                                            ShareAnswers.of(results)
+                                    callback.accept(
+                                            ShareResponses.of(results)
                                                     .acquisitionLockTimeoutMs(
                                                             config(groupId).recordLockMs()));
                                 }));
     }
 
     private Acknowledgements.Target target(String groupId, String memberId, TopicAccess access) {
-        return (wanted, batches, answer) -> {
-            ErrorCode refused = access.refusal(wanted);
+        return (requested, batches, callback) -> {
+            ErrorCode errorCode = access.errorFor(requested);
             SharePartition partition = null;
-            if (refused == ErrorCode.NONE) {
-                partition = partitions.find(groupId, wanted.topicId(), wanted.partition());
-                refused = partition == null ? missing(wanted) : ErrorCode.NONE;
+            if (errorCode == ErrorCode.NONE) {
+                partition = partitions.find(groupId, requested.topicId(), requested.partition());
+                errorCode = partition == null ? missingPartitionError(requested) : ErrorCode.NONE;
             }
             if (partition == null) {
-                answer.onResult(refused, null);
+                callback.onResult(errorCode, null);
             } else if (batches.isEmpty()) {
-                answer.onResult(ErrorCode.NONE, null);
+                callback.onResult(ErrorCode.NONE, null);
             } else {
                 partition.acknowledge(
                         memberId,
@@ -385,23 +393,26 @@ public final class ShareFetchService {
                             if (error == ErrorCode.NONE) {
                                 meters.onAcknowledged(batches);
                             }
-                            answer.onResult(error, reason);
+                            callback.onResult(error, reason);
                         });
             }
         };
     }
 
     /// Returns the error for a partition that has no share-partition on this broker.
-    private ErrorCode missing(Shared wanted) {
-        return lookup.find(wanted.topicId(), "", wanted.partition(), true)
-                        instanceof PartitionLookup.NotHere(ErrorCode error)
+    private ErrorCode missingPartitionError(PartitionId requested) {
+        return lookup.find(requested.topicId(), "", requested.partition(), true)
+                        instanceof PartitionLookup.NotHosted(ErrorCode error)
                 ? error
                 : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     }
 
     /// @return false if the session limit is reached
     private boolean open(
-            ConnectionState connection, String groupId, String memberId, List<Shared> partitions) {
+            ConnectionState connection,
+            String groupId,
+            String memberId,
+            List<PartitionId> partitions) {
         if (sessions.open(groupId, memberId, connection, partitions) == null) {
             return false;
         }
@@ -421,7 +432,7 @@ public final class ShareFetchService {
     /// Releases the member's acquired records to the other members.
     private void onClosed(ShareSession ended) {
         String groupId = ended.groupId();
-        for (Shared each : ended.partitions(0)) {
+        for (PartitionId each : ended.partitions(0)) {
             SharePartition partition = partitions.find(groupId, each.topicId(), each.partition());
             if (partition != null) {
                 partition.release(ended.memberId(), (_, _) -> {});

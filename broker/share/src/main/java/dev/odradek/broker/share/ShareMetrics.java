@@ -3,10 +3,10 @@ package dev.odradek.broker.share;
 import dev.odradek.base.measure.Metric;
 import dev.odradek.base.measure.MetricSource;
 import dev.odradek.base.measure.Metrics;
-import dev.odradek.broker.fetch.WaitingMetrics;
+import dev.odradek.broker.fetch.PurgatoryMetrics;
 import dev.odradek.broker.partition.metrics.PartitionSources;
-import dev.odradek.broker.share.ShareFetchMeters.OfGroup;
 import dev.odradek.broker.share.ShareFetchMeters.PartitionKey;
+import dev.odradek.broker.share.ShareFetchMeters.PerGroupMeters;
 import dev.odradek.wire.TopicPartition;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +20,7 @@ public final class ShareMetrics {
     private static final String PARTITIONS =
             "kafka.server:type=SharePartitionMetrics,name=%s,group=*,topic=*,partition=*";
 
-    private static final Map<String, Function<SharePartitionMeters, Metric>> OF_PARTITIONS =
+    private static final Map<String, Function<SharePartitionMeters, Metric>> PARTITION_METRICS =
             Map.of(
                     "InFlightMessageCount", each -> new Metric.Gauge(each::inFlightRecords),
                     "InFlightBatchCount", each -> new Metric.Gauge(each::inFlightBatches),
@@ -33,7 +33,7 @@ public final class ShareMetrics {
 
     /// Adds the metrics of share sessions and of waiting share fetches.
     public static void addSessions(Metrics metrics, ShareFetchService fetches) {
-        WaitingMetrics.addWaiting(metrics, "ShareFetch", fetches.waiting());
+        PurgatoryMetrics.addPurgatory(metrics, "ShareFetch", fetches.waiting());
         metrics.gauge(SHARE_SESSIONS + "ShareSessionsCount", fetches::sessions);
         metrics.gauge(SHARE_SESSIONS + "SharePartitionsCount", fetches::sessionPartitions);
         metrics.add(
@@ -52,16 +52,18 @@ public final class ShareMetrics {
         metrics.add(GROUPS + "PartitionLoadTimeMs", meters.loads());
         metrics.addAll(
                 GROUPS + "RequestTopicPartitionsFetchRatio,group=*",
-                new OfGroups(meters.groups(), OfGroup::openPercent));
+                new GroupMetricSource(meters.groups(), PerGroupMeters::openPercent));
         metrics.addAll(
                 GROUPS + "TopicPartitionsAcquireTimeMs,group=*",
-                new OfGroups(meters.groups(), OfGroup::waits));
-        OF_PARTITIONS.forEach((name, metric) ->
+                new GroupMetricSource(meters.groups(), PerGroupMeters::waits));
+        PARTITION_METRICS.forEach((name, metric) ->
                 metrics.addAll(
-                        PARTITIONS.formatted(name), new OfPartitions(meters.partitions(), metric)));
+                        PARTITIONS.formatted(name),
+                        new PartitionMetricSource(meters.partitions(), metric)));
     }
 
-    private record OfGroups(Map<String, OfGroup> all, Function<OfGroup, Metric> metric)
+    private record GroupMetricSource(
+            Map<String, PerGroupMeters> all, Function<PerGroupMeters, Metric> metric)
             implements MetricSource {
         @Override
         public void forEach(Visitor visitor) {
@@ -70,12 +72,12 @@ public final class ShareMetrics {
 
         @Override
         public @Nullable Metric find(List<String> values) {
-            OfGroup found = all.get(values.getFirst());
+            PerGroupMeters found = all.get(values.getFirst());
             return found == null ? null : metric.apply(found);
         }
     }
 
-    private record OfPartitions(
+    private record PartitionMetricSource(
             Map<PartitionKey, SharePartitionMeters> all,
             Function<SharePartitionMeters, Metric> metric)
             implements MetricSource {

@@ -6,7 +6,7 @@ import dev.odradek.broker.config.ShareFetchConfig;
 import dev.odradek.broker.partition.Leadership;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionListener;
-import dev.odradek.broker.share.Admission.Seen;
+import dev.odradek.broker.share.Admission.Progress;
 import dev.odradek.broker.share.Admission.Turn;
 import dev.odradek.broker.share.Settlement.Accepted;
 import dev.odradek.broker.share.Settlement.Rejected;
@@ -105,7 +105,7 @@ final class SharePartition implements PartitionListener {
     }
 
     /// Whether this broker still leads the partition in the same epoch.
-    boolean isLed() {
+    boolean isLeader() {
         return partition.leadership() instanceof Leadership.Leading leading
                 && leading.epoch() == leaderEpoch;
     }
@@ -154,14 +154,14 @@ final class SharePartition implements PartitionListener {
 
     /// Acquires records for the member that has the turn.
     synchronized List<AcquiredRecords> acquire(
-            String member, Wanted wanted, Turn turn, FetchedBatches fetched) {
+            String member, AcquireLimits limits, Turn turn, FetchedBatches fetched) {
         if (!(state instanceof Active(var records))) {
             return List.of();
         }
         ShareFetchConfig config = config();
         long nowMs = context.clock().monotonicMs();
         var acquired =
-                new Acquisition(records, member, wanted, fetched, config, nowMs)
+                new Acquisition(records, member, limits, fetched, config, nowMs)
                         .acquire(turn.offset());
         if (!acquired.isEmpty()) {
             locks.expireAt(nowMs + config.recordLockMs());
@@ -179,12 +179,13 @@ final class SharePartition implements PartitionListener {
         }
     }
 
-    /// Ends the reader's turn, if it has one, and queues it until the progress differs from `seen`.
-    void await(ShareReader reader, Seen seen) {
+    /// Ends the reader's turn, if it has one, and queues it until the progress differs from
+    /// `progress`.
+    void await(ShareReader reader, Progress progress) {
         ShareReader next;
         synchronized (this) {
             turns.endTurn(reader);
-            next = state instanceof Closed ? reader : turns.await(reader, seen);
+            next = state instanceof Closed ? reader : turns.await(reader, progress);
         }
         wake(next);
     }
@@ -206,9 +207,9 @@ final class SharePartition implements PartitionListener {
 
     /// Applies a member's acknowledgements, and calls back once they are written.
     void acknowledge(String member, List<Acknowledgement> acknowledgements, Callback callback) {
-        Runnable then;
+        Runnable followUp;
         synchronized (this) {
-            then =
+            followUp =
                     switch (state) {
                         case Closed(ErrorCode error, _) -> () -> callback.onResult(error, null);
                         case Loading _ ->
@@ -224,19 +225,19 @@ final class SharePartition implements PartitionListener {
                                 };
                     };
         }
-        then.run();
+        followUp.run();
     }
 
     /// Releases the records that a member has acquired, and calls back once the change is written.
     void release(String member, Callback callback) {
-        Runnable then;
+        Runnable followUp;
         synchronized (this) {
-            then =
+            followUp =
                     state instanceof Active(var records)
                             ? store(settlement(records).release(member), callback)
                             : () -> callback.onResult(ErrorCode.NONE, null);
         }
-        then.run();
+        followUp.run();
     }
 
     /// Queues a change, and returns the step to run after the monitor is released.
@@ -320,13 +321,13 @@ final class SharePartition implements PartitionListener {
 
     @Override
     public void onChange() {
-        if (!isLed()) {
+        if (!isLeader()) {
             close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         }
     }
 
     /// Cancels [#closeWhenIdle], because a member has started reading.
-    synchronized void use() {
+    synchronized void markInUse() {
         isUnused = false;
     }
 

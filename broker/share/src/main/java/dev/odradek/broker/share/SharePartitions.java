@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class SharePartitions {
     private final ShareContext context;
     private final ShareFetchMeters meters;
-    private final Map<Key, SharePartition> known = new ConcurrentHashMap<>();
+    private final Map<Key, SharePartition> byKey = new ConcurrentHashMap<>();
 
     private record Key(String groupId, Uuid topicId, int partition) {
         static Key of(String groupId, Partition partition) {
@@ -29,12 +29,12 @@ final class SharePartitions {
     }
 
     int size() {
-        return known.size();
+        return byKey.size();
     }
 
     /// Returns the share-partition of a group and partition, or null if it is not open.
     @Nullable SharePartition find(String groupId, Uuid topicId, int partition) {
-        return known.get(new Key(groupId, topicId, partition));
+        return byKey.get(new Key(groupId, topicId, partition));
     }
 
     /// Returns the share-partition of a group and partition, and opens it if necessary.
@@ -43,36 +43,36 @@ final class SharePartitions {
     @Nullable SharePartition open(String groupId, Partition partition) {
         Key key = Key.of(groupId, partition);
         while (true) {
-            SharePartition found = known.get(key);
+            SharePartition found = byKey.get(key);
             if (found != null && found.closeError() == ErrorCode.NONE) {
-                found.use();
+                found.markInUse();
                 return found;
             }
             if (!(partition.leadership() instanceof Leadership.Leading leading)) {
                 return null;
             }
-            var made =
+            var created =
                     new SharePartition(
                             groupId, partition, leading.epoch(), context, meters, this::forget);
             boolean isFirst =
                     found == null
-                            ? known.putIfAbsent(key, made) == null
-                            : known.replace(key, found, made);
+                            ? byKey.putIfAbsent(key, created) == null
+                            : byKey.replace(key, found, created);
             if (isFirst) {
-                made.load();
-                return made;
+                created.load();
+                return created;
             }
         }
     }
 
     private void forget(SharePartition closed) {
-        known.remove(Key.of(closed.groupId(), closed.partition()), closed);
+        byKey.remove(Key.of(closed.groupId(), closed.partition()), closed);
     }
 
     /// Closes the group's share-partitions once they are idle. Called when the group has no
     /// connected members left.
     void closeWhenIdle(String groupId) {
-        known.forEach((key, partition) -> {
+        byKey.forEach((key, partition) -> {
             if (key.groupId().equals(groupId)) {
                 partition.closeWhenIdle();
             }

@@ -17,16 +17,19 @@ final class ShareSession {
     private final String groupId;
     private final String memberId;
     private final ConnectionState connection;
-    private final Set<Shared> partitions;
-    private final Set<Shared> unreported;
+    private final Set<PartitionId> partitions;
+    private final Set<PartitionId> unreported;
     private int epoch = 1;
-    private boolean hasEnded;
+    private boolean isClosed;
 
     /// A partition as identified in requests, by topic ID and index.
-    record Shared(Uuid topicId, int partition) {}
+    record PartitionId(Uuid topicId, int partition) {}
 
     ShareSession(
-            String groupId, String memberId, ConnectionState connection, List<Shared> partitions) {
+            String groupId,
+            String memberId,
+            ConnectionState connection,
+            List<PartitionId> partitions) {
         this.groupId = groupId;
         this.memberId = memberId;
         this.connection = connection;
@@ -53,20 +56,20 @@ final class ShareSession {
     }
 
     /// Closes the session. Its partitions do not change afterwards.
-    void end() {
-        hasEnded = true;
+    void close() {
+        isClosed = true;
     }
 
-    boolean hasEnded() {
-        return hasEnded;
+    boolean isClosed() {
+        return isClosed;
     }
 
     void nextEpoch() {
         epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
     }
 
-    void update(List<Shared> added, List<Shared> forgotten) {
-        for (Shared each : added) {
+    void update(List<PartitionId> added, List<PartitionId> forgotten) {
+        for (PartitionId each : added) {
             if (partitions.add(each)) {
                 unreported.add(each);
             }
@@ -77,12 +80,12 @@ final class ShareSession {
 
     /// Returns the partitions that no response has included since they were added, or since their
     /// last error.
-    Set<Shared> unreported() {
+    Set<PartitionId> unreported() {
         return unreported.isEmpty() ? Set.of() : new HashSet<>(unreported);
     }
 
     /// Records that a response includes a partition.
-    void onReported(Shared partition, boolean hasError) {
+    void onReported(PartitionId partition, boolean hasError) {
         if (!hasError) {
             unreported.remove(partition);
         } else if (partitions.contains(partition)) {
@@ -91,7 +94,7 @@ final class ShareSession {
     }
 
     /// Returns the number of partitions that the session would have after adding `added`.
-    long sizeWith(List<Shared> added) {
+    long sizeWith(List<PartitionId> added) {
         return partitions.size()
                 + added.stream().filter(each -> !partitions.contains(each)).distinct().count();
     }
@@ -101,7 +104,7 @@ final class ShareSession {
     }
 
     /// Returns the partitions rotated by `turn`, so that each in turn is read first.
-    List<Shared> partitions(int turn) {
+    List<PartitionId> partitions(int turn) {
         var ordered = new ArrayList<>(partitions);
         if (turn > 0 && ordered.size() > 1) {
             Collections.rotate(ordered, -(turn % ordered.size()));

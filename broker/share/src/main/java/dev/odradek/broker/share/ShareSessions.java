@@ -1,7 +1,7 @@
 package dev.odradek.broker.share;
 
 import dev.odradek.broker.dispatch.ConnectionState;
-import dev.odradek.broker.share.ShareSession.Shared;
+import dev.odradek.broker.share.ShareSession.PartitionId;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.ShareFetchResponse.PartitionData;
 import java.util.List;
@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe. Opening and closing a session take this object's monitor; a request within a
 /// session takes only the session's.
 final class ShareSessions {
-    static final int FIRST = 0;
-    static final int LAST = -1;
+    static final int INITIAL_EPOCH = 0;
+    static final int FINAL_EPOCH = -1;
 
     /// The partition limit of a session, which equals the number of partitions that a node is
     /// designed for. Unknown topics count too, because a client may learn of new topics before this
@@ -39,9 +39,9 @@ final class ShareSessions {
 
     /// @param partitions the session's partitions, in read order
     /// @param unreported see [ShareSession#unreported]
-    record Current(List<Shared> partitions, Set<Shared> unreported) implements Outcome {}
+    record Current(List<PartitionId> partitions, Set<PartitionId> unreported) implements Outcome {}
 
-    record Refused(ErrorCode error) implements Outcome {}
+    record Rejected(ErrorCode error) implements Outcome {}
 
     /// @param sessionsMax `group.share.max.share.sessions`
     ShareSessions(int sessionsMax, ShareFetchMeters meters) {
@@ -68,7 +68,10 @@ final class ShareSessions {
     ///
     /// @return null if the session limit is reached
     synchronized @Nullable ShareSession open(
-            String groupId, String memberId, ConnectionState connection, List<Shared> partitions) {
+            String groupId,
+            String memberId,
+            ConnectionState connection,
+            List<PartitionId> partitions) {
         var key = new Key(groupId, memberId);
         remove(key);
         if (sessions.size() >= sessionsMax) {
@@ -88,13 +91,13 @@ final class ShareSessions {
             String groupId,
             String memberId,
             int epoch,
-            List<Shared> added,
-            List<Shared> forgotten) {
+            List<PartitionId> added,
+            List<PartitionId> forgotten) {
         ShareSession session = sessions.get(new Key(groupId, memberId));
         if (session == null) {
-            return new Refused(ErrorCode.SHARE_SESSION_NOT_FOUND);
+            return new Rejected(ErrorCode.SHARE_SESSION_NOT_FOUND);
         }
-        if (epoch == LAST) {
+        if (epoch == FINAL_EPOCH) {
             return new Current(List.of(), Set.of());
         }
         synchronized (session) {
@@ -103,15 +106,15 @@ final class ShareSessions {
     }
 
     private static Outcome advance(
-            ShareSession session, int epoch, List<Shared> added, List<Shared> forgotten) {
-        if (session.hasEnded()) {
-            return new Refused(ErrorCode.SHARE_SESSION_NOT_FOUND);
+            ShareSession session, int epoch, List<PartitionId> added, List<PartitionId> forgotten) {
+        if (session.isClosed()) {
+            return new Rejected(ErrorCode.SHARE_SESSION_NOT_FOUND);
         }
         if (epoch != session.epoch()) {
-            return new Refused(ErrorCode.INVALID_SHARE_SESSION_EPOCH);
+            return new Rejected(ErrorCode.INVALID_SHARE_SESSION_EPOCH);
         }
         if (session.sizeWith(added) > PARTITIONS_MAX) {
-            return new Refused(ErrorCode.INVALID_REQUEST);
+            return new Rejected(ErrorCode.INVALID_REQUEST);
         }
         session.update(added, forgotten);
         session.nextEpoch();
@@ -119,7 +122,7 @@ final class ShareSessions {
     }
 
     /// Records the partitions included in a fetch response.
-    void onReported(String groupId, String memberId, Map<Shared, PartitionData> partitions) {
+    void onReported(String groupId, String memberId, Map<PartitionId, PartitionData> partitions) {
         ShareSession session = sessions.get(new Key(groupId, memberId));
         if (session != null) {
             synchronized (session) {
@@ -157,7 +160,7 @@ final class ShareSessions {
         ShareSession removed = sessions.remove(key);
         if (removed != null) {
             synchronized (removed) {
-                removed.end();
+                removed.close();
             }
             members.computeIfPresent(key.groupId(), (_, count) -> count == 1 ? null : count - 1);
             if (!hasMembers(key.groupId())) {

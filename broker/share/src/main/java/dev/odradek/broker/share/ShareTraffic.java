@@ -4,7 +4,7 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.Traffic;
 import dev.odradek.broker.share.Acknowledgements.Result;
-import dev.odradek.broker.share.ShareSession.Shared;
+import dev.odradek.broker.share.ShareSession.PartitionId;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import java.util.HashSet;
@@ -23,10 +23,10 @@ final class ShareTraffic {
         this.access = access;
     }
 
-    void fetched(List<SharedRead> reads) {
+    void fetched(List<SharePartitionRead> reads) {
         var all = new HashSet<Uuid>();
         var failed = new HashSet<Uuid>();
-        for (SharedRead each : reads) {
+        for (SharePartitionRead each : reads) {
             count(Traffic.SHARE_FETCHES, each.shared(), all);
             if (each.hasFailed()) {
                 count(Traffic.FAILED_SHARE_FETCHES, each.shared(), failed);
@@ -45,9 +45,9 @@ final class ShareTraffic {
         }
     }
 
-    private void count(Traffic kind, Shared named, Set<Uuid> counted) {
+    private void count(Traffic kind, PartitionId named, Set<Uuid> counted) {
         if (!counted.contains(named.topicId())
-                && access.refusal(named) == ErrorCode.NONE
+                && access.errorFor(named) == ErrorCode.NONE
                 && lookup.find(named.topicId(), "", named.partition(), true)
                         instanceof PartitionLookup.Found(Partition partition)) {
             counted.add(named.topicId());

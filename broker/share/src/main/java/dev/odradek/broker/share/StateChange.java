@@ -27,7 +27,7 @@ final class StateChange {
         return batches.isEmpty();
     }
 
-    void add(Stretch changed) {
+    void add(RecordRange changed) {
         StateBatch last = batches.isEmpty() ? null : batches.getLast();
         if (last != null
                 && last.lastOffset() + 1 == changed.firstOffset

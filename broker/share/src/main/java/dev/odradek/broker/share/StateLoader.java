@@ -37,13 +37,13 @@ final class StateLoader {
 
     /// Reads the stored state.
     ///
-    /// @param then receives the result, including errors
-    void read(Consumer<PartitionResult> then) {
+    /// @param callback receives the result, including errors
+    void read(Consumer<PartitionResult> callback) {
         Partition partition = owner.partition();
         context.states()
                 .read(
                         StateMessages.read(owner.groupId(), partition, leaderEpoch),
-                        response -> then.accept(StateMessages.result(response, partition)));
+                        response -> callback.accept(StateMessages.result(response, partition)));
     }
 
     /// @param onLoaded receives the stored state and its records; on failure the owner is closed
@@ -67,7 +67,7 @@ final class StateLoader {
                     .of(owner.partition())
                     .execute(() -> {
                         String reset = context.configs().apply(owner.groupId()).offsetReset();
-                        switch (ShareStart.find(
+                        switch (ShareStartOffset.find(
                                 owner.partition(), reset, context.clock().wallMs())) {
                             case OffsetQuery.Found found ->
                                     storeStart(state.startOffset(found.offset()), onLoaded);
@@ -110,13 +110,13 @@ final class StateLoader {
         try {
             records = InFlightRecords.load(state.startOffset(), state.stateBatches());
         } catch (IllegalArgumentException e) {
-            String what =
+            String summary =
                     "Invalid state of %s for share group %s"
                             .formatted(owner.partition().topicPartition(), owner.groupId());
             failures.error(
-                    RateLimitedLog.failureKey(what, e),
+                    RateLimitedLog.failureKey(summary, e),
                     () ->
-                            what
+                            summary
                                     + ": "
                                     + e.getMessage()
                                     + ". No records are delivered until its offsets are reset.");

@@ -71,10 +71,10 @@ final class StateMessages {
 
     /// Returns the partition's result in a read response, or UNKNOWN_SERVER_ERROR if it is missing.
     static ReadShareGroupStateResponse.PartitionResult result(
-            ReadShareGroupStateResponse answer, Partition partition) {
-        for (var topic : answer.results()) {
+            ReadShareGroupStateResponse response, Partition partition) {
+        for (var topic : response.results()) {
             for (var result : topic.partitions()) {
-                if (isAbout(partition, topic.topicId(), result.partition())) {
+                if (matches(partition, topic.topicId(), result.partition())) {
                     return result;
                 }
             }
@@ -86,10 +86,10 @@ final class StateMessages {
     /// Returns the partition's result in a write response, or UNKNOWN_SERVER_ERROR if it is
     /// missing.
     static WriteShareGroupStateResponse.PartitionResult result(
-            WriteShareGroupStateResponse answer, Partition partition) {
-        for (var topic : answer.results()) {
+            WriteShareGroupStateResponse response, Partition partition) {
+        for (var topic : response.results()) {
             for (var result : topic.partitions()) {
-                if (isAbout(partition, topic.topicId(), result.partition())) {
+                if (matches(partition, topic.topicId(), result.partition())) {
                     return result;
                 }
             }
@@ -98,7 +98,7 @@ final class StateMessages {
                 .errorCode(ErrorCode.UNKNOWN_SERVER_ERROR.code());
     }
 
-    private static boolean isAbout(Partition partition, Uuid topicId, int index) {
+    private static boolean matches(Partition partition, Uuid topicId, int index) {
         return partition.topicPartition().partition() == index
                 && partition.topicId().equals(topicId);
     }

@@ -1,9 +1,9 @@
 package dev.odradek.broker.share;
 
 import dev.odradek.base.task.TaskQueue;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.FetchKey;
-import dev.odradek.broker.dispatch.FetchRights;
-import dev.odradek.broker.share.ShareSession.Shared;
+import dev.odradek.broker.share.ShareSession.PartitionId;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import java.util.HashMap;
@@ -13,46 +13,49 @@ import java.util.function.Consumer;
 
 /// A member's read authorization for the topics in its request or session.
 final class TopicAccess {
-    private final Map<Uuid, ErrorCode> refusals;
+    private final Map<Uuid, ErrorCode> errors;
 
-    private TopicAccess(Map<Uuid, ErrorCode> refusals) {
-        this.refusals = refusals;
+    private TopicAccess(Map<Uuid, ErrorCode> errors) {
+        this.errors = errors;
     }
 
     /// Authorizes the topics of `partitions`.
     ///
-    /// @param then called on `loop`; before this method returns, unless a blocking authorizer has
-    ///   to be consulted
-    static void find(
-            FetchRights rights,
-            List<Shared> partitions,
+    /// @param callback called on `loop`; before this method returns, unless a blocking authorizer
+    ///   has to be consulted
+    static void authorize(
+            FetchAuthorization authorization,
+            List<PartitionId> partitions,
             TaskQueue loop,
-            Consumer<TopicAccess> then) {
-        var refusals = new HashMap<Uuid, ErrorCode>();
-        if (!rights.equals(FetchRights.ALL)) {
+            Consumer<TopicAccess> callback) {
+        var errors = new HashMap<Uuid, ErrorCode>();
+        if (!authorization.equals(FetchAuthorization.ALLOW_ALL)) {
             try {
-                for (Shared each : partitions) {
-                    if (!refusals.containsKey(each.topicId())) {
-                        refusals.put(each.topicId(), rights.refusal(key(each), false));
+                for (PartitionId each : partitions) {
+                    if (!errors.containsKey(each.topicId())) {
+                        errors.put(
+                                each.topicId(), authorization.authorizationError(key(each), false));
                     }
                 }
-            } catch (FetchRights.UnknownYetException _) {
-                rights.ask(
+            } catch (FetchAuthorization.AuthorizationPendingException _) {
+                authorization.authorizeAsync(
                         partitions.stream().map(TopicAccess::key).toList(),
                         false,
-                        () -> loop.execute(() -> find(rights, partitions, loop, then)));
+                        () ->
+                                loop.execute(() ->
+                                        authorize(authorization, partitions, loop, callback)));
                 return;
             }
         }
-        then.accept(new TopicAccess(refusals));
+        callback.accept(new TopicAccess(errors));
     }
 
-    private static FetchKey key(Shared partition) {
+    private static FetchKey key(PartitionId partition) {
         return new FetchKey(partition.topicId(), "", partition.partition());
     }
 
     /// Returns the error that denies access to a partition, or NONE if reading is allowed.
-    ErrorCode refusal(Shared partition) {
-        return refusals.getOrDefault(partition.topicId(), ErrorCode.NONE);
+    ErrorCode errorFor(PartitionId partition) {
+        return errors.getOrDefault(partition.topicId(), ErrorCode.NONE);
     }
 }

@@ -3,7 +3,7 @@ package dev.odradek.broker.share;
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.broker.config.ShareFetchConfig;
 import dev.odradek.broker.share.Admission.NoTurn;
-import dev.odradek.broker.share.Admission.Seen;
+import dev.odradek.broker.share.Admission.Progress;
 import dev.odradek.broker.share.Admission.Turn;
 import dev.odradek.log.ReadBound;
 import java.util.LinkedHashMap;
@@ -19,7 +19,7 @@ final class TurnQueue {
     private final SharePartition owner;
     private final StateVerifier verifier;
     private final LazyPartitionMeters meters;
-    private final Map<ShareReader, Seen> waiting = new LinkedHashMap<>();
+    private final Map<ShareReader, Progress> waiting = new LinkedHashMap<>();
     private @Nullable ShareReader reading;
     private long changes;
     private volatile boolean isAwaited;
@@ -61,7 +61,7 @@ final class TurnQueue {
                 records.nextFetchOffset(),
                 config.readCommitted() ? ReadBound.LAST_STABLE : ReadBound.HIGH_WATERMARK,
                 records.endOffset(),
-                new Seen(logEnd(config), changes));
+                new Progress(logEnd(config), changes));
     }
 
     /// Ends the reader's turn, if it has one.
@@ -72,11 +72,11 @@ final class TurnQueue {
         }
     }
 
-    /// Queues a reader until the progress differs from `seen`.
+    /// Queues a reader until the progress differs from `progress`.
     ///
     /// @return the same as [#next]
-    @Nullable ShareReader await(ShareReader reader, Seen seen) {
-        waiting.put(reader, seen);
+    @Nullable ShareReader await(ShareReader reader, Progress progress) {
+        waiting.put(reader, progress);
         // Set before the log end is read, so that a concurrent append cannot miss the reader.
         isAwaited = true;
         return next();
@@ -98,7 +98,7 @@ final class TurnQueue {
     ///
     /// @return the reader to wake, or null
     @Nullable ShareReader next() {
-        ShareReader next = isFree() && !waiting.isEmpty() ? firstToGain() : null;
+        ShareReader next = isFree() && !waiting.isEmpty() ? firstEligible() : null;
         if (next != null) {
             beginTurn(next);
         }
@@ -114,14 +114,14 @@ final class TurnQueue {
         return readers;
     }
 
-    private @Nullable ShareReader firstToGain() {
+    private @Nullable ShareReader firstEligible() {
         InFlightRecords records = owner.records();
         ShareFetchConfig config = owner.config();
         if (records == null || !hasMore(records, config)) {
             return null;
         }
-        var now = new Seen(logEnd(config), changes);
-        for (Map.Entry<ShareReader, Seen> each : waiting.entrySet()) {
+        var now = new Progress(logEnd(config), changes);
+        for (Map.Entry<ShareReader, Progress> each : waiting.entrySet()) {
             if (!each.getValue().equals(now)) {
                 return each.getKey();
             }
@@ -139,7 +139,7 @@ final class TurnQueue {
     }
 
     private boolean hasMore(InFlightRecords records, ShareFetchConfig config) {
-        return records.nextFetchOffset() < logEnd(config) && records.hasRoom(config);
+        return records.nextFetchOffset() < logEnd(config) && records.canAcquire(config);
     }
 
     private long logEnd(ShareFetchConfig config) {

@@ -155,7 +155,7 @@ class InFlightRecordsAgreeWithKafkaTest {
             assertThat(ours.endOffset()).as("end").isEqualTo(kafkas.endOffset());
             assertThat(ours.completed()).as("done").isEqualTo(kafkas.deliveryCompleteCount());
             // Where Kafka is full of records that nobody will acknowledge, there is room here.
-            assertThat(!kafkas.canAcquireRecords() || ours.hasRoom(config)).as("room").isTrue();
+            assertThat(!kafkas.canAcquireRecords() || ours.canAcquire(config)).as("room").isTrue();
         }
 
         private void compact() {
@@ -176,7 +176,7 @@ class InFlightRecordsAgreeWithKafkaTest {
             }
             String member = "m" + random.nextInt(3);
             var wanted =
-                    new Wanted(
+                    new AcquireLimits(
                             1 + random.nextInt(40), 1 + random.nextInt(20), random.nextInt(3) == 0);
             trace.add("%s fetches %s at %d: %s".formatted(member, wanted, offset, read));
             var acquired =
@@ -203,7 +203,7 @@ class InFlightRecordsAgreeWithKafkaTest {
         }
 
         private List<Range> kafkasAcquire(
-                String member, Wanted wanted, long offset, List<Batch> read) {
+                String member, AcquireLimits wanted, long offset, List<Batch> read) {
             return kafkas
                     .acquire(
                             member,

@@ -24,7 +24,8 @@ class InFlightRecordsTest {
     }
 
     private static List<String> acquire(InFlightRecords records, FetchedBatches fetched) {
-        return new Acquisition(records, "m", new Wanted(1_000, 1_000, false), fetched, CONFIG, 0)
+        return new Acquisition(
+                        records, "m", new AcquireLimits(1_000, 1_000, false), fetched, CONFIG, 0)
                 .acquire(records.nextFetchOffset()).stream()
                         .map(each -> each.firstOffset() + "-" + each.lastOffset())
                         .toList();
@@ -44,7 +45,7 @@ class InFlightRecordsTest {
 
         assertThat(acquire(records, fetched(0, 199, true))).isEmpty();
 
-        assertThat(records.hasRoom(CONFIG)).isTrue();
+        assertThat(records.canAcquire(CONFIG)).isTrue();
         assertThat(acquire(records, fetched(200, 209, false))).containsExactly("200-209");
     }
 
@@ -61,12 +62,12 @@ class InFlightRecordsTest {
     @Test
     void whatWasSettledUnderTheLastLeaderLeavesRoomOnceNothingIsUnknown() {
         var records = InFlightRecords.load(0, List.of(batch(10, 199, RecordState.ACKNOWLEDGED)));
-        assertThat(records.hasRoom(CONFIG)).isTrue();
+        assertThat(records.canAcquire(CONFIG)).isTrue();
 
         // The log was compacted, and has nothing of what the last leader has not told of.
         assertThat(acquire(records, fetched(10, 199, false))).isEmpty();
 
-        assertThat(records.hasRoom(CONFIG)).isTrue();
+        assertThat(records.canAcquire(CONFIG)).isTrue();
         assertThat(records.startOffset()).isEqualTo(200);
         assertThat(acquire(records, fetched(200, 209, false))).containsExactly("200-209");
     }

@@ -22,7 +22,7 @@ final class PlantedSharePartitionBugs {
             List.of(
                     bug(46, "HANDED_OUT_WHILE_IT_IS_HELD")
                             .describedAs("an acquired record stays available to other members")
-                            .plantedBy(dropStore("broker.share.Acquisition", "give", "state"))
+                            .plantedBy(dropStore("broker.share.Acquisition", "lock", "state"))
                             .foundBy(Law.ONE_HOLDER.toString(), 4, BUILD),
                     bug(46, "ACCEPTED_WITHOUT_BEING_WRITTEN")
                             .describedAs("acknowledgements are missing from the persisted state")
@@ -31,13 +31,15 @@ final class PlantedSharePartitionBugs {
                     bug(46, "DELIVERED_FOR_EVER")
                             .describedAs("KAFKA-19972: deliveries are not counted")
                             .plantedBy(
-                                    dropStore("broker.share.Acquisition", "give", "deliveryCount"))
+                                    dropStore("broker.share.Acquisition", "lock", "deliveryCount"))
                             .foundBy(Law.DELIVERY_LIMIT.toString(), 1, BUILD),
                     bug(46, "RELEASED_AND_NOT_FOUND_AGAIN")
                             .describedAs("a released record is never delivered again")
                             .plantedBy(
                                     dropCall(
-                                            "broker.share.Settlement", "complete", "noteAvailable"))
+                                            "broker.share.Settlement",
+                                            "complete",
+                                            "trackAvailable"))
                             .foundBy(Law.NOTHING_SKIPPED.toString(), 1, BUILD),
                     bug(46, "LOCKS_THAT_NEVER_EXPIRE")
                             .describedAs("KAFKA-18084: acquisition locks never expire")
@@ -61,7 +63,7 @@ final class PlantedSharePartitionBugs {
                                     dropCall(
                                             "broker.share.InFlightRecords",
                                             "onLogStart",
-                                            "skipUnknown"))
+                                            "skipUnknownGaps"))
                             .foundBy(Law.NOTHING_SKIPPED.toString(), 15, BUILD));
 
     /// Stands in for [ShareStates#write], and reports success without writing.

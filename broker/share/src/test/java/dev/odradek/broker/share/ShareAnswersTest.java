@@ -3,7 +3,7 @@ package dev.odradek.broker.share;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.share.Acknowledgements.Result;
-import dev.odradek.broker.share.ShareSession.Shared;
+import dev.odradek.broker.share.ShareSession.PartitionId;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
 import dev.odradek.wire.message.ShareAcknowledgeResponse;
@@ -23,7 +23,7 @@ class ShareAnswersTest {
             for (int topic = 1; topic <= TOPICS; topic++) {
                 results.add(
                         new Result(
-                                new Shared(new Uuid(0, topic), partition),
+                                new PartitionId(new Uuid(0, topic), partition),
                                 ErrorCode.UNKNOWN_TOPIC_ID,
                                 null));
             }
@@ -33,7 +33,7 @@ class ShareAnswersTest {
 
     @Test
     void aFetchHearsOfEachPartitionOnceAndOfItsTopicOnce() {
-        ShareFetchResponse response = ShareAnswers.of(new LinkedHashMap<>(), refusals());
+        ShareFetchResponse response = ShareResponses.of(new LinkedHashMap<>(), refusals());
 
         assertThat(response.responses()).hasSize(TOPICS);
         assertThat(response.responses()).allMatch(topic -> topic.partitions().size() == 2);
@@ -41,7 +41,7 @@ class ShareAnswersTest {
 
     @Test
     void anAcknowledgementHearsOfEachTopicOnce() {
-        ShareAcknowledgeResponse response = ShareAnswers.of(refusals());
+        ShareAcknowledgeResponse response = ShareResponses.of(refusals());
 
         assertThat(response.responses()).hasSize(TOPICS);
         assertThat(response.responses()).allMatch(topic -> topic.partitions().size() == 2);

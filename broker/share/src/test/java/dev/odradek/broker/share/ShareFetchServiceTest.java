@@ -12,8 +12,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.base.disk.ColdReads;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.broker.config.ShareFetchConfig;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.FetchKey;
-import dev.odradek.broker.dispatch.FetchRights;
 import dev.odradek.broker.fetch.FetchService;
 import dev.odradek.broker.fixture.MetricReader;
 import dev.odradek.broker.partition.DirectoryPools;
@@ -83,7 +83,7 @@ class ShareFetchServiceTest {
                 (topicId, _, index, _) ->
                         topicId.equals(TOPIC_ID) && index == 0
                                 ? new PartitionLookup.Found(partition)
-                                : new PartitionLookup.NotHere(ErrorCode.UNKNOWN_TOPIC_ID);
+                                : new PartitionLookup.NotHosted(ErrorCode.UNKNOWN_TOPIC_ID);
         service =
                 new ShareFetchService(
                         lookup,
@@ -636,7 +636,7 @@ class ShareFetchServiceTest {
     }
 
     /// Knows after a while what it says, and only when it was asked.
-    private static final class LateRights implements FetchRights {
+    private static final class LateRights implements FetchAuthorization {
         private final ErrorCode verdict;
         private final Consumer<Runnable> answers;
         private boolean isKnown;
@@ -648,15 +648,16 @@ class ShareFetchServiceTest {
         }
 
         @Override
-        public ErrorCode refusal(FetchKey partition, boolean isFollower) {
+        public ErrorCode authorizationError(FetchKey partition, boolean isFollower) {
             if (!isKnown) {
-                throw UnknownYetException.INSTANCE;
+                throw AuthorizationPendingException.INSTANCE;
             }
             return verdict;
         }
 
         @Override
-        public void ask(List<FetchKey> partitions, boolean isFollower, Runnable onAnswer) {
+        public void authorizeAsync(
+                List<FetchKey> partitions, boolean isFollower, Runnable onAnswer) {
             answers.accept(() -> {
                 isKnown = true;
                 onAnswer.run();
@@ -664,7 +665,7 @@ class ShareFetchServiceTest {
         }
 
         @Override
-        public long changes() {
+        public long changeCount() {
             return 0;
         }
     }

@@ -4,7 +4,7 @@ import static dev.odradek.broker.partition.TestLogs.TOPIC_ID;
 
 import dev.odradek.base.task.TaskQueue;
 import dev.odradek.broker.dispatch.ConnectionState;
-import dev.odradek.broker.dispatch.FetchRights;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.log.ReleasableRecords;
@@ -27,7 +27,7 @@ final class ShareMember {
     private final ShareFetchService service;
     private final TaskQueue loop;
     private final ConnectionState connection;
-    private FetchRights rights = FetchRights.ALL;
+    private FetchAuthorization rights = FetchAuthorization.ALLOW_ALL;
     private int epoch;
 
     /// What came of a request, once it has.
@@ -70,7 +70,7 @@ final class ShareMember {
     }
 
     /// It may read what these say.
-    ShareMember with(FetchRights given) {
+    ShareMember with(FetchAuthorization given) {
         rights = given;
         return this;
     }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.TestConnection;
-import dev.odradek.broker.share.ShareSession.Shared;
+import dev.odradek.broker.share.ShareSession.PartitionId;
 import dev.odradek.broker.share.ShareSessions.Current;
 import dev.odradek.broker.share.ShareSessions.Outcome;
-import dev.odradek.broker.share.ShareSessions.Refused;
+import dev.odradek.broker.share.ShareSessions.Rejected;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.ErrorCode;
@@ -21,13 +21,13 @@ class ShareSessionsTest {
     private final ShareSessions sessions =
             new ShareSessions(1, new ShareFetchMeters(new SimClock()));
 
-    private static List<Shared> partitions(int from, int count) {
+    private static List<PartitionId> partitions(int from, int count) {
         return IntStream.range(from, from + count)
-                .mapToObj(partition -> new Shared(new Uuid(1, 1), partition))
+                .mapToObj(partition -> new PartitionId(new Uuid(1, 1), partition))
                 .toList();
     }
 
-    private Outcome use(int epoch, List<Shared> added) {
+    private Outcome use(int epoch, List<PartitionId> added) {
         return sessions.use("g", "m", epoch, added, List.of());
     }
 
@@ -35,13 +35,13 @@ class ShareSessionsTest {
     void aSessionGrowsOnlySoFar() {
         var tasks = new SimTasks(new SimClock(), new Random(1));
         var connection = new TestConnection(tasks, ListenerRole.BROKER).state();
-        List<Shared> first = partitions(0, ShareSessions.PARTITIONS_MAX);
+        List<PartitionId> first = partitions(0, ShareSessions.PARTITIONS_MAX);
         sessions.open("g", "m", connection, first);
 
         // With acknowledgements a client names again what it reads.
         assertThat(use(1, first)).isInstanceOf(Current.class);
         assertThat(use(2, partitions(ShareSessions.PARTITIONS_MAX, 1)))
-                .isEqualTo(new Refused(ErrorCode.INVALID_REQUEST));
+                .isEqualTo(new Rejected(ErrorCode.INVALID_REQUEST));
         assertThat(use(2, List.of())).isInstanceOf(Current.class);
     }
 }

@@ -15,34 +15,36 @@ final class Defaults {
             return "null";
         }
         String initial = field.initial() == null ? "" : field.initial();
-        boolean none = initial.isEmpty();
+        boolean hasNoDefault = initial.isEmpty();
         return switch (field.type()) {
             case ListOf _ -> {
-                refuse(field, none);
+                requireNoDefault(field, hasNoDefault);
                 yield "new ArrayList<>()";
             }
             case StructOf(var name) -> {
-                refuse(field, none);
+                requireNoDefault(field, hasNoDefault);
                 yield "new " + name + "()";
             }
             case Primitive primitive ->
                     switch (primitive) {
-                        case BOOL -> none ? "false" : Boolean.toString(bool(field, initial));
+                        case BOOL ->
+                                hasNoDefault ? "false" : Boolean.toString(bool(field, initial));
                         case INT8, INT16, UINT16, INT32 ->
-                                none ? "0" : Integer.toString(Integer.decode(initial));
-                        case UINT32, INT64 -> none ? "0L" : Long.decode(initial) + "L";
-                        case FLOAT64 -> none ? "0.0" : Double.toString(Double.parseDouble(initial));
+                                hasNoDefault ? "0" : Integer.toString(Integer.decode(initial));
+                        case UINT32, INT64 -> hasNoDefault ? "0L" : Long.decode(initial) + "L";
+                        case FLOAT64 ->
+                                hasNoDefault ? "0.0" : Double.toString(Double.parseDouble(initial));
                         case UUID -> {
-                            refuse(field, none);
+                            requireNoDefault(field, hasNoDefault);
                             yield "Uuid.ZERO";
                         }
                         case STRING -> "\"" + initial + "\"";
                         case BYTES -> {
-                            refuse(field, none);
+                            requireNoDefault(field, hasNoDefault);
                             yield "new byte[0]";
                         }
                         case RECORDS -> {
-                            refuse(field, none);
+                            requireNoDefault(field, hasNoDefault);
                             yield field.isNullable() ? "null" : "BufferedRecords.EMPTY";
                         }
                     };
@@ -83,8 +85,8 @@ final class Defaults {
         };
     }
 
-    private static void refuse(Field field, boolean none) {
-        if (!none) {
+    private static void requireNoDefault(Field field, boolean hasNoDefault) {
+        if (!hasNoDefault) {
             throw new IllegalArgumentException(
                     field.name() + " has the unsupported default " + field.initial());
         }

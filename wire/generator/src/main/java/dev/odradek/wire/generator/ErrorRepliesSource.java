@@ -99,7 +99,7 @@ final class ErrorRepliesSource {
     private void lists(Source source, Target target) {
         for (Field field : target.struct().fields()) {
             if (field.type() instanceof ListOf(StructOf(var name))
-                    && (wantsErrors(api.response().struct(name))
+                    && (containsErrorCode(api.response().struct(name))
                             || overlay.mirrors().containsKey(target.path() + "." + field.name()))) {
                 list(source, target, field, api.response().struct(name));
             }
@@ -116,14 +116,14 @@ final class ErrorRepliesSource {
             return;
         }
         Optional<Field> from =
-                likely(source.struct(), f -> f.name().equals(field.name()))
-                        .or(() -> likely(source.struct(), f -> resembles(f, element)));
+                uniqueList(source.struct(), f -> f.name().equals(field.name()))
+                        .or(() -> uniqueList(source.struct(), f -> resembles(f, element)));
         if (from.isPresent()) {
             loops(from.get().name(), source, target, field, element);
         }
     }
 
-    private static Optional<Field> likely(Struct struct, Predicate<Field> test) {
+    private static Optional<Field> uniqueList(Struct struct, Predicate<Field> test) {
         List<Field> found =
                 struct.fields().stream()
                         .filter(f -> f.type() instanceof ListOf(StructOf _))
@@ -177,8 +177,10 @@ final class ErrorRepliesSource {
             }
             case ListOf(var type) when colon > 0 -> {
                 out.open("for (%s %s : %s)".formatted(type.java(), variable, call));
-                String answer = newElement(target, field, element);
-                out.line("%s.%s(%s);".formatted(answer, here.substring(colon + 1), variable));
+                String responseElement = newElement(target, field, element);
+                out.line(
+                        "%s.%s(%s);"
+                                .formatted(responseElement, here.substring(colon + 1), variable));
             }
             case FieldType type ->
                     throw new IllegalArgumentException(target.path() + " cannot mirror " + type);
@@ -190,29 +192,29 @@ final class ErrorRepliesSource {
     }
 
     private String newElement(Target target, Field field, Struct element) {
-        String answer = "answer" + variables;
+        String responseElement = "answer" + variables;
         String type = api.response().name() + "." + element.name();
-        out.line("%s %s = new %s();".formatted(type, answer, type));
-        setAll(target.path() + "." + field.name(), element, answer);
-        out.line("%s.%s().add(%s);".formatted(target.variable(), field.name(), answer));
-        return answer;
+        out.line("%s %s = new %s();".formatted(type, responseElement, type));
+        setAll(target.path() + "." + field.name(), element, responseElement);
+        out.line("%s.%s().add(%s);".formatted(target.variable(), field.name(), responseElement));
+        return responseElement;
     }
 
     private void structElement(Source source, Target target, Field field, Struct element) {
         String path = target.path() + "." + field.name();
-        Target answer = new Target(element, newElement(target, field, element), path);
+        Target responseElement = new Target(element, newElement(target, field, element), path);
         Overlay.Mirror mirror = overlay.mirrors().getOrDefault(path, PLAIN);
         for (Field to : element.fields()) {
             String renamed = mirror.rename().get(to.name());
             if (renamed != null) {
-                copy(source, answer, to, renamed);
+                copy(source, responseElement, to, renamed);
             } else if (!to.name().startsWith("error")
                     && !mirror.set().containsKey(to.name())
                     && copied(to, source.struct().fields()).isPresent()) {
-                copy(source, answer, to, to.name());
+                copy(source, responseElement, to, to.name());
             }
         }
-        lists(source, answer);
+        lists(source, responseElement);
     }
 
     private void copy(Source source, Target target, Field to, String fromName) {
@@ -230,11 +232,11 @@ final class ErrorRepliesSource {
         return struct.fields().stream().anyMatch(Field::isErrorCode);
     }
 
-    private boolean wantsErrors(Struct struct) {
+    private boolean containsErrorCode(Struct struct) {
         return hasErrorCode(struct)
                 || struct.fields().stream()
                         .anyMatch(f ->
                                 f.type() instanceof ListOf(StructOf(var name))
-                                        && wantsErrors(api.response().struct(name)));
+                                        && containsErrorCode(api.response().struct(name)));
     }
 }

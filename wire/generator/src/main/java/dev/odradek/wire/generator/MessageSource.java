@@ -129,7 +129,7 @@ final class MessageSource {
 
     private void members(JavaText out, Struct struct) {
         for (Field field : struct.fields()) {
-            out.line("private " + field.javaType() + " " + field.name() + initialiser(field) + ";");
+            out.line("private " + field.javaType() + " " + field.name() + initializer(field) + ";");
         }
         out.line("private List<RawTaggedField> unknownTaggedFields = List.of();");
         constructors(out, struct);
@@ -150,7 +150,7 @@ final class MessageSource {
 
     /// Lists and structs are created in the constructors, so that the reading constructor does not
     /// create them twice.
-    private static String initialiser(Field field) {
+    private static String initializer(Field field) {
         if (field.isNullable() && field.startsNull()) {
             return "";
         }

@@ -45,11 +45,11 @@ record Schema(
 
     /// Returns the minimum wire size of a value of `type` across the versions in `among`.
     int wireBytesMin(FieldType type, Versions among) {
-        int least = Integer.MAX_VALUE;
+        int min = Integer.MAX_VALUE;
         for (int version = among.lowest(); version <= among.highest(); version++) {
-            least = Math.min(least, wireBytes(type, false, version));
+            min = Math.min(min, wireBytes(type, false, version));
         }
-        return least;
+        return min;
     }
 
     private int wireBytes(FieldType type, boolean nullable, int version) {
@@ -77,22 +77,22 @@ record Schema(
     /// and excluding what its fields are charged when they are read.
     int objectBytes(Struct struct) {
         int fields = 4;
-        int started = 0;
+        int initialBytes = 0;
         for (Field field : struct.fields()) {
             switch (field.type()) {
                 case FieldType.Primitive primitive -> fields += primitive.objectBytes;
                 case FieldType.ListOf _ -> {
                     fields += 4;
                     if (field.isTagged() || !field.versions().covers(struct.versions())) {
-                        started += 24;
+                        initialBytes += 24;
                     }
                 }
                 case FieldType.StructOf(var structName) -> {
                     fields += 4;
-                    started += objectBytes(struct(structName));
+                    initialBytes += objectBytes(struct(structName));
                 }
             }
         }
-        return started + (12 + fields + 7) / 8 * 8;
+        return initialBytes + (12 + fields + 7) / 8 * 8;
     }
 }

@@ -50,7 +50,7 @@ final class SchemaReader {
                     "zeroCopy");
 
     /// Accessors with these names would clash with the methods that every message has.
-    private static final Set<String> TAKEN_NAMES =
+    private static final Set<String> RESERVED_NAMES =
             Set.of("apiKey", "lowestVersion", "highestVersion", "unknownTaggedFields");
 
     private final JsonMapper json =
@@ -68,7 +68,7 @@ final class SchemaReader {
     @Nullable Schema parse(String text, String artifact) throws IOException {
         JsonNode tree = json.readTree(text);
         String name = required(tree, "name");
-        refuseUnknownKeys(tree, SCHEMA_KEYS, name);
+        rejectUnknownKeys(tree, SCHEMA_KEYS, name);
         Versions versions = Versions.parse(required(tree, "validVersions"));
         if (versions.isEmpty()) {
             return null;
@@ -91,7 +91,7 @@ final class SchemaReader {
                         Versions.parse(required(tree, "flexibleVersions")).and(versions),
                         structs);
         for (Field field : schema.root().fields()) {
-            if (TAKEN_NAMES.contains(field.name())) {
+            if (RESERVED_NAMES.contains(field.name())) {
                 throw new IllegalArgumentException(
                         name + " has a field with the reserved name " + field.name());
             }
@@ -107,7 +107,7 @@ final class SchemaReader {
         return value.asText();
     }
 
-    private static void refuseUnknownKeys(JsonNode node, Set<String> known, String where) {
+    private static void rejectUnknownKeys(JsonNode node, Set<String> known, String where) {
         node.fieldNames()
                 .forEachRemaining(key -> {
                     if (!known.contains(key)) {
@@ -139,7 +139,7 @@ final class SchemaReader {
         private Field field(String struct, Versions within, JsonNode node) {
             String schemaName = required(node, "name");
             String where = message + "." + struct + "." + schemaName;
-            refuseUnknownKeys(node, FIELD_KEYS, where);
+            rejectUnknownKeys(node, FIELD_KEYS, where);
             JsonNode tagged = node.get("taggedVersions");
             Versions versions =
                     Versions.parse(

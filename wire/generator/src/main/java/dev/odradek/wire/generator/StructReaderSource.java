@@ -23,7 +23,9 @@ final class StructReaderSource {
         flexibility.declare(out, schema, struct);
         plainFields(out, struct.plainFields());
         List<Field> tagged = struct.taggedFields();
-        tagged.stream().filter(StructReaderSource::isMade).forEach(f -> makeDefault(out, f));
+        tagged.stream()
+                .filter(StructReaderSource::isConstructed)
+                .forEach(f -> constructDefault(out, f));
         if (flexibility != Flexibility.NEVER) {
             boolean guarded = flexibility == Flexibility.SOMETIMES;
             if (guarded) {
@@ -61,21 +63,22 @@ final class StructReaderSource {
         }
         fields.forEach(field -> plainField(out, field));
         if (!always) {
-            List<Field> made = fields.stream().filter(StructReaderSource::isMade).toList();
-            if (!made.isEmpty()) {
+            List<Field> constructed =
+                    fields.stream().filter(StructReaderSource::isConstructed).toList();
+            if (!constructed.isEmpty()) {
                 out.reopen("else");
-                made.forEach(field -> makeDefault(out, field));
+                constructed.forEach(field -> constructDefault(out, field));
             }
             out.close();
         }
     }
 
     /// Whether the default is an object that a constructor creates.
-    private static boolean isMade(Field field) {
+    private static boolean isConstructed(Field field) {
         return !(field.type() instanceof Primitive) && !field.startsNull();
     }
 
-    private static void makeDefault(JavaText out, Field field) {
+    private static void constructDefault(JavaText out, Field field) {
         out.line("this." + field.name() + " = " + Defaults.java(field) + ";");
     }
 

@@ -151,12 +151,12 @@ final class StructWriterSource {
     private void tagSection(JavaText out) {
         List<Field> tagged = struct.taggedFields();
         switch (flexibility) {
-            case NEVER -> refuseUnknownTags(out, "");
+            case NEVER -> rejectUnknownTags(out, "");
             case ALWAYS -> tags(out, tagged);
             case SOMETIMES -> {
                 out.open("if (flexible)");
                 tags(out, tagged);
-                refuseUnknownTags(out, "else ");
+                rejectUnknownTags(out, "else ");
                 for (Field field : tagged) {
                     if (!field.ignorable()) {
                         out.open("if (!flexible && " + operand(Defaults.differs(field)) + ")");
@@ -168,7 +168,7 @@ final class StructWriterSource {
         }
     }
 
-    private void refuseUnknownTags(JavaText out, String keyword) {
+    private void rejectUnknownTags(JavaText out, String keyword) {
         String head = keyword + "if (!this.unknownTaggedFields.isEmpty())";
         if (keyword.isEmpty()) {
             out.open(head);

@@ -48,13 +48,14 @@ public final class ControllerMetrics {
 
         ControllerMeters meters = controller.meters();
         metrics.gauge(CONTROLLER + "ActiveControllerCount", () -> controller.isActive() ? 1 : 0);
-        metrics.gauge(CONTROLLER + "NewActiveControllersCount", meters::leaders);
+        metrics.gauge(CONTROLLER + "NewActiveControllersCount", meters::leaderChanges);
         metrics.gauge(
-                CONTROLLER + "EventQueueOperationsStartedCount", meters.requests().waits()::count);
-        metrics.gauge(CONTROLLER + "EventQueueOperationsTimedOutCount", meters::refused);
-        metrics.gauge(CONTROLLER + "TimedOutBrokerHeartbeatCount", meters::refusedHeartbeats);
-        metrics.add(QUEUE + "EventQueueTimeMs", meters.requests().waits());
-        metrics.add(QUEUE + "EventQueueProcessingTimeMs", meters.requests().work());
+                CONTROLLER + "EventQueueOperationsStartedCount",
+                meters.requests().queueTimes()::count);
+        metrics.gauge(CONTROLLER + "EventQueueOperationsTimedOutCount", meters::rejected);
+        metrics.gauge(CONTROLLER + "TimedOutBrokerHeartbeatCount", meters::rejectedHeartbeats);
+        metrics.add(QUEUE + "EventQueueTimeMs", meters.requests().queueTimes());
+        metrics.add(QUEUE + "EventQueueProcessingTimeMs", meters.requests().processingTimes());
 
         metrics.gauge(QUEUE + "AvgIdleRatio", queue::idleShare);
 
@@ -75,10 +76,10 @@ public final class ControllerMetrics {
                 visitor ->
                         controller
                                 .heartbeats()
-                                .forEach((broker, heardMs) ->
+                                .forEach((broker, lastHeartbeatMs) ->
                                         visitor.metric(
-                                                new Metric.Gauge(
-                                                        () -> clock.monotonicMs() - heardMs),
+                                                new Metric.Gauge(() ->
+                                                        clock.monotonicMs() - lastHeartbeatMs),
                                                 Integer.toString(broker))));
     }
 
@@ -87,31 +88,31 @@ public final class ControllerMetrics {
     }
 
     private static void addCluster(Metrics metrics, Controller controller) {
-        var tally = new ClusterTally(controller::committedImage);
-        metrics.gauge(CONTROLLER + "ActiveBrokerCount", () -> tally.brokers(b -> !b.fenced()));
+        var counts = new ClusterStatistics(controller::committedImage);
+        metrics.gauge(CONTROLLER + "ActiveBrokerCount", () -> counts.brokers(b -> !b.fenced()));
         metrics.gauge(
-                CONTROLLER + "FencedBrokerCount", () -> tally.brokers(BrokerRegistration::fenced));
+                CONTROLLER + "FencedBrokerCount", () -> counts.brokers(BrokerRegistration::fenced));
         metrics.gauge(
                 CONTROLLER + "ControlledShutdownBrokerCount",
-                () -> tally.brokers(BrokerRegistration::inControlledShutdown));
-        metrics.gauge(CONTROLLER + "GlobalTopicCount", tally::topics);
-        metrics.gauge(CONTROLLER + "GlobalPartitionCount", tally::partitions);
-        metrics.gauge(CONTROLLER + "OfflinePartitionsCount", tally::partitionsWithoutLeader);
+                () -> counts.brokers(BrokerRegistration::inControlledShutdown));
+        metrics.gauge(CONTROLLER + "GlobalTopicCount", counts::topics);
+        metrics.gauge(CONTROLLER + "GlobalPartitionCount", counts::partitions);
+        metrics.gauge(CONTROLLER + "OfflinePartitionsCount", counts::partitionsWithoutLeader);
         metrics.gauge(
-                CONTROLLER + "PreferredReplicaImbalanceCount", tally::partitionsNotLedAsPreferred);
+                CONTROLLER + "PreferredReplicaImbalanceCount", counts::partitionsNotLedAsPreferred);
         metrics.addAll(
                 CONTROLLER + "BrokerRegistrationState" + BROKER,
                 visitor -> {
                     ClusterImage image = controller.committedImage();
                     for (BrokerRegistration broker : image.brokers().values()) {
                         visitor.metric(
-                                new Metric.Gauge(() -> standing(broker)),
+                                new Metric.Gauge(() -> registrationState(broker)),
                                 Integer.toString(broker.id()));
                     }
                 });
     }
 
-    private static int standing(BrokerRegistration broker) {
+    private static int registrationState(BrokerRegistration broker) {
         if (broker.fenced()) {
             return FENCED;
         }

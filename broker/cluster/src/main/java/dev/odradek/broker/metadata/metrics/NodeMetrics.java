@@ -1,6 +1,6 @@
 package dev.odradek.broker.metadata.metrics;
 
-import dev.odradek.base.measure.DiskWork;
+import dev.odradek.base.measure.DiskIoCounter;
 import dev.odradek.base.measure.Metric;
 import dev.odradek.base.measure.Metrics;
 import dev.odradek.base.task.QueueLoad;
@@ -36,9 +36,9 @@ public final class NodeMetrics {
         String type = "kafka.server:type=" + role + ",name=";
         metrics.gauge(type + "ClusterId", () -> clusterId);
         metrics.gauge(type + "yammer-metrics-count", metrics::count);
-        if (DiskWork.isKnown()) {
-            metrics.gauge(type + "linux-disk-read-bytes", DiskWork.READ::bytes);
-            metrics.gauge(type + "linux-disk-write-bytes", DiskWork.WRITTEN::bytes);
+        if (DiskIoCounter.isAvailable()) {
+            metrics.gauge(type + "linux-disk-read-bytes", DiskIoCounter.READ::bytes);
+            metrics.gauge(type + "linux-disk-write-bytes", DiskIoCounter.WRITTEN::bytes);
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.odradek.broker.metadata.metrics;
 
-import dev.odradek.base.measure.Asked;
+import dev.odradek.base.measure.CachedSupplier;
 import dev.odradek.base.measure.Histogram;
 import dev.odradek.base.measure.Metric;
 import dev.odradek.base.measure.Metrics;
@@ -33,7 +33,7 @@ public final class QuorumMetrics {
     private QuorumMetrics() {}
 
     public static void add(Metrics metrics, MetadataQuorum quorum, Clock clock) {
-        var status = new Asked<>(clock, quorum::status, NONE);
+        var status = new CachedSupplier<>(clock, quorum::status, NONE);
         Map<String, Supplier<?>> values = new LinkedHashMap<>();
         put(values, status, "current-state", QuorumStatus::role);
         put(values, status, "current-leader", QuorumStatus::leaderId);
@@ -54,8 +54,8 @@ public final class QuorumMetrics {
         values.put("number-unknown-voter-connections", () -> 0);
 
         QuorumMeters meters = quorum.meters();
-        values.put("append-records-rate", meters.appended()::perSecondInMinute);
-        values.put("fetch-records-rate", meters.fetched()::perSecondInMinute);
+        values.put("append-records-rate", meters.appended()::oneMinuteRate);
+        values.put("fetch-records-rate", meters.fetched()::oneMinuteRate);
         values.put("commit-latency-avg", mean(meters.commits()));
         values.put("commit-latency-max", () -> meters.commits().quantile(1));
         values.put("election-latency-avg", mean(meters.elections()));

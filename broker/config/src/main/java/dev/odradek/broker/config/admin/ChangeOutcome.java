@@ -23,16 +23,16 @@ public sealed interface ChangeOutcome {
     /// @param errorCode Kafka's error code: 40 INVALID_CONFIG, 42 INVALID_REQUEST, 17
     ///   INVALID_TOPIC_EXCEPTION
     /// @param message a one-line error message
-    record Refused(short errorCode, String message) implements ChangeOutcome {
+    record Rejected(short errorCode, String message) implements ChangeOutcome {
         static final short INVALID_CONFIG = 40;
         static final short INVALID_REQUEST = 42;
 
-        static Refused invalidConfig(String message) {
-            return new Refused(INVALID_CONFIG, message);
+        static Rejected invalidConfig(String message) {
+            return new Rejected(INVALID_CONFIG, message);
         }
 
-        static Refused invalidRequest(String message) {
-            return new Refused(INVALID_REQUEST, message);
+        static Rejected invalidRequest(String message) {
+            return new Rejected(INVALID_REQUEST, message);
         }
     }
 }

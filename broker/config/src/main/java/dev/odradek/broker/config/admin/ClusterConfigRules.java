@@ -35,16 +35,16 @@ public final class ClusterConfigRules implements ConfigRules {
     @Override
     public ApiError validate(
             ConfigResource resource, Map<String, String> configs, Map<String, String> before) {
-        var refused =
+        var rejected =
                 switch (resource.type()) {
                     case TOPIC -> {
                         if (resource.name().isEmpty()) {
-                            yield ChangeOutcome.Refused.invalidRequest(
+                            yield ChangeOutcome.Rejected.invalidRequest(
                                     "Default topic resources are not allowed.");
                         }
-                        Optional<String> fault = TopicNames.fault(resource.name());
+                        Optional<String> fault = TopicNames.validationError(resource.name());
                         if (fault.isPresent()) {
-                            yield new ChangeOutcome.Refused(
+                            yield new ChangeOutcome.Rejected(
                                     ErrorCode.INVALID_TOPIC_EXCEPTION.code(), fault.get());
                         }
                         yield changes().validate(Scope.TOPIC, resource.name(), configs, before);
@@ -56,12 +56,12 @@ public final class ClusterConfigRules implements ConfigRules {
                                             Scope.CLIENT_METRICS, resource.name(), configs, before);
                     case GROUP -> changes().validate(Scope.GROUP, resource.name(), configs, before);
                     case UNKNOWN, BROKER_LOGGER ->
-                            ChangeOutcome.Refused.invalidRequest(
+                            ChangeOutcome.Rejected.invalidRequest(
                                     "Unknown resource type " + resource.type());
                 };
-        return refused == null
+        return rejected == null
                 ? ApiError.NONE
-                : new ApiError(ErrorCode.of(refused.errorCode()), refused.message());
+                : new ApiError(ErrorCode.of(rejected.errorCode()), rejected.message());
     }
 
     private ConfigChanges changes() {
@@ -70,7 +70,7 @@ public final class ClusterConfigRules implements ConfigRules {
 
     /// Only a broker itself can validate settings against its properties file, which it does before
     /// forwarding a change. A change sent directly to a controller is validated without that file.
-    private ChangeOutcome.@Nullable Refused validateBroker(
+    private ChangeOutcome.@Nullable Rejected validateBroker(
             String name, Map<String, String> configs, Map<String, String> before) {
         if (name.isEmpty()) {
             return ConfigChanges.validateForAnyBroker(configs, before, false);
@@ -79,11 +79,11 @@ public final class ClusterConfigRules implements ConfigRules {
         try {
             id = Integer.parseInt(name);
         } catch (NumberFormatException _) {
-            return ChangeOutcome.Refused.invalidRequest(
+            return ChangeOutcome.Rejected.invalidRequest(
                     "Unable to parse broker name as a base 10 number.");
         }
         if (id < 0) {
-            return ChangeOutcome.Refused.invalidRequest("Invalid negative broker ID.");
+            return ChangeOutcome.Rejected.invalidRequest("Invalid negative broker ID.");
         }
         // Config providers may block, so they are never queried on the controller's thread.
         BrokerConfig own = node.get();
@@ -182,11 +182,11 @@ public final class ClusterConfigRules implements ConfigRules {
             for (Synonym synonym : setting.synonyms()) {
                 String value = read(Scope.BROKER, synonym.name(), each.values());
                 if (value != null) {
-                    String fitting =
+                    String converted =
                             synonym.factor() == 1
                                     ? value
                                     : Long.toString(Long.parseLong(value) * synonym.factor());
-                    return effective(setting, fitting, each.source());
+                    return effective(setting, converted, each.source());
                 }
             }
         }

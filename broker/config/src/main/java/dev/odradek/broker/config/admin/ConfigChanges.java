@@ -2,12 +2,12 @@ package dev.odradek.broker.config.admin;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.DynamicRules;
+import dev.odradek.broker.config.DynamicUpdateChecks;
 import dev.odradek.broker.config.DynamicVariables;
-import dev.odradek.broker.config.Protection;
-import dev.odradek.broker.config.RunningChecks;
 import dev.odradek.broker.config.TopicConfig;
+import dev.odradek.broker.config.UnsupportedSettings;
 import dev.odradek.broker.config.admin.ChangeOutcome.Accepted;
-import dev.odradek.broker.config.admin.ChangeOutcome.Refused;
+import dev.odradek.broker.config.admin.ChangeOutcome.Rejected;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
@@ -48,15 +48,15 @@ public final class ConfigChanges {
             String resource,
             Map<String, String> existing,
             List<ConfigChange> changes) {
-        Refused malformed = malformed(scope, resource, changes);
+        Rejected malformed = malformed(scope, resource, changes);
         if (malformed != null) {
             return malformed;
         }
-        Map<String, String> wanted = new TreeMap<>(existing);
+        Map<String, String> proposed = new TreeMap<>(existing);
         Map<String, Optional<String>> written = new TreeMap<>();
         for (ConfigChange change : changes) {
-            if (isForLists(change) && !isList(scope, change.name())) {
-                return Refused.invalidConfig(
+            if (isListOperation(change) && !isList(scope, change.name())) {
+                return Rejected.invalidConfig(
                         "Can't "
                                 + change.operation()
                                 + " to key "
@@ -66,68 +66,68 @@ public final class ConfigChanges {
             String before = existing.get(change.name());
             String after = apply(scope, before, change);
             if (after == null) {
-                wanted.remove(change.name());
+                proposed.remove(change.name());
             } else {
-                wanted.put(change.name(), after);
+                proposed.put(change.name(), after);
             }
             if (scope == Scope.BROKER || !Objects.equals(before, after)) {
                 written.put(change.name(), Optional.ofNullable(after));
             }
         }
-        return outcome(scope, resource, existing, wanted, written);
+        return outcome(scope, resource, existing, proposed, written);
     }
 
-    /// Evaluates AlterConfigs for one resource. Settings missing from `wanted` are removed.
+    /// Evaluates AlterConfigs for one resource. Settings missing from `proposed` are removed.
     ///
-    /// @param wanted the new raw values of the resource
+    /// @param proposed the new raw values of the resource
     public ChangeOutcome replace(
             Scope scope,
             String resource,
             Map<String, String> existing,
-            Map<String, String> wanted) {
-        Refused malformed = malformed(scope, resource, List.of());
+            Map<String, String> proposed) {
+        Rejected malformed = malformed(scope, resource, List.of());
         if (malformed != null) {
             return malformed;
         }
         Map<String, Optional<String>> written = new TreeMap<>();
-        wanted.forEach((name, value) -> {
+        proposed.forEach((name, value) -> {
             if (scope == Scope.BROKER || !value.equals(existing.get(name))) {
                 written.put(name, Optional.of(value));
             }
         });
         existing.keySet().stream()
-                .filter(name -> !wanted.containsKey(name))
+                .filter(name -> !proposed.containsKey(name))
                 .forEach(name -> written.put(name, Optional.empty()));
-        return outcome(scope, resource, existing, wanted, written);
+        return outcome(scope, resource, existing, proposed, written);
     }
 
     /// Validates the proposed configuration of a resource, also for CreateTopics. Unchanged values
     /// are not validated: another release may have stored them, and they must not block other
     /// changes.
     ///
-    /// @param wanted the proposed raw values
+    /// @param proposed the proposed raw values
     /// @param existing the current raw values; empty for a new resource
     /// @return null if the configuration is valid
-    public @Nullable Refused validate(
+    public @Nullable Rejected validate(
             Scope scope,
             String resource,
-            Map<String, String> wanted,
+            Map<String, String> proposed,
             Map<String, String> existing) {
-        Map<String, String> changed = new TreeMap<>(wanted);
+        Map<String, String> changed = new TreeMap<>(proposed);
         changed.entrySet().removeAll(existing.entrySet());
         return switch (scope) {
-            case TOPIC -> validateTopic(wanted, changed, existing);
-            case BROKER -> validateBroker(resource, wanted, changed, existing);
+            case TOPIC -> validateTopic(proposed, changed, existing);
+            case BROKER -> validateBroker(resource, proposed, changed, existing);
             case GROUP ->
                     resource.isEmpty()
-                            ? Refused.invalidRequest("Default group resources are not allowed.")
-                            : GroupOverrides.check(broker, wanted, changed, existing);
+                            ? Rejected.invalidRequest("Default group resources are not allowed.")
+                            : GroupOverrides.check(broker, proposed, changed, existing);
             case CLIENT_METRICS ->
                     resource.isEmpty()
-                            ? Refused.invalidRequest("Subscription name can't be empty")
+                            ? Rejected.invalidRequest("Subscription name can't be empty")
                             : ClientMetricsOverrides.check(changed);
             case BROKER_AT_RUN_TIME, USER_OR_CLIENT, IP ->
-                    Refused.invalidRequest("Unknown resource type " + scope);
+                    Rejected.invalidRequest("Unknown resource type " + scope);
         };
     }
 
@@ -135,15 +135,15 @@ public final class ConfigChanges {
     /// depend on a broker's file: whether each setting can be updated at this level, and its value.
     ///
     /// @return null if the change is valid
-    static @Nullable Refused validateForAnyBroker(
-            Map<String, String> wanted, Map<String, String> existing, boolean forOneBroker) {
-        Map<String, String> changed = new TreeMap<>(wanted);
+    static @Nullable Rejected validateForAnyBroker(
+            Map<String, String> proposed, Map<String, String> existing, boolean forOneBroker) {
+        Map<String, String> changed = new TreeMap<>(proposed);
         changed.entrySet().removeAll(existing.entrySet());
         try {
             DynamicRules.check(changed, forOneBroker, null);
             return null;
         } catch (InvalidSettingException e) {
-            return Refused.invalidRequest(e.line());
+            return Rejected.invalidRequest(e.line());
         }
     }
 
@@ -151,60 +151,60 @@ public final class ConfigChanges {
             Scope scope,
             String resource,
             Map<String, String> existing,
-            Map<String, String> wanted,
+            Map<String, String> proposed,
             Map<String, Optional<String>> written) {
         for (Optional<String> value : written.values()) {
             if (value.isPresent() && value.get().length() > Short.MAX_VALUE) {
-                return Refused.invalidConfig(
+                return Rejected.invalidConfig(
                         "The configuration value cannot be added because it exceeds the maximum"
                                 + " value size of "
                                 + Short.MAX_VALUE
                                 + " bytes.");
             }
         }
-        Refused refused = validate(scope, resource, wanted, existing);
-        return refused == null ? new Accepted(written, wanted) : refused;
+        Rejected rejected = validate(scope, resource, proposed, existing);
+        return rejected == null ? new Accepted(written, proposed) : rejected;
     }
 
-    private @Nullable Refused malformed(Scope scope, String resource, List<ConfigChange> changes) {
+    private @Nullable Rejected malformed(Scope scope, String resource, List<ConfigChange> changes) {
         Set<String> names = new HashSet<>();
         List<String> withoutValue = new ArrayList<>();
         for (ConfigChange change : changes) {
             if (!names.add(change.name())) {
-                return Refused.invalidRequest("Error due to duplicate config keys");
+                return Rejected.invalidRequest("Error due to duplicate config keys");
             }
             if (change.value() == null && change.operation() != ConfigChange.Operation.DELETE) {
                 withoutValue.add(change.name());
             }
         }
         if (!withoutValue.isEmpty()) {
-            return Refused.invalidRequest(
+            return Rejected.invalidRequest(
                     "Null value not supported for : " + String.join(", ", withoutValue));
         }
         if (scope == Scope.BROKER && !resource.isEmpty()) {
             return otherBroker(resource);
         }
         if (scope == Scope.TOPIC && resource.isEmpty()) {
-            return Refused.invalidRequest("Default topic resources are not allowed.");
+            return Rejected.invalidRequest("Default topic resources are not allowed.");
         }
         return null;
     }
 
-    private @Nullable Refused otherBroker(String resource) {
+    private @Nullable Rejected otherBroker(String resource) {
         try {
             return Integer.parseInt(resource) == broker.nodeId()
                     ? null
-                    : Refused.invalidRequest(
+                    : Rejected.invalidRequest(
                             "Unexpected broker id, expected "
                                     + broker.nodeId()
                                     + ", but received "
                                     + resource);
         } catch (NumberFormatException _) {
-            return Refused.invalidRequest("Node id must be an integer, but it is: " + resource);
+            return Rejected.invalidRequest("Node id must be an integer, but it is: " + resource);
         }
     }
 
-    private static boolean isForLists(ConfigChange change) {
+    private static boolean isListOperation(ConfigChange change) {
         return change.operation() == ConfigChange.Operation.APPEND
                 || change.operation() == ConfigChange.Operation.SUBTRACT;
     }
@@ -232,90 +232,92 @@ public final class ConfigChanges {
         return byDefault == null ? before : SettingType.render(byDefault);
     }
 
-    private @Nullable Refused validateTopic(
-            Map<String, String> wanted, Map<String, String> changed, Map<String, String> existing) {
+    private @Nullable Rejected validateTopic(
+            Map<String, String> proposed,
+            Map<String, String> changed,
+            Map<String, String> existing) {
         for (Map.Entry<String, String> entry : changed.entrySet()) {
             Setting<?> setting = Settings.find(Scope.TOPIC, entry.getKey());
             if (setting == null) {
-                return Refused.invalidConfig("Unknown topic config name: " + entry.getKey());
+                return Rejected.invalidConfig("Unknown topic config name: " + entry.getKey());
             }
             try {
                 setting.parse(entry.getValue());
             } catch (InvalidSettingException e) {
-                return Refused.invalidConfig(e.line());
+                return Rejected.invalidConfig(e.line());
             }
         }
-        TopicConfig topic = TopicConfig.of(broker, wanted);
+        TopicConfig topic = TopicConfig.of(broker, proposed);
         TopicConfig before = TopicConfig.of(broker, existing);
         String conflict = conflict(topic);
         if (conflict != null && (existing.isEmpty() || !conflict.equals(conflict(before)))) {
-            return Refused.invalidConfig(conflict);
+            return Rejected.invalidConfig(conflict);
         }
         return validateTiering(topic, before);
     }
 
     private static @Nullable String conflict(TopicConfig topic) {
-        long leastLagMs = topic.get(TopicSettings.MIN_COMPACTION_LAG_MS);
-        long mostLagMs = topic.get(TopicSettings.MAX_COMPACTION_LAG_MS);
-        return leastLagMs <= mostLagMs
+        long minLagMs = topic.get(TopicSettings.MIN_COMPACTION_LAG_MS);
+        long maxLagMs = topic.get(TopicSettings.MAX_COMPACTION_LAG_MS);
+        return minLagMs <= maxLagMs
                 ? null
                 : "conflict topic config setting min.compaction.lag.ms ("
-                        + leastLagMs
+                        + minLagMs
                         + ") > max.compaction.lag.ms ("
-                        + mostLagMs
+                        + maxLagMs
                         + ")";
     }
 
-    private static @Nullable Refused validateTiering(TopicConfig topic, TopicConfig before) {
+    private static @Nullable Rejected validateTiering(TopicConfig topic, TopicConfig before) {
         boolean wasTiered = before.get(TopicSettings.REMOTE_STORAGE_ENABLE);
         boolean isTiered = topic.get(TopicSettings.REMOTE_STORAGE_ENABLE);
         if (isTiered && !wasTiered) {
-            return Refused.invalidConfig(
+            return Rejected.invalidConfig(
                     "Tiered Storage functionality is disabled in the broker. Topic cannot be"
                             + " configured with remote log storage.");
         }
         if (wasTiered && !isTiered && !topic.get(TopicSettings.REMOTE_LOG_DELETE_ON_DISABLE)) {
-            return Refused.invalidConfig(
+            return Rejected.invalidConfig(
                     "It is invalid to disable remote storage without deleting remote data: set"
                             + " remote.log.delete.on.disable=true too");
         }
         return null;
     }
 
-    private @Nullable Refused validateBroker(
+    private @Nullable Rejected validateBroker(
             String resource,
-            Map<String, String> wanted,
+            Map<String, String> proposed,
             Map<String, String> changed,
             Map<String, String> existing) {
         boolean forOneBroker = !resource.isEmpty();
         DynamicVariables variables;
         try {
-            variables = resolve(forOneBroker, wanted, changed);
+            variables = resolve(forOneBroker, proposed, changed);
             DynamicRules.check(changed, forOneBroker, variables);
         } catch (InvalidSettingException e) {
-            return Refused.invalidRequest(e.line());
+            return Rejected.invalidRequest(e.line());
         }
         try {
             BrokerConfig now =
                     broker.withDynamic(
                             forOneBroker ? broker.clusterDefaults() : existing,
-                            forOneBroker ? existing : broker.ownOverrides(),
+                            forOneBroker ? existing : broker.brokerOverrides(),
                             broker.variables(),
                             new ArrayList<>());
             Map<String, String> forAll = now.clusterDefaults();
-            Map<String, String> forThis = now.ownOverrides();
+            Map<String, String> forThis = now.brokerOverrides();
             BrokerConfig after =
                     forOneBroker
                             ? broker.checkedWith(
-                                    forAll, changed(forThis, wanted, changed), variables)
+                                    forAll, changed(forThis, proposed, changed), variables)
                             : broker.checkedWith(
-                                    changed(forAll, wanted, changed), forThis, variables);
-            Protection.check(after);
-            RunningChecks.check(broker, after);
-            broker.judge(after);
+                                    changed(forAll, proposed, changed), forThis, variables);
+            UnsupportedSettings.check(after);
+            DynamicUpdateChecks.check(broker, after);
+            broker.validateUpdate(after);
             return null;
         } catch (InvalidSettingException e) {
-            return Refused.invalidRequest(variables.redact(e.line(), broker.variables()));
+            return Rejected.invalidRequest(variables.redact(e.line(), broker.variables()));
         }
     }
 
@@ -324,14 +326,14 @@ public final class ConfigChanges {
     /// @throws InvalidSettingException if a provider fails because of the change. A provider that
     ///   is merely unavailable does not block changes of other settings.
     private DynamicVariables resolve(
-            boolean forOneBroker, Map<String, String> wanted, Map<String, String> changed) {
+            boolean forOneBroker, Map<String, String> proposed, Map<String, String> changed) {
         boolean changesProviders =
                 changed.keySet().stream().anyMatch(DynamicVariables::definesProviders);
         return broker.variables()
                 .resolve(
                         broker.fileValues(),
-                        forOneBroker ? broker.clusterDefaults() : wanted,
-                        forOneBroker ? wanted : broker.ownOverrides(),
+                        forOneBroker ? broker.clusterDefaults() : proposed,
+                        forOneBroker ? proposed : broker.brokerOverrides(),
                         (name, reason) -> {
                             if (changesProviders || changed.containsKey(name)) {
                                 throw new InvalidSettingException(
@@ -342,9 +344,9 @@ public final class ConfigChanges {
 
     /// Returns the usable stored values with a change applied.
     private static Map<String, String> changed(
-            Map<String, String> used, Map<String, String> wanted, Map<String, String> changed) {
+            Map<String, String> used, Map<String, String> proposed, Map<String, String> changed) {
         Map<String, String> result = new TreeMap<>(used);
-        result.keySet().retainAll(wanted.keySet());
+        result.keySet().retainAll(proposed.keySet());
         result.putAll(changed);
         return result;
     }

@@ -68,12 +68,14 @@ public final class ConfigEntries {
                 overrides,
                 broker,
                 setting -> {
-                    Setting<?> stand =
+                    Setting<?> brokerSynonym =
                             setting.synonyms().isEmpty()
                                     ? null
                                     : Settings.find(
                                             Scope.BROKER, setting.synonyms().getFirst().name());
-                    return stand == null ? setting.defaultValue() : broker.get(stand);
+                    return brokerSynonym == null
+                            ? setting.defaultValue()
+                            : broker.get(brokerSynonym);
                 });
     }
 
@@ -132,8 +134,9 @@ public final class ConfigEntries {
 
     private static List<ConfigValue> inherited(BrokerConfig broker, Setting<?> setting) {
         if (!setting.synonyms().isEmpty()) {
-            String stand = setting.synonyms().getFirst().name();
-            return synonyms(broker, stand, BrokerSynonyms.of(stand), setting.isSensitive());
+            String brokerSynonym = setting.synonyms().getFirst().name();
+            return synonyms(
+                    broker, brokerSynonym, BrokerSynonyms.of(brokerSynonym), setting.isSensitive());
         }
         String byDefault = shown(setting, setting.defaultValue());
         return setting.scope() == Scope.GROUP && byDefault != null
@@ -143,7 +146,7 @@ public final class ConfigEntries {
 
     private static @Nullable String brokerValue(BrokerConfig config, String name) {
         String stored =
-                config.ownOverrides().getOrDefault(name, config.clusterDefaults().get(name));
+                config.brokerOverrides().getOrDefault(name, config.clusterDefaults().get(name));
         if (stored != null && DynamicVariables.occurIn(stored) && !isScalar(name)) {
             // Text from a config provider may be a secret, regardless of the setting.
             return stored;
@@ -197,7 +200,7 @@ public final class ConfigEntries {
     private static List<ConfigValue> synonyms(
             BrokerConfig config, String name, List<String> names, boolean sensitive) {
         List<ConfigValue> found = new ArrayList<>();
-        add(found, names, config.ownOverrides(), ConfigSource.DYNAMIC_BROKER, sensitive);
+        add(found, names, config.brokerOverrides(), ConfigSource.DYNAMIC_BROKER, sensitive);
         add(found, names, config.clusterDefaults(), ConfigSource.DYNAMIC_DEFAULT_BROKER, sensitive);
         add(found, names, config.fileValues(), ConfigSource.STATIC_BROKER, sensitive);
         for (String each : names) {

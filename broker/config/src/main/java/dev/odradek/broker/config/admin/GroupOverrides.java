@@ -2,7 +2,7 @@ package dev.odradek.broker.config.admin;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.StoredValue;
-import dev.odradek.broker.config.admin.ChangeOutcome.Refused;
+import dev.odradek.broker.config.admin.ChangeOutcome.Rejected;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.setting.Scope;
 import dev.odradek.broker.config.setting.Setting;
@@ -22,8 +22,8 @@ final class GroupOverrides {
     /// A group setting and the broker settings that define its minimum and maximum.
     private record Bounded(
             Setting<Integer> value,
-            @Nullable Setting<Integer> least,
-            Setting<Integer> most,
+            @Nullable Setting<Integer> min,
+            Setting<Integer> max,
             boolean onlyIfSet) {}
 
     private static final List<Bounded> BOUNDED =
@@ -96,31 +96,31 @@ final class GroupOverrides {
 
     private GroupOverrides() {}
 
-    /// @param wanted all proposed values of the group
+    /// @param proposed all proposed values of the group
     /// @param changed the new or changed values among them
     /// @param existing the current values
     /// @return null if the values are valid
-    static @Nullable Refused check(
+    static @Nullable Rejected check(
             BrokerConfig broker,
-            Map<String, String> wanted,
+            Map<String, String> proposed,
             Map<String, String> changed,
             Map<String, String> existing) {
         try {
             for (Map.Entry<String, String> entry : changed.entrySet()) {
                 Setting<?> setting = Settings.find(Scope.GROUP, entry.getKey());
                 if (setting == null) {
-                    return Refused.invalidConfig("Unknown group config name: " + entry.getKey());
+                    return Rejected.invalidConfig("Unknown group config name: " + entry.getKey());
                 }
                 setting.parse(entry.getValue());
             }
         } catch (InvalidSettingException e) {
-            return Refused.invalidConfig(e.line());
+            return Rejected.invalidConfig(e.line());
         }
         List<String> before = conflicts(broker, existing);
-        for (String line : conflicts(broker, wanted)) {
+        for (String line : conflicts(broker, proposed)) {
             // Each message names the settings that it concerns.
             if (!before.contains(line) || changed.keySet().stream().anyMatch(line::contains)) {
-                return Refused.invalidConfig(line);
+                return Rejected.invalidConfig(line);
             }
         }
         return null;
@@ -131,22 +131,22 @@ final class GroupOverrides {
         List<String> lines = new ArrayList<>();
         for (Bounded bounded : BOUNDED) {
             if (!bounded.onlyIfSet() || values.containsKey(bounded.value().name())) {
-                within(broker, values, bounded, lines);
+                checkBounds(broker, values, bounded, lines);
             }
         }
-        longer(
+        checkLongerThanHeartbeat(
                 broker,
                 values,
                 GroupOverrideSettings.CONSUMER_SESSION_TIMEOUT_MS,
                 GroupOverrideSettings.CONSUMER_HEARTBEAT_INTERVAL_MS,
                 lines);
-        longer(
+        checkLongerThanHeartbeat(
                 broker,
                 values,
                 GroupOverrideSettings.SHARE_SESSION_TIMEOUT_MS,
                 GroupOverrideSettings.SHARE_HEARTBEAT_INTERVAL_MS,
                 lines);
-        longer(
+        checkLongerThanHeartbeat(
                 broker,
                 values,
                 GroupOverrideSettings.STREAMS_SESSION_TIMEOUT_MS,
@@ -161,23 +161,24 @@ final class GroupOverrides {
         if (text != null && StoredValue.of(setting, text).value() instanceof Integer own) {
             return own;
         }
-        Setting<?> stand = Settings.find(Scope.BROKER, setting.synonyms().getFirst().name());
-        Object inherited = stand == null ? null : broker.get(stand);
+        Setting<?> brokerSynonym =
+                Settings.find(Scope.BROKER, setting.synonyms().getFirst().name());
+        Object inherited = brokerSynonym == null ? null : broker.get(brokerSynonym);
         return inherited instanceof Integer number ? number : setting.defaultValue();
     }
 
-    private static void within(
+    private static void checkBounds(
             BrokerConfig broker, Map<String, String> values, Bounded bounded, List<String> lines) {
         int value = value(broker, values, bounded.value());
-        if (bounded.least() != null && value < broker.get(bounded.least())) {
-            lines.add(bounded.value() + " must be greater than or equal to " + bounded.least());
+        if (bounded.min() != null && value < broker.get(bounded.min())) {
+            lines.add(bounded.value() + " must be greater than or equal to " + bounded.min());
         }
-        if (value > broker.get(bounded.most())) {
-            lines.add(bounded.value() + " must be less than or equal to " + bounded.most());
+        if (value > broker.get(bounded.max())) {
+            lines.add(bounded.value() + " must be less than or equal to " + bounded.max());
         }
     }
 
-    private static void longer(
+    private static void checkLongerThanHeartbeat(
             BrokerConfig broker,
             Map<String, String> values,
             Setting<Integer> session,

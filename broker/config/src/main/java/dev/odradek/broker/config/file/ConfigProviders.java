@@ -81,27 +81,27 @@ public final class ConfigProviders {
     }
 
     /// The provider and path in which a variable is looked up.
-    private record Place(String provider, String path) {
-        static Place of(MatchResult variable) {
+    private record Location(String provider, String path) {
+        static Location of(MatchResult variable) {
             String path = variable.group(3);
-            return new Place(variable.group(1), path == null ? "" : path);
+            return new Location(variable.group(1), path == null ? "" : path);
         }
     }
 
     private ConfigProviders() {}
 
-    /// @param others creates the providers that are not built in
-    public static Map<String, String> fillIn(
+    /// @param plugins creates the providers that are not built in
+    public static Map<String, String> resolve(
             Map<String, String> values,
             Map<String, String> environment,
-            ValueSource.Factory others) {
+            ValueSource.Factory plugins) {
         String names = values.getOrDefault(NodeSettings.CONFIG_PROVIDERS.name(), "");
         Map<String, ValueSource> sources = new HashMap<>();
         try {
             for (String name : SettingType.parseList(names.trim())) {
-                sources.put(name, source(name, values, environment, others));
+                sources.put(name, source(name, values, environment, plugins));
             }
-            return sources.isEmpty() ? values : fillIn(values, sources);
+            return sources.isEmpty() ? values : resolve(values, sources);
         } finally {
             sources.values().forEach(ValueSource::close);
         }
@@ -111,7 +111,7 @@ public final class ConfigProviders {
             String name,
             Map<String, String> values,
             Map<String, String> environment,
-            ValueSource.Factory others) {
+            ValueSource.Factory plugins) {
         String classSetting = PREFIX + name + ".class";
         String className = values.get(classSetting);
         if (className == null) {
@@ -139,18 +139,18 @@ public final class ConfigProviders {
                     new PropertiesFile(paths(parameters + "allowed.paths", values));
             case PACKAGE + "DirectoryConfigProvider" ->
                     new Directory(paths(parameters + "allowed.paths", values));
-            default -> others.open(classSetting, className, below(parameters, values));
+            default -> plugins.open(classSetting, className, withPrefix(parameters, values));
         };
     }
 
-    private static Map<String, String> below(String prefix, Map<String, String> values) {
-        Map<String, String> below = new TreeMap<>();
+    private static Map<String, String> withPrefix(String prefix, Map<String, String> values) {
+        Map<String, String> withPrefix = new TreeMap<>();
         values.forEach((name, value) -> {
             if (name.startsWith(prefix)) {
-                below.put(name.substring(prefix.length()), value);
+                withPrefix.put(name.substring(prefix.length()), value);
             }
         });
-        return below;
+        return withPrefix;
     }
 
     private static Pattern pattern(String setting, Map<String, String> values) {
@@ -177,9 +177,9 @@ public final class ConfigProviders {
         return paths;
     }
 
-    private static Map<String, String> fillIn(
+    private static Map<String, String> resolve(
             Map<String, String> values, Map<String, ValueSource> sources) {
-        Map<Place, Map<String, String>> found = new HashMap<>();
+        Map<Location, Map<String, String>> found = new HashMap<>();
         keys(values)
                 .forEach((place, keys) -> {
                     ValueSource source = sources.get(place.provider());
@@ -188,29 +188,30 @@ public final class ConfigProviders {
                     }
                 });
         Map<String, String> filled = new TreeMap<>();
-        values.forEach((name, value) -> filled.put(name, fillInOne(value, found)));
+        values.forEach((name, value) -> filled.put(name, resolveValue(value, found)));
         return filled;
     }
 
     /// Groups the keys by provider and path so that each group is fetched in one call, which may be
     /// remote and slow.
-    private static Map<Place, Set<String>> keys(Map<String, String> values) {
-        Map<Place, Set<String>> keys = new HashMap<>();
+    private static Map<Location, Set<String>> keys(Map<String, String> values) {
+        Map<Location, Set<String>> keys = new HashMap<>();
         for (String value : values.values()) {
             VARIABLE.matcher(value)
                     .results()
                     .forEach(variable ->
-                            keys.computeIfAbsent(Place.of(variable), _ -> new HashSet<>())
+                            keys.computeIfAbsent(Location.of(variable), _ -> new HashSet<>())
                                     .add(variable.group(4)));
         }
         return keys;
     }
 
-    private static String fillInOne(String value, Map<Place, Map<String, String>> found) {
+    private static String resolveValue(String value, Map<Location, Map<String, String>> found) {
         return VARIABLE.matcher(value)
                 .replaceAll(variable -> {
                     String known =
-                            found.getOrDefault(Place.of(variable), Map.of()).get(variable.group(4));
+                            found.getOrDefault(Location.of(variable), Map.of())
+                                    .get(variable.group(4));
                     return Matcher.quoteReplacement(known == null ? variable.group() : known);
                 });
     }

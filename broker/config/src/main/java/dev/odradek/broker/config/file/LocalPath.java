@@ -8,9 +8,9 @@ import java.nio.file.Path;
 public final class LocalPath {
     private LocalPath() {}
 
-    /// @param what the origin of the path for the error message, such as `configuration log.dirs`
+    /// @param origin the origin of the path for the error message, such as `configuration log.dirs`
     /// @throws InvalidSettingException if the text is not a valid path on this system
-    public static Path of(String text, String what) {
+    public static Path of(String text, String origin) {
         try {
             return Path.of(text);
         } catch (InvalidPathException e) {
@@ -19,7 +19,7 @@ public final class LocalPath {
                     "Invalid value "
                             + text
                             + " for "
-                            + what
+                            + origin
                             + (hasNul
                                     ? ": a path must not contain a NUL character"
                                     : ": the locale of this process cannot encode these characters ("

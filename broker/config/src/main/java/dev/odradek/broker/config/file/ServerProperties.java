@@ -27,17 +27,17 @@ public final class ServerProperties {
     ///   value
     /// @param environment the environment variables of the process, for the environment variable
     ///   provider
-    /// @param others creates the providers that are not built in
+    /// @param plugins creates the providers that are not built in
     /// @return raw values by name, sorted
     /// @throws InvalidSettingException if the file cannot be read or a provider fails
     public static Map<String, String> read(
             Path file,
             List<String> overrides,
             Map<String, String> environment,
-            ValueSource.Factory others) {
+            ValueSource.Factory plugins) {
         Map<String, String> values = load(file);
         override(values, overrides);
-        return ConfigProviders.fillIn(values, environment, others);
+        return ConfigProviders.resolve(values, environment, plugins);
     }
 
     /// Applies `key=value` overrides; a key without `=` sets an empty value.
@@ -88,22 +88,21 @@ public final class ServerProperties {
         int first = bytes.length < 2 ? -1 : Byte.toUnsignedInt(bytes[0]);
         int second = bytes.length < 2 ? -1 : Byte.toUnsignedInt(bytes[1]);
         if ((first == 0xFF && second == 0xFE) || (first > 0 && second == 0)) {
-            return withoutMark(new String(bytes, StandardCharsets.UTF_16LE), "\uFEFF");
+            return withoutBom(new String(bytes, StandardCharsets.UTF_16LE), "\uFEFF");
         }
         if ((first == 0xFE && second == 0xFF) || (first == 0 && second > 0)) {
-            return withoutMark(new String(bytes, StandardCharsets.UTF_16BE), "\uFEFF");
+            return withoutBom(new String(bytes, StandardCharsets.UTF_16BE), "\uFEFF");
         }
         try {
             String mark = new String("\uFEFF".getBytes(StandardCharsets.UTF_8), charset);
-            return withoutMark(
-                    charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString(), mark);
+            return withoutBom(charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString(), mark);
         } catch (CharacterCodingException _) {
             return text(
                     bytes, StandardCharsets.ISO_8859_1); // every byte sequence is valid ISO 8859-1
         }
     }
 
-    private static String withoutMark(String text, String mark) {
+    private static String withoutBom(String text, String mark) {
         return text.startsWith(mark) ? text.substring(mark.length()) : text;
     }
 }

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 /// ConfigDef and next to the setting definitions.
 public sealed interface Bounds {
     /// Returns whether a non-null value of the setting's type is valid.
-    boolean admit(Object value);
+    boolean accepts(Object value);
 
     /// Describes the rule as a phrase that follows the type's description; empty if every value is
     /// valid.
     String rule();
 
     /// Returns the normalized value. Some lists drop duplicate entries.
-    default Object tidied(Object value) {
+    default Object normalize(Object value) {
         return value;
     }
 
@@ -29,7 +29,7 @@ public sealed interface Bounds {
 
     record Any() implements Bounds {
         @Override
-        public boolean admit(Object value) {
+        public boolean accepts(Object value) {
             return true;
         }
 
@@ -39,60 +39,60 @@ public sealed interface Bounds {
         }
     }
 
-    record AtLeast(Number least) implements Bounds {
+    record AtLeast(Number min) implements Bounds {
         @Override
-        public boolean admit(Object value) {
-            return !(((Number) value).doubleValue() < least.doubleValue());
+        public boolean accepts(Object value) {
+            return !(((Number) value).doubleValue() < min.doubleValue());
         }
 
         @Override
         public Object nearest(Object value) {
-            return least;
+            return min;
         }
 
         @Override
         public String rule() {
-            return "at least " + least;
+            return "at least " + min;
         }
     }
 
-    record Between(Number least, Number most) implements Bounds {
+    record Between(Number min, Number max) implements Bounds {
         @Override
-        public boolean admit(Object value) {
+        public boolean accepts(Object value) {
             double number = ((Number) value).doubleValue();
-            return !(number < least.doubleValue() || number > most.doubleValue());
+            return !(number < min.doubleValue() || number > max.doubleValue());
         }
 
         @Override
         public Object nearest(Object value) {
-            return ((Number) value).doubleValue() < least.doubleValue() ? least : most;
+            return ((Number) value).doubleValue() < min.doubleValue() ? min : max;
         }
 
         @Override
         public String rule() {
-            return "from " + least + " to " + most;
+            return "from " + min + " to " + max;
         }
     }
 
     /// A range plus one special value, such as the gzip levels and the marker for the library's
     /// default.
-    record BetweenOr(int least, int most, int otherwise) implements Bounds {
+    record BetweenOr(int min, int max, int otherwise) implements Bounds {
         @Override
-        public boolean admit(Object value) {
+        public boolean accepts(Object value) {
             int number = (Integer) value;
-            return number == otherwise || (number >= least && number <= most);
+            return number == otherwise || (number >= min && number <= max);
         }
 
         @Override
         public String rule() {
-            return "from " + least + " to " + most + ", or " + otherwise;
+            return "from " + min + " to " + max + ", or " + otherwise;
         }
     }
 
-    record OneOf(List<String> words, boolean caseMatters) implements Bounds {
+    record OneOf(List<String> words, boolean caseSensitive) implements Bounds {
         @Override
-        public boolean admit(Object value) {
-            return caseMatters
+        public boolean accepts(Object value) {
+            return caseSensitive
                     ? words.contains(value)
                     : words.contains(value.toString().toUpperCase(Locale.ROOT));
         }
@@ -105,7 +105,7 @@ public sealed interface Bounds {
 
     record NonEmptyText() implements Bounds {
         @Override
-        public boolean admit(Object value) {
+        public boolean accepts(Object value) {
             return !value.toString().isEmpty();
         }
 
@@ -121,7 +121,7 @@ public sealed interface Bounds {
     /// @param emptyAllowed whether the list may be empty
     record Distinct(List<String> words, boolean emptyAllowed) implements Bounds {
         @Override
-        public boolean admit(Object value) {
+        public boolean accepts(Object value) {
             List<?> entries = (List<?>) value;
             return (emptyAllowed || !entries.isEmpty())
                     && !entries.contains("")
@@ -129,7 +129,7 @@ public sealed interface Bounds {
         }
 
         @Override
-        public Object tidied(Object value) {
+        public Object normalize(Object value) {
             return ((List<?>) value).stream().distinct().toList();
         }
 
@@ -147,7 +147,7 @@ public sealed interface Bounds {
         private static final Pattern PAIR_OR_NOTHING = Pattern.compile("([0-9]+:[0-9]+)?");
 
         @Override
-        public boolean admit(Object value) {
+        public boolean accepts(Object value) {
             List<String> entries =
                     ((List<?>) value).stream().map(entry -> entry.toString().trim()).toList();
             return String.join("", entries).equals("*")
@@ -166,7 +166,7 @@ public sealed interface Bounds {
         private static final String BY_DURATION = "by_duration:";
 
         @Override
-        public boolean admit(Object value) {
+        public boolean accepts(Object value) {
             String text = value.toString();
             if (!text.toLowerCase(Locale.ROOT).startsWith(BY_DURATION)) {
                 return text.equals("earliest") || text.equals("latest");
@@ -188,7 +188,7 @@ public sealed interface Bounds {
     /// `id@host:port` entries.
     record Voters() implements Bounds {
         @Override
-        public boolean admit(Object value) {
+        public boolean accepts(Object value) {
             return ((List<?>) value)
                     .stream().allMatch(entry -> Voter.parse(entry.toString()).isPresent());
         }
@@ -202,7 +202,7 @@ public sealed interface Bounds {
     /// `host:port` entries.
     record HostPorts() implements Bounds {
         @Override
-        public boolean admit(Object value) {
+        public boolean accepts(Object value) {
             return ((List<?>) value)
                     .stream().allMatch(entry -> HostPort.parse(entry.toString()).isPresent());
         }

@@ -16,13 +16,13 @@ public final class Setting<T extends @Nullable Object> {
     private final Unit unit;
     private final UpdateMode mode;
     private final Importance importance;
-    private final Standing standing;
+    private final SupportLevel supportLevel;
     private final boolean internal;
     private final @Nullable Object whenUnreadable;
     private final List<Synonym> synonyms;
     private final String doc;
 
-    Setting(SettingDraft<T> draft, String doc) {
+    Setting(SettingBuilder<T> draft, String doc) {
         this.scope = draft.scope;
         this.name = draft.name;
         this.type = draft.type;
@@ -32,7 +32,7 @@ public final class Setting<T extends @Nullable Object> {
         this.unit = draft.unit;
         this.mode = draft.mode;
         this.importance = draft.importance;
-        this.standing = draft.standing;
+        this.supportLevel = draft.supportLevel;
         this.internal = draft.internal;
         this.whenUnreadable = draft.whenUnreadable;
         this.synonyms = List.copyOf(draft.synonyms);
@@ -78,8 +78,8 @@ public final class Setting<T extends @Nullable Object> {
     }
 
     /// The extent to which this broker implements the setting.
-    public Standing standing() {
-        return standing;
+    public SupportLevel supportLevel() {
+        return supportLevel;
     }
 
     /// Whether the setting is for tests and developers, and is hidden from DescribeConfigs unless
@@ -105,7 +105,7 @@ public final class Setting<T extends @Nullable Object> {
     }
 
     /// Describes the valid values, such as `a 32-bit integer, at least 1`.
-    public String allowed() {
+    public String validValues() {
         String rule = bounds.rule();
         return rule.isEmpty() ? type.noun() : type.noun() + ", " + rule;
     }
@@ -115,37 +115,42 @@ public final class Setting<T extends @Nullable Object> {
     /// @throws InvalidSettingException if the value has the wrong type or is out of bounds
     @SuppressWarnings("unchecked") // SettingType parses to a value of type T
     public T parse(String text) {
-        Object value = admitted(text);
+        Object value = tryParse(text);
         if (value == null) {
-            throw new InvalidSettingException(refusal(text));
+            throw new InvalidSettingException(invalidValueMessage(text));
         }
         return (T) value;
     }
 
     /// Parses a value; returns null if it has the wrong type or is out of bounds.
-    public @Nullable Object admitted(String text) {
+    public @Nullable Object tryParse(String text) {
         Object value = type.parse(text);
-        Object tidied = value == null ? null : bounds.tidied(value);
-        return tidied == null || !bounds.admit(tidied) ? null : tidied;
+        Object normalized = value == null ? null : bounds.normalize(value);
+        return normalized == null || !bounds.accepts(normalized) ? null : normalized;
     }
 
     /// Returns the value to use for an invalid stored text: the nearest number within the bounds,
     /// or else a value that deletes no records, or else null.
-    public @Nullable Object standIn(String text) {
+    public @Nullable Object fallbackFor(String text) {
         Object outside = type.parse(text);
         Object nearest = outside == null ? null : bounds.nearest(outside);
         return nearest == null ? whenUnreadable : type.parse(nearest.toString());
     }
 
     /// Returns whether a value of the right type is within the bounds.
-    boolean admits(Object value) {
-        return bounds.admit(value);
+    boolean accepts(Object value) {
+        return bounds.accepts(value);
     }
 
     /// Returns the error message for an invalid value.
-    public String refusal(String text) {
+    public String invalidValueMessage(String text) {
         String shown = isSensitive() ? Password.HIDDEN : text;
-        return "Invalid value " + shown + " for configuration " + name + ": must be " + allowed();
+        return "Invalid value "
+                + shown
+                + " for configuration "
+                + name
+                + ": must be "
+                + validValues();
     }
 
     @Override

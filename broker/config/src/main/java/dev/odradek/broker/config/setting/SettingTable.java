@@ -26,75 +26,75 @@ public final class SettingTable {
         return Collections.unmodifiableList(rows);
     }
 
-    void enter(Setting<?> setting) {
+    void add(Setting<?> setting) {
         Object byDefault = setting.defaultValue();
         Invariant.check(
-                byDefault == null || setting.admits(byDefault),
+                byDefault == null || setting.accepts(byDefault),
                 "the default of " + setting.name() + " is within its bounds");
         rows.add(setting);
     }
 
-    public SettingDraft<Boolean> booleanOf(String name, boolean byDefault) {
-        return new SettingDraft<>(this, name, SettingType.BOOLEAN, byDefault);
+    public SettingBuilder<Boolean> booleanOf(String name, boolean byDefault) {
+        return new SettingBuilder<>(this, name, SettingType.BOOLEAN, byDefault);
     }
 
-    public SettingDraft<Integer> intOf(String name, int byDefault) {
-        return new SettingDraft<>(this, name, SettingType.INT, byDefault);
+    public SettingBuilder<Integer> intOf(String name, int byDefault) {
+        return new SettingBuilder<>(this, name, SettingType.INT, byDefault);
     }
 
-    public SettingDraft<@Nullable Integer> intOrNull(String name) {
-        return new SettingDraft<>(this, name, SettingType.INT, null);
+    public SettingBuilder<@Nullable Integer> intOrNull(String name) {
+        return new SettingBuilder<>(this, name, SettingType.INT, null);
     }
 
-    public SettingDraft<Integer> requiredInt(String name) {
-        return new SettingDraft<Integer>(this, name, SettingType.INT, null).required();
+    public SettingBuilder<Integer> requiredInt(String name) {
+        return new SettingBuilder<Integer>(this, name, SettingType.INT, null).required();
     }
 
-    public SettingDraft<Short> shortOf(String name, int byDefault) {
-        return new SettingDraft<>(this, name, SettingType.SHORT, (short) byDefault);
+    public SettingBuilder<Short> shortOf(String name, int byDefault) {
+        return new SettingBuilder<>(this, name, SettingType.SHORT, (short) byDefault);
     }
 
-    public SettingDraft<Long> longOf(String name, long byDefault) {
-        return new SettingDraft<>(this, name, SettingType.LONG, byDefault);
+    public SettingBuilder<Long> longOf(String name, long byDefault) {
+        return new SettingBuilder<>(this, name, SettingType.LONG, byDefault);
     }
 
-    public SettingDraft<@Nullable Long> longOrNull(String name) {
-        return new SettingDraft<>(this, name, SettingType.LONG, null);
+    public SettingBuilder<@Nullable Long> longOrNull(String name) {
+        return new SettingBuilder<>(this, name, SettingType.LONG, null);
     }
 
-    public SettingDraft<Double> doubleOf(String name, double byDefault) {
-        return new SettingDraft<>(this, name, SettingType.DOUBLE, byDefault);
+    public SettingBuilder<Double> doubleOf(String name, double byDefault) {
+        return new SettingBuilder<>(this, name, SettingType.DOUBLE, byDefault);
     }
 
-    public SettingDraft<String> stringOf(String name, String byDefault) {
-        return new SettingDraft<>(this, name, SettingType.STRING, byDefault);
+    public SettingBuilder<String> stringOf(String name, String byDefault) {
+        return new SettingBuilder<>(this, name, SettingType.STRING, byDefault);
     }
 
-    public SettingDraft<@Nullable String> stringOrNull(String name) {
-        return new SettingDraft<>(this, name, SettingType.STRING, null);
+    public SettingBuilder<@Nullable String> stringOrNull(String name) {
+        return new SettingBuilder<>(this, name, SettingType.STRING, null);
     }
 
-    public SettingDraft<List<String>> listOf(String name, String... byDefault) {
-        return new SettingDraft<>(this, name, SettingType.LIST, List.of(byDefault));
+    public SettingBuilder<List<String>> listOf(String name, String... byDefault) {
+        return new SettingBuilder<>(this, name, SettingType.LIST, List.of(byDefault));
     }
 
-    public SettingDraft<@Nullable List<String>> listOrNull(String name) {
-        return new SettingDraft<>(this, name, SettingType.LIST, null);
+    public SettingBuilder<@Nullable List<String>> listOrNull(String name) {
+        return new SettingBuilder<>(this, name, SettingType.LIST, null);
     }
 
-    public SettingDraft<List<String>> requiredList(String name) {
-        return new SettingDraft<List<String>>(this, name, SettingType.LIST, null).required();
+    public SettingBuilder<List<String>> requiredList(String name) {
+        return new SettingBuilder<List<String>>(this, name, SettingType.LIST, null).required();
     }
 
-    public SettingDraft<String> classOf(String name, String byDefault) {
-        return new SettingDraft<>(this, name, SettingType.CLASS, byDefault);
+    public SettingBuilder<String> classOf(String name, String byDefault) {
+        return new SettingBuilder<>(this, name, SettingType.CLASS, byDefault);
     }
 
-    public SettingDraft<@Nullable String> classOrNull(String name) {
-        return new SettingDraft<>(this, name, SettingType.CLASS, null);
+    public SettingBuilder<@Nullable String> classOrNull(String name) {
+        return new SettingBuilder<>(this, name, SettingType.CLASS, null);
     }
 
-    public SettingDraft<@Nullable Password> passwordOrNull(String name) {
-        return new SettingDraft<>(this, name, SettingType.PASSWORD, null);
+    public SettingBuilder<@Nullable Password> passwordOrNull(String name) {
+        return new SettingBuilder<>(this, name, SettingType.PASSWORD, null);
     }
 }

@@ -16,7 +16,7 @@ public final class NetworkSettings {
             TABLE.listOf("listeners", "PLAINTEXT://:9092")
                     .distinctNonEmpty()
                     .perBroker()
-                    .atStart()
+                    .readAtStartup()
                     .high()
                     .doc(
                             "The listeners that this node binds, each as NAME://host:port. An"
@@ -37,7 +37,7 @@ public final class NetworkSettings {
                             "listener.security.protocol.map",
                             "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT")
                     .perBroker()
-                    .atStart()
+                    .readAtStartup()
                     .low()
                     .doc("The security protocol of each listener, as NAME:PROTOCOL pairs.");
 
@@ -45,7 +45,7 @@ public final class NetworkSettings {
             TABLE.intOf("num.network.threads", 3)
                     .atLeast(1)
                     .clusterWide()
-                    .atStart()
+                    .readAtStartup()
                     .high()
                     .doc(
                             "The number of event loops added for each client listener, up to"
@@ -146,7 +146,7 @@ public final class NetworkSettings {
             TABLE.intOf("queued.max.requests", 500)
                     .atLeast(1)
                     .high()
-                    .notYet()
+                    .notImplemented()
                     .doc(
                             "The number of requests that may wait for a handler before the node"
                                     + " stops reading from connections.");
@@ -161,13 +161,13 @@ public final class NetworkSettings {
     public static final Setting<Long> SOCKET_CONNECTION_SETUP_TIMEOUT_MS =
             TABLE.longOf("socket.connection.setup.timeout.ms", 10_000)
                     .in(Unit.MILLISECONDS)
-                    .notYet()
+                    .notImplemented()
                     .doc("The initial timeout for establishing a connection to another node.");
 
     public static final Setting<Long> SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS =
             TABLE.longOf("socket.connection.setup.timeout.max.ms", 30_000)
                     .in(Unit.MILLISECONDS)
-                    .notYet()
+                    .notImplemented()
                     .doc(
                             "The upper bound for the connection setup timeout, which grows"
                                     + " after consecutive failures.");

@@ -70,7 +70,7 @@ public final class NodeSettings {
                     .atLeast(1)
                     .clusterWide()
                     .high()
-                    .notYet()
+                    .notImplemented()
                     .doc(
                             "The number of threads for background tasks, such as deleting files"
                                     + " and expiring state.");
@@ -79,7 +79,7 @@ public final class NodeSettings {
             TABLE.intOf("num.io.threads", 8)
                     .atLeast(1)
                     .clusterWide()
-                    .atStart()
+                    .readAtStartup()
                     .high()
                     .doc(
                             "The number of event loops added to run request handlers, up to one"
@@ -116,7 +116,7 @@ public final class NodeSettings {
             TABLE.booleanOf("unstable.api.versions.enable", false)
                     .high()
                     .internal()
-                    .notYet()
+                    .notImplemented()
                     .doc(
                             "Whether API versions that are not yet stable are served. For"
                                     + " development only.");
@@ -163,7 +163,7 @@ public final class NodeSettings {
                     .atLeast(100)
                     .in(Unit.MILLISECONDS)
                     .internal()
-                    .notYet()
+                    .notImplemented()
                     .doc(
                             "How often the controller summarizes the processing times of its"
                                     + " events.");
@@ -173,7 +173,7 @@ public final class NodeSettings {
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .internal()
-                    .notYet()
+                    .notImplemented()
                     .doc(
                             "The processing time above which a controller event is logged"
                                     + " immediately.");

@@ -123,7 +123,7 @@ public final class TopicSettings {
                     .atLeast(-2)
                     .in(Unit.BYTES)
                     .orFrom("log.local.retention.bytes")
-                    .notYet()
+                    .notImplemented()
                     .doc(
                             "The local size of a partition above which segments that were"
                                     + " copied to remote storage are deleted locally; -2 uses"
@@ -134,7 +134,7 @@ public final class TopicSettings {
                     .atLeast(-2)
                     .in(Unit.MILLISECONDS)
                     .orFrom("log.local.retention.ms")
-                    .notYet()
+                    .notImplemented()
                     .doc(
                             "How long segments that were copied to remote storage are also"
                                     + " retained locally; -2 uses retention.ms.");
@@ -231,21 +231,21 @@ public final class TopicSettings {
 
     public static final Setting<Boolean> REMOTE_LOG_COPY_DISABLE =
             TABLE.booleanOf("remote.log.copy.disable", false)
-                    .notYet()
+                    .notImplemented()
                     .doc(
                             "Whether copying to remote storage is stopped while the existing"
                                     + " remote segments remain readable.");
 
     public static final Setting<Boolean> REMOTE_LOG_DELETE_ON_DISABLE =
             TABLE.booleanOf("remote.log.delete.on.disable", false)
-                    .notYet()
+                    .notImplemented()
                     .doc(
                             "Whether remote segments are deleted when tiered storage is"
                                     + " disabled for the topic.");
 
     public static final Setting<Boolean> REMOTE_STORAGE_ENABLE =
             TABLE.booleanOf("remote.storage.enable", false)
-                    .protects()
+                    .unsupported()
                     .doc(
                             "Whether tiered storage is enabled for this topic, so that rolled"
                                     + " segments are copied to remote storage.");

@@ -7,10 +7,10 @@ import dev.odradek.broker.config.DynamicRules;
 import dev.odradek.broker.config.StartTest;
 import dev.odradek.broker.config.TopicConfig;
 import dev.odradek.broker.config.admin.ChangeOutcome.Accepted;
-import dev.odradek.broker.config.admin.ChangeOutcome.Refused;
+import dev.odradek.broker.config.admin.ChangeOutcome.Rejected;
 import dev.odradek.broker.config.admin.ConfigChange.Operation;
 import dev.odradek.broker.config.setting.Scope;
-import dev.odradek.broker.config.setting.Standing;
+import dev.odradek.broker.config.setting.SupportLevel;
 import dev.odradek.broker.config.table.LogSettings;
 import dev.odradek.broker.config.table.NodeSettings;
 import dev.odradek.broker.config.table.Settings;
@@ -144,14 +144,14 @@ class ConfigChangesTest {
             String forOneListener = "listener.name.plaintext." + name;
             for (String resource : List.of("", "1")) {
                 assertThat(broker(resource, name, "1")).isInstanceOf(Accepted.class);
-                assertThat(broker(resource, name, "0")).isInstanceOf(Refused.class);
+                assertThat(broker(resource, name, "0")).isInstanceOf(Rejected.class);
                 assertThat(broker(resource, forOneListener, "1")).isInstanceOf(Accepted.class);
-                assertThat(broker(resource, forOneListener, " 0")).isInstanceOf(Refused.class);
+                assertThat(broker(resource, forOneListener, " 0")).isInstanceOf(Rejected.class);
             }
         }
-        assertThat(broker("", "max.connections.per.ip", "0")).isInstanceOf(Refused.class);
+        assertThat(broker("", "max.connections.per.ip", "0")).isInstanceOf(Rejected.class);
         assertThat(broker("", "listener.name.elsewhere.max.connections", "0"))
-                .isInstanceOf(Refused.class);
+                .isInstanceOf(Rejected.class);
         assertRefused(
                 broker("", "max.connections", "0"),
                 42,
@@ -175,7 +175,7 @@ class ConfigChangesTest {
                                                         "max.connections",
                                                         Operation.DELETE,
                                                         null))))
-                .isInstanceOf(Refused.class);
+                .isInstanceOf(Rejected.class);
     }
 
     @Test
@@ -220,7 +220,7 @@ class ConfigChangesTest {
                                 "ssl.protocol", "TLSv1.2",
                                 "listener.name.plaintext.message.max.bytes", "7"));
 
-        assertThat(changed.runTimeWarnings())
+        assertThat(changed.dynamicWarnings())
                 .containsExactly(
                         "listener.name.plaintext.message.max.bytes=7 has no effect: it holds for all"
                                 + " listeners alike; set message.max.bytes instead",
@@ -244,7 +244,7 @@ class ConfigChangesTest {
                                         "ssl.engine.factory.class",
                                         "org.example.Engines"));
 
-        assertThat(changed.runTimeWarnings())
+        assertThat(changed.dynamicWarnings())
                 .singleElement()
                 .asString()
                 .startsWith("ssl.engine.factory.class=");
@@ -254,7 +254,7 @@ class ConfigChangesTest {
     @Test
     void onlyWhatMayBeChangedAtRunTimeIsMarkedAsReadAtTheStart() {
         assertThat(Settings.all())
-                .filteredOn(setting -> setting.standing() == Standing.ACTED_ON_AT_START)
+                .filteredOn(setting -> setting.supportLevel() == SupportLevel.READ_AT_STARTUP)
                 .isNotEmpty()
                 .allMatch(setting -> DynamicRules.isDynamic(setting.name()));
     }
@@ -312,6 +312,6 @@ class ConfigChangesTest {
     }
 
     private static void assertRefused(ChangeOutcome outcome, int code, String message) {
-        assertThat(outcome).isEqualTo(new Refused((short) code, message));
+        assertThat(outcome).isEqualTo(new Rejected((short) code, message));
     }
 }

@@ -27,9 +27,9 @@ public record Access(
     public enum Verdict {
         ALLOWED,
         /// The request needs credentials and has none.
-        NAMELESS,
+        NO_CREDENTIALS,
         /// The credentials were rejected.
-        UNKNOWN,
+        INVALID_CREDENTIALS,
         /// The user lacks the permission.
         FORBIDDEN
     }
@@ -70,13 +70,13 @@ public record Access(
             return mayDescribeCluster(client) ? Verdict.ALLOWED : Verdict.FORBIDDEN;
         }
         if (header != null) {
-            return Verdict.UNKNOWN;
+            return Verdict.INVALID_CREDENTIALS;
         }
         ConnectionState anonymous =
                 authorization.isEnabled() ? authenticator.anonymous(request) : null;
         return anonymous != null && mayDescribeCluster(anonymous)
                 ? Verdict.ALLOWED
-                : Verdict.NAMELESS;
+                : Verdict.NO_CREDENTIALS;
     }
 
     private boolean mayDescribeCluster(ConnectionState client) {

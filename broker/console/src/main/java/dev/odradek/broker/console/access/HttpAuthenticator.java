@@ -128,7 +128,7 @@ public record HttpAuthenticator(
                     case PasswordLogin.Rejected(String reason) ->
                             reasons.add(listener.name() + ": " + reason);
                     case VerifiedPassword verified -> {
-                        connection.loggedIn(verified.principal());
+                        connection.saslAuthenticated(verified.principal());
                         meters.succeeded();
                         return new Identity(connection, listener, mechanism, verified);
                     }
@@ -145,7 +145,7 @@ public record HttpAuthenticator(
     /// The SSL listener on which the request's client certificate is a credential, if any.
     public @Nullable ListenerPolicy certificateListener(Request request) {
         return listeners.stream()
-                .filter(each -> each.naming() != null && hasCertificate(request, each))
+                .filter(each -> each.principalResolver() != null && hasCertificate(request, each))
                 .findFirst()
                 .orElse(null);
     }
@@ -158,11 +158,11 @@ public record HttpAuthenticator(
         if (listener == null) {
             return null;
         }
-        ConnectionState connection = named(request, listener);
+        ConnectionState connection = withPrincipal(request, listener);
         if (connection == null) {
             failed(request, listener.name() + ": no principal for the client certificate");
         } else {
-            connection.loggedIn(connection.principal());
+            connection.saslAuthenticated(connection.principal());
         }
         return connection;
     }
@@ -173,7 +173,7 @@ public record HttpAuthenticator(
     public @Nullable ConnectionState anonymous(Request request) {
         for (ListenerPolicy listener : listeners) {
             ConnectionState connection =
-                    listener.allowsAnonymous() ? named(request, listener) : null;
+                    listener.allowsAnonymous() ? withPrincipal(request, listener) : null;
             if (connection != null) {
                 return connection;
             }
@@ -181,9 +181,9 @@ public record HttpAuthenticator(
         return null;
     }
 
-    private @Nullable ConnectionState named(Request request, ListenerPolicy listener) {
+    private @Nullable ConnectionState withPrincipal(Request request, ListenerPolicy listener) {
         ConnectionState connection = connection(request, listener);
-        var naming = listener.naming();
+        var naming = listener.principalResolver();
         Principal principal = naming == null ? null : naming.apply(connection);
         if (principal == null) {
             return null;

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 /// @param sharesTls whether the HTTP port uses this listener's TLS settings, so that a completed
 ///   handshake has passed its checks
 /// @param passwords the listener's PLAIN and SCRAM mechanisms
-/// @param naming returns the principal of a client that does not use SASL, or null to reject the
-///   client; may block. Null on a SASL listener
+/// @param principalResolver returns the principal of a client that does not use SASL, or null to
+///   reject the client; may block. Null on a SASL listener
 public record ListenerPolicy(
         String name,
         Supplier<Encryption> encryption,
         boolean sharesTls,
         List<PasswordLogin> passwords,
-        @Nullable Function<ConnectionState, @Nullable Principal> naming) {
+        @Nullable Function<ConnectionState, @Nullable Principal> principalResolver) {
 
     /// TLS requirements, from the weakest to the strongest.
     public enum Encryption {
@@ -36,6 +36,6 @@ public record ListenerPolicy(
 
     /// Whether clients need no credentials.
     public boolean allowsAnonymous() {
-        return naming != null && encryption.get() != Encryption.CLIENT_CERTIFICATE;
+        return principalResolver != null && encryption.get() != Encryption.CLIENT_CERTIFICATE;
     }
 }

@@ -1,18 +1,18 @@
 package dev.odradek.broker.console.api;
 
-import static dev.odradek.broker.console.api.Operation.get;
-import static dev.odradek.broker.console.api.Operation.post;
-import static dev.odradek.broker.console.api.Operation.to;
+import static dev.odradek.broker.console.api.ConsoleOperation.get;
+import static dev.odradek.broker.console.api.ConsoleOperation.post;
+import static dev.odradek.broker.console.api.ConsoleOperation.to;
 import static dev.odradek.metadata.AclOperation.ALTER;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.ResourceType.CLUSTER;
 
+import dev.odradek.broker.console.cluster.ConsoleUser;
 import dev.odradek.broker.console.cluster.NodeRequests;
-import dev.odradek.broker.console.cluster.Visitor;
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
-import dev.odradek.broker.console.json.Refusal;
 import dev.odradek.metadata.AclEntry;
 import dev.odradek.metadata.AclEntry.PatternType;
 import dev.odradek.metadata.AclEntry.PermissionType;
@@ -41,18 +41,18 @@ public record AclsApi(NodeRequests requests) {
                     .thenComparing(AclEntry::permissionType)
                     .thenComparing(AclEntry::host);
 
-    public List<Operation> operations() {
+    public List<ConsoleOperation> operations() {
         return List.of(
                 get("acls", this::list, to(DESCRIBE, CLUSTER)),
                 post("acls/create", this::create, to(ALTER, CLUSTER)),
                 post("acls/delete", this::delete, to(ALTER, CLUSTER)));
     }
 
-    private JsonObject list(Visitor visitor, Input input) {
+    private JsonObject list(ConsoleUser user, Input input) {
         Listing listing = Listing.of(input);
         var response =
-                requests.ask(
-                        visitor,
+                requests.call(
+                        user,
                         Apis.DESCRIBE_ACLS,
                         new DescribeAclsRequest()
                                 .resourceTypeFilter(ResourceType.ANY.code())
@@ -62,11 +62,11 @@ public record AclsApi(NodeRequests requests) {
                                 .hostFilter(null)
                                 .operation(AclOperation.ANY.code())
                                 .permissionType(PermissionType.ANY.code()));
-        Refusal.check(response.errorCode(), response.errorMessage());
+        ConsoleException.check(response.errorCode(), response.errorMessage());
         var found = new ArrayList<AclEntry>();
         for (var resource : response.resources()) {
             for (var acl : resource.acls()) {
-                if (listing.isFound(resource.resourceName()) || listing.isFound(acl.principal())) {
+                if (listing.matches(resource.resourceName()) || listing.matches(acl.principal())) {
                     found.add(
                             new AclEntry(
                                     resource.resourceType(),
@@ -80,7 +80,7 @@ public record AclsApi(NodeRequests requests) {
             }
         }
         found.sort(ORDER);
-        return listing.byNumber(found, AclsApi::item);
+        return listing.pageByIndex(found, AclsApi::item);
     }
 
     private static JsonObject item(AclEntry entry) {
@@ -117,10 +117,10 @@ public record AclsApi(NodeRequests requests) {
                 words.add(each.name());
             }
         }
-        throw Refusal.bad(name + " must be one of " + String.join(", ", words));
+        throw ConsoleException.badRequest(name + " must be one of " + String.join(", ", words));
     }
 
-    private JsonObject create(Visitor visitor, Input input) {
+    private JsonObject create(ConsoleUser user, Input input) {
         AclEntry entry = entry(input);
         var request = new CreateAclsRequest();
         request.creations()
@@ -133,12 +133,12 @@ public record AclsApi(NodeRequests requests) {
                                 .host(entry.host())
                                 .operation(entry.operation())
                                 .permissionType(entry.permissionType()));
-        var result = requests.ask(visitor, Apis.CREATE_ACLS, request).results().getFirst();
-        Refusal.check(result.errorCode(), result.errorMessage());
+        var result = requests.call(user, Apis.CREATE_ACLS, request).results().getFirst();
+        ConsoleException.check(result.errorCode(), result.errorMessage());
         return item(entry);
     }
 
-    private JsonObject delete(Visitor visitor, Input input) {
+    private JsonObject delete(ConsoleUser user, Input input) {
         AclEntry entry = entry(input);
         var request = new DeleteAclsRequest();
         request.filters()
@@ -151,13 +151,13 @@ public record AclsApi(NodeRequests requests) {
                                 .hostFilter(entry.host())
                                 .operation(entry.operation())
                                 .permissionType(entry.permissionType()));
-        var result = requests.ask(visitor, Apis.DELETE_ACLS, request).filterResults().getFirst();
-        Refusal.check(result.errorCode(), result.errorMessage());
+        var result = requests.call(user, Apis.DELETE_ACLS, request).filterResults().getFirst();
+        ConsoleException.check(result.errorCode(), result.errorMessage());
         for (var deleted : result.matchingAcls()) {
-            Refusal.check(deleted.errorCode(), deleted.errorMessage());
+            ConsoleException.check(deleted.errorCode(), deleted.errorMessage());
         }
         if (result.matchingAcls().isEmpty()) {
-            throw Refusal.of(ErrorCode.RESOURCE_NOT_FOUND, "The ACL does not exist");
+            throw ConsoleException.of(ErrorCode.RESOURCE_NOT_FOUND, "The ACL does not exist");
         }
         return item(entry);
     }

@@ -1,13 +1,13 @@
 package dev.odradek.broker.console.api;
 
-import static dev.odradek.broker.console.api.Operation.get;
-import static dev.odradek.broker.console.api.Operation.to;
+import static dev.odradek.broker.console.api.ConsoleOperation.get;
+import static dev.odradek.broker.console.api.ConsoleOperation.to;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.ResourceType.CLUSTER;
 
 import dev.odradek.broker.console.cluster.ConsoleNode;
-import dev.odradek.broker.console.cluster.Rights;
-import dev.odradek.broker.console.cluster.Visitor;
+import dev.odradek.broker.console.cluster.ConsolePermissions;
+import dev.odradek.broker.console.cluster.ConsoleUser;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
@@ -18,29 +18,29 @@ import java.util.List;
 
 /// Lists the metrics that clients most recently pushed to this broker, for users who may read them
 /// at `/metrics`.
-public record ClientValuesApi(ConsoleNode node, Rights rights) {
+public record ClientValuesApi(ConsoleNode node, ConsolePermissions permissions) {
     private static final Comparator<ClientMetric> ORDER =
             Comparator.comparing((ClientMetric each) -> each.client().clientId())
                     .thenComparing(each -> each.client().instanceId())
                     .thenComparing(ClientMetric::name)
                     .thenComparing(each -> each.attributes().toString());
 
-    public List<Operation> operations() {
+    public List<ConsoleOperation> operations() {
         return List.of(get("client-metrics/values", this::list, to(DESCRIBE, CLUSTER)));
     }
 
-    private JsonObject list(Visitor visitor, Input input) {
-        rights.requireOnCluster(visitor, DESCRIBE);
+    private JsonObject list(ConsoleUser user, Input input) {
+        permissions.requireOnCluster(user, DESCRIBE);
         Listing listing = Listing.of(input);
         var found = new ArrayList<ClientMetric>();
         node.clientMetrics()
                 .forEach(each -> {
-                    if (listing.isFound(each.name()) || listing.isFound(each.client().clientId())) {
+                    if (listing.matches(each.name()) || listing.matches(each.client().clientId())) {
                         found.add(each);
                     }
                 });
         found.sort(ORDER);
-        return listing.byNumber(found, ClientValuesApi::item);
+        return listing.pageByIndex(found, ClientValuesApi::item);
     }
 
     private static JsonObject item(ClientMetric metric) {

@@ -1,23 +1,23 @@
 package dev.odradek.broker.console.api;
 
-import static dev.odradek.broker.console.api.Operation.get;
-import static dev.odradek.broker.console.api.Operation.post;
-import static dev.odradek.broker.console.api.Operation.to;
+import static dev.odradek.broker.console.api.ConsoleOperation.get;
+import static dev.odradek.broker.console.api.ConsoleOperation.post;
+import static dev.odradek.broker.console.api.ConsoleOperation.to;
 import static dev.odradek.metadata.AclOperation.ALTER;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.ResourceType.CLUSTER;
 
 import dev.odradek.broker.console.cluster.ConsoleNode;
-import dev.odradek.broker.console.cluster.FromTopics;
+import dev.odradek.broker.console.cluster.ConsolePermissions;
+import dev.odradek.broker.console.cluster.ConsoleUser;
 import dev.odradek.broker.console.cluster.NodeRequests;
 import dev.odradek.broker.console.cluster.ReplicaSizes;
 import dev.odradek.broker.console.cluster.ReplicaSizes.Replica;
-import dev.odradek.broker.console.cluster.Rights;
-import dev.odradek.broker.console.cluster.Visitor;
+import dev.odradek.broker.console.cluster.TopicsMemo;
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
-import dev.odradek.broker.console.json.Refusal;
 import dev.odradek.metadata.PartitionRegistration;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.metadata.TopicsImage;
@@ -37,48 +37,49 @@ public final class ClusterApi {
     private static final int TIMEOUT_MS = 10_000;
 
     private final ConsoleNode node;
-    private final Rights rights;
+    private final ConsolePermissions permissions;
     private final NodeRequests requests;
-    private final FromTopics<List<Move>> moving = new FromTopics<>(ClusterApi::moving);
+    private final TopicsMemo<List<Reassignment>> reassigning =
+            new TopicsMemo<>(ClusterApi::reassigning);
 
-    private record Move(String topic, int partition, PartitionRegistration registration) {
+    private record Reassignment(String topic, int partition, PartitionRegistration registration) {
         Replica on(int broker) {
             return new Replica(broker, topic, partition);
         }
     }
 
-    public ClusterApi(ConsoleNode node, Rights rights, NodeRequests requests) {
+    public ClusterApi(ConsoleNode node, ConsolePermissions permissions, NodeRequests requests) {
         this.node = node;
-        this.rights = rights;
+        this.permissions = permissions;
         this.requests = requests;
     }
 
-    public List<Operation> operations() {
+    public List<ConsoleOperation> operations() {
         return List.of(
-                get("moves", this::moves, to(DESCRIBE, CLUSTER)),
+                get("moves", this::reassignments, to(DESCRIBE, CLUSTER)),
                 post("moves/start", this::start, to(ALTER, CLUSTER)),
                 post("moves/cancel", this::cancel, to(ALTER, CLUSTER)),
                 get("quorum", this::quorum, to(DESCRIBE, CLUSTER)));
     }
 
-    private JsonObject moves(Visitor visitor, Input input) {
-        rights.requireOnCluster(visitor, DESCRIBE);
+    private JsonObject reassignments(ConsoleUser user, Input input) {
+        permissions.requireOnCluster(user, DESCRIBE);
         Listing listing = Listing.of(input);
-        List<Move> found =
-                moving.of(node.image().topics()).stream()
-                        .filter(move -> listing.isFound(move.topic()))
+        List<Reassignment> found =
+                reassigning.of(node.image().topics()).stream()
+                        .filter(move -> listing.matches(move.topic()))
                         .toList();
         var replicas = new ArrayList<Replica>();
-        for (Move move : listing.shownByNumber(found)) {
+        for (Reassignment move : listing.shownByIndex(found)) {
             move.registration().replicas().forEach(broker -> replicas.add(move.on(broker)));
         }
-        ReplicaSizes sizes = ReplicaSizes.ask(requests, node.clock(), visitor, replicas);
-        return listing.byNumber(found, move -> item(move, sizes));
+        ReplicaSizes sizes = ReplicaSizes.query(requests, node.clock(), user, replicas);
+        return listing.pageByIndex(found, move -> item(move, sizes));
     }
 
     /// `size` is the replica's size in bytes on the leader, and `copied` its size on each broker
     /// that is being added.
-    private static JsonObject item(Move move, ReplicaSizes sizes) {
+    private static JsonObject item(Reassignment move, ReplicaSizes sizes) {
         PartitionRegistration registration = move.registration();
         var copied = new JsonObject();
         for (int broker : registration.addingReplicas()) {
@@ -95,55 +96,56 @@ public final class ClusterApi {
                 .with("copied", copied);
     }
 
-    private static List<Move> moving(TopicsImage topics) {
-        var found = new ArrayList<Move>();
+    private static List<Reassignment> reassigning(TopicsImage topics) {
+        var found = new ArrayList<Reassignment>();
         for (TopicImage topic : topics.byName().values()) {
             topic.partitions()
                     .forEach((partition, registration) -> {
                         if (registration.isReassigning()) {
-                            found.add(new Move(topic.name(), partition, registration));
+                            found.add(new Reassignment(topic.name(), partition, registration));
                         }
                     });
         }
         return found;
     }
 
-    private JsonObject start(Visitor visitor, Input input) {
+    private JsonObject start(ConsoleUser user, Input input) {
         List<Integer> replicas = input.numbers("replicas");
         if (replicas.isEmpty()) {
-            throw Refusal.bad("replicas must list the brokers to assign the partition to");
+            throw ConsoleException.badRequest(
+                    "replicas must list the brokers to assign the partition to");
         }
-        return move(visitor, input, replicas);
+        return move(user, input, replicas);
     }
 
-    private JsonObject cancel(Visitor visitor, Input input) {
-        return move(visitor, input, null);
+    private JsonObject cancel(ConsoleUser user, Input input) {
+        return move(user, input, null);
     }
 
-    private JsonObject move(Visitor visitor, Input input, @Nullable List<Integer> replicas) {
+    private JsonObject move(ConsoleUser user, Input input, @Nullable List<Integer> replicas) {
         var topic = new ReassignableTopic().name(input.text("topic"));
         int partition = (int) input.number("partition", 0, Integer.MAX_VALUE);
         topic.partitions()
                 .add(new ReassignablePartition().partitionIndex(partition).replicas(replicas));
         var request = new AlterPartitionReassignmentsRequest().timeoutMs(TIMEOUT_MS);
         request.topics().add(topic);
-        var response = requests.ask(visitor, Apis.ALTER_PARTITION_REASSIGNMENTS, request);
-        Refusal.check(response.errorCode(), response.errorMessage());
+        var response = requests.call(user, Apis.ALTER_PARTITION_REASSIGNMENTS, request);
+        ConsoleException.check(response.errorCode(), response.errorMessage());
         var result = response.responses().getFirst().partitions().getFirst();
-        Refusal.check(result.errorCode(), result.errorMessage());
+        ConsoleException.check(result.errorCode(), result.errorMessage());
         return new JsonObject().with("topic", topic.name()).with("partition", partition);
     }
 
-    private JsonObject quorum(Visitor visitor, Input input) {
+    private JsonObject quorum(ConsoleUser user, Input input) {
         var topic =
                 new DescribeQuorumRequest.TopicData().topicName(InternalTopics.CLUSTER_METADATA);
         topic.partitions().add(new DescribeQuorumRequest.PartitionData());
         var request = new DescribeQuorumRequest();
         request.topics().add(topic);
-        var response = requests.ask(visitor, Apis.DESCRIBE_QUORUM, request);
-        Refusal.check(response.errorCode(), response.errorMessage());
+        var response = requests.call(user, Apis.DESCRIBE_QUORUM, request);
+        ConsoleException.check(response.errorCode(), response.errorMessage());
         var quorum = response.topics().getFirst().partitions().getFirst();
-        Refusal.check(quorum.errorCode(), quorum.errorMessage());
+        ConsoleException.check(quorum.errorCode(), quorum.errorMessage());
         long end =
                 quorum.currentVoters().stream()
                         .filter(voter -> voter.replicaId() == quorum.leaderId())
@@ -164,17 +166,17 @@ public final class ClusterApi {
                 .map(each ->
                         new JsonObject()
                                 .with("id", each.replicaId())
-                                .with("logEndOffset", known(each.logEndOffset()))
+                                .with("logEndOffset", nullIfNegative(each.logEndOffset()))
                                 .with(
                                         "lag",
                                         each.logEndOffset() < 0
                                                 ? null
                                                 : Math.max(0, end - each.logEndOffset()))
-                                .with("lastCaughtUp", known(each.lastCaughtUpTimestamp())))
+                                .with("lastCaughtUp", nullIfNegative(each.lastCaughtUpTimestamp())))
                 .toList();
     }
 
-    private static @Nullable Long known(long value) {
+    private static @Nullable Long nullIfNegative(long value) {
         return value < 0 ? null : (Long) value;
     }
 }

@@ -1,8 +1,8 @@
 package dev.odradek.broker.console.api;
 
-import static dev.odradek.broker.console.api.Operation.get;
-import static dev.odradek.broker.console.api.Operation.post;
-import static dev.odradek.broker.console.api.Operation.to;
+import static dev.odradek.broker.console.api.ConsoleOperation.get;
+import static dev.odradek.broker.console.api.ConsoleOperation.post;
+import static dev.odradek.broker.console.api.ConsoleOperation.to;
 import static dev.odradek.metadata.AclOperation.ALTER_CONFIGS;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.AclOperation.DESCRIBE_CONFIGS;
@@ -12,14 +12,14 @@ import static dev.odradek.metadata.ResourceType.TOPIC;
 
 import dev.odradek.broker.config.admin.ConfigChange;
 import dev.odradek.broker.console.cluster.ConsoleNode;
+import dev.odradek.broker.console.cluster.ConsolePermissions;
+import dev.odradek.broker.console.cluster.ConsoleUser;
 import dev.odradek.broker.console.cluster.NodeRequests;
-import dev.odradek.broker.console.cluster.Rights;
 import dev.odradek.broker.console.cluster.Topics;
-import dev.odradek.broker.console.cluster.Visitor;
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
-import dev.odradek.broker.console.json.Refusal;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.metadata.ConfigResource.Type;
 import dev.odradek.wire.message.Apis;
@@ -73,43 +73,48 @@ public final class ConfigsApi {
                     "class",
                     "password");
 
-    private final Rights rights;
+    private final ConsolePermissions permissions;
     private final Topics topics;
     private final ConsoleNode node;
     private final NodeRequests requests;
 
-    public ConfigsApi(ConsoleNode node, Rights rights, Topics topics, NodeRequests requests) {
+    public ConfigsApi(
+            ConsoleNode node,
+            ConsolePermissions permissions,
+            Topics topics,
+            NodeRequests requests) {
         this.node = node;
-        this.rights = rights;
+        this.permissions = permissions;
         this.topics = topics;
         this.requests = requests;
     }
 
-    public List<Operation> operations() {
+    public List<ConsoleOperation> operations() {
         return List.of(
                 get("configs", this::show, to(DESCRIBE, TOPIC), to(DESCRIBE_CONFIGS, TOPIC)),
                 post("configs/alter", this::alter, to(DESCRIBE, TOPIC), to(ALTER_CONFIGS, TOPIC)),
                 get("client-metrics", this::subscriptions, to(DESCRIBE_CONFIGS, CLUSTER)));
     }
 
-    private ConfigResource resource(Visitor visitor, Input input) {
+    private ConfigResource resource(ConsoleUser user, Input input) {
         Type type = TYPES.get(input.text("type"));
         if (type == null) {
-            throw Refusal.bad("type must be topic, broker, group or client-metrics");
+            throw ConsoleException.badRequest(
+                    "type must be topic, broker, group or client-metrics");
         }
         String given = input.textOrNull("name");
         // For brokers, a missing name selects the cluster defaults.
         String name = type == Type.BROKER && given == null ? "" : given;
         if (name == null || (name.isEmpty() && type != Type.BROKER)) {
-            throw Refusal.bad("name is missing");
+            throw ConsoleException.badRequest("name is missing");
         }
         switch (type) {
             case TOPIC -> {
-                var _ = topics.find(visitor, name);
+                var _ = topics.find(user, name);
             }
             case GROUP -> {
-                if (!rights.may(visitor, DESCRIBE, GROUP, name)) {
-                    throw Refusal.noGroup(name);
+                if (!permissions.allows(user, DESCRIBE, GROUP, name)) {
+                    throw ConsoleException.unknownGroup(name);
                 }
             }
             default -> {
@@ -132,14 +137,14 @@ public final class ConfigsApi {
         } catch (NumberFormatException _) {
             // Reported below.
         }
-        throw Refusal.bad("Broker " + resource.name() + " does not exist");
+        throw ConsoleException.badRequest("Broker " + resource.name() + " does not exist");
     }
 
-    private JsonObject show(Visitor visitor, Input input) {
-        return new JsonObject().with("items", describe(visitor, resource(visitor, input)));
+    private JsonObject show(ConsoleUser user, Input input) {
+        return new JsonObject().with("items", describe(user, resource(user, input)));
     }
 
-    private List<JsonObject> describe(Visitor visitor, ConfigResource resource) {
+    private List<JsonObject> describe(ConsoleUser user, ConfigResource resource) {
         var request = new DescribeConfigsRequest().includeDocumentation(true);
         request.resources()
                 .add(
@@ -148,10 +153,10 @@ public final class ConfigsApi {
                                 .resourceName(resource.name())
                                 .configurationKeys(null));
         var result =
-                requests.askAt(broker(resource), visitor, Apis.DESCRIBE_CONFIGS, request)
+                requests.callBroker(broker(resource), user, Apis.DESCRIBE_CONFIGS, request)
                         .results()
                         .getFirst();
-        Refusal.check(result.errorCode(), result.errorMessage());
+        ConsoleException.check(result.errorCode(), result.errorMessage());
         return result.configs().stream()
                 .sorted(Comparator.comparing(DescribeConfigsResourceResult::name))
                 .map(ConfigsApi::item)
@@ -174,13 +179,13 @@ public final class ConfigsApi {
         return words.get(number >= 0 && number < words.size() ? number : 0);
     }
 
-    private JsonObject alter(Visitor visitor, Input input) {
-        ConfigResource resource = resource(visitor, input);
+    private JsonObject alter(ConsoleUser user, Input input) {
+        ConfigResource resource = resource(user, input);
         int broker = broker(resource);
         if (broker != node.nodeId()) {
             // The other broker forwards the request with this broker's principal, so the user is
             // authorized here.
-            rights.requireOnCluster(visitor, ALTER_CONFIGS);
+            permissions.requireOnCluster(user, ALTER_CONFIGS);
         }
         var changed =
                 new AlterConfigsResource()
@@ -195,15 +200,16 @@ public final class ConfigsApi {
                         changed.configs()
                                 .add(change(name, ConfigChange.Operation.DELETE).value(null)));
         if (changed.configs().isEmpty()) {
-            throw Refusal.bad("No changes were given: list settings in set or delete");
+            throw ConsoleException.badRequest(
+                    "No changes were given: list settings in set or delete");
         }
         var request = new IncrementalAlterConfigsRequest();
         request.resources().add(changed);
         var result =
-                requests.askAt(broker, visitor, Apis.INCREMENTAL_ALTER_CONFIGS, request)
+                requests.callBroker(broker, user, Apis.INCREMENTAL_ALTER_CONFIGS, request)
                         .responses()
                         .getFirst();
-        Refusal.check(result.errorCode(), result.errorMessage());
+        ConsoleException.check(result.errorCode(), result.errorMessage());
         return new JsonObject();
     }
 
@@ -212,13 +218,13 @@ public final class ConfigsApi {
     }
 
     /// Lists the client metrics subscriptions.
-    private JsonObject subscriptions(Visitor visitor, Input input) {
-        rights.requireOnCluster(visitor, DESCRIBE_CONFIGS);
+    private JsonObject subscriptions(ConsoleUser user, Input input) {
+        permissions.requireOnCluster(user, DESCRIBE_CONFIGS);
         Listing listing = Listing.of(input);
         var found = new ArrayList<Map.Entry<ConfigResource, ? extends Map<String, String>>>();
         for (var each : node.image().configs().byResource().entrySet()) {
             if (each.getKey().type() == Type.CLIENT_METRICS
-                    && listing.isFound(each.getKey().name())) {
+                    && listing.matches(each.getKey().name())) {
                 found.add(each);
             }
         }

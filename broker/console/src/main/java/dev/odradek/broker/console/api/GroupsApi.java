@@ -1,8 +1,8 @@
 package dev.odradek.broker.console.api;
 
-import static dev.odradek.broker.console.api.Operation.get;
-import static dev.odradek.broker.console.api.Operation.post;
-import static dev.odradek.broker.console.api.Operation.to;
+import static dev.odradek.broker.console.api.ConsoleOperation.get;
+import static dev.odradek.broker.console.api.ConsoleOperation.post;
+import static dev.odradek.broker.console.api.ConsoleOperation.to;
 import static dev.odradek.metadata.AclOperation.ALTER_CONFIGS;
 import static dev.odradek.metadata.AclOperation.DELETE;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
@@ -12,6 +12,8 @@ import static dev.odradek.metadata.ResourceType.GROUP;
 import static dev.odradek.metadata.ResourceType.TOPIC;
 
 import dev.odradek.broker.console.cluster.ConsoleNode;
+import dev.odradek.broker.console.cluster.ConsolePermissions;
+import dev.odradek.broker.console.cluster.ConsoleUser;
 import dev.odradek.broker.console.cluster.GroupLags;
 import dev.odradek.broker.console.cluster.GroupListing;
 import dev.odradek.broker.console.cluster.GroupListing.Item;
@@ -20,13 +22,11 @@ import dev.odradek.broker.console.cluster.GroupOffsets;
 import dev.odradek.broker.console.cluster.Groups;
 import dev.odradek.broker.console.cluster.NodeRequests;
 import dev.odradek.broker.console.cluster.Offsets;
-import dev.odradek.broker.console.cluster.Rights;
 import dev.odradek.broker.console.cluster.Topics;
-import dev.odradek.broker.console.cluster.Visitor;
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
-import dev.odradek.broker.console.json.Refusal;
 import dev.odradek.log.OffsetForTime;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.TopicPartition;
@@ -43,7 +43,7 @@ import java.util.TreeMap;
 
 /// Console operations for groups of all types: members, lag, offset resets and deletion.
 public final class GroupsApi {
-    private final Rights rights;
+    private final ConsolePermissions permissions;
     private final Topics topics;
     private final Groups groups;
     private final Offsets offsets;
@@ -53,12 +53,12 @@ public final class GroupsApi {
 
     public GroupsApi(
             ConsoleNode node,
-            Rights rights,
+            ConsolePermissions permissions,
             Topics topics,
             Groups groups,
             Offsets offsets,
             NodeRequests requests) {
-        this.rights = rights;
+        this.permissions = permissions;
         this.topics = topics;
         this.groups = groups;
         this.offsets = offsets;
@@ -67,7 +67,7 @@ public final class GroupsApi {
         this.requests = requests;
     }
 
-    public List<Operation> operations() {
+    public List<ConsoleOperation> operations() {
         return List.of(
                 get("groups", this::list, to(DESCRIBE, GROUP)),
                 get("group", this::show, to(DESCRIBE, GROUP)),
@@ -81,13 +81,13 @@ public final class GroupsApi {
                 post("groups/delete", this::delete, to(DESCRIBE, GROUP), to(DELETE, GROUP)));
     }
 
-    private JsonObject list(Visitor visitor, Input input) {
+    private JsonObject list(ConsoleUser user, Input input) {
         Listing listing = Listing.of(input);
-        GroupListing all = groups.list(visitor);
-        List<Item> found = all.items().stream().filter(each -> listing.isFound(each.id())).toList();
+        GroupListing all = groups.list(user);
+        List<Item> found = all.items().stream().filter(each -> listing.matches(each.id())).toList();
         List<Item> shown = listing.shown(found, Item::id);
-        Map<String, Integer> members = new GroupMembers(requests, visitor).counts(shown);
-        Map<String, GroupLags.Lag> sums = lags.sums(visitor, shown);
+        Map<String, Integer> members = new GroupMembers(requests, user).counts(shown);
+        Map<String, GroupLags.Lag> sums = lags.sums(user, shown);
         return listing.page(
                         found,
                         Item::id,
@@ -110,10 +110,10 @@ public final class GroupsApi {
                 .with("coordinator", group.coordinator());
     }
 
-    private JsonObject show(Visitor visitor, Input input) {
-        Item group = groups.find(visitor, input.text("id"));
+    private JsonObject show(ConsoleUser user, Input input) {
+        Item group = groups.find(user, input.text("id"));
         List<JsonObject> list =
-                lags.of(visitor, group).stream()
+                lags.of(user, group).stream()
                         .map(lag ->
                                 new JsonObject()
                                         .with("topic", lag.partition().topic())
@@ -124,52 +124,56 @@ public final class GroupsApi {
                                         .with("lagMs", lag.ms()))
                         .toList();
         return summary(group)
-                .with("members", new GroupMembers(requests, visitor).of(group))
+                .with("members", new GroupMembers(requests, user).of(group))
                 .with("offsets", list)
                 .with(
                         "may",
                         new JsonObject()
-                                .with("reset", rights.may(visitor, READ, GROUP, group.id()))
-                                .with("delete", rights.may(visitor, DELETE, GROUP, group.id()))
+                                .with("reset", permissions.allows(user, READ, GROUP, group.id()))
+                                .with("delete", permissions.allows(user, DELETE, GROUP, group.id()))
                                 .with(
                                         "seeConfigs",
-                                        rights.may(visitor, DESCRIBE_CONFIGS, GROUP, group.id()))
+                                        permissions.allows(
+                                                user, DESCRIBE_CONFIGS, GROUP, group.id()))
                                 .with(
                                         "alterConfigs",
-                                        rights.may(visitor, ALTER_CONFIGS, GROUP, group.id())));
+                                        permissions.allows(
+                                                user, ALTER_CONFIGS, GROUP, group.id())));
     }
 
-    private JsonObject delete(Visitor visitor, Input input) {
-        Item group = groups.find(visitor, input.text("id"));
+    private JsonObject delete(ConsoleUser user, Input input) {
+        Item group = groups.find(user, input.text("id"));
         var request = new DeleteGroupsRequest();
         request.groupsNames().add(group.id());
         var result =
-                requests.askAt(group.coordinator(), visitor, Apis.DELETE_GROUPS, request)
+                requests.callBroker(group.coordinator(), user, Apis.DELETE_GROUPS, request)
                         .results()
                         .getFirst();
-        groups.changed(visitor);
-        Refusal.check(result.errorCode(), null);
+        groups.invalidate(user);
+        ConsoleException.check(result.errorCode(), null);
         return new JsonObject().with("id", group.id());
     }
 
     // Offset resets.
 
-    private JsonObject reset(Visitor visitor, Input input) {
-        Item group = groups.find(visitor, input.text("id"));
-        rights.require(visitor, READ, GROUP, group.id());
-        var places = new HashMap<TopicPartition, Long>();
+    private JsonObject reset(ConsoleUser user, Input input) {
+        Item group = groups.find(user, input.text("id"));
+        permissions.require(user, READ, GROUP, group.id());
+        var currentOffsets = new HashMap<TopicPartition, Long>();
         committed
-                .of(visitor, group)
-                .forEach((partition, place) -> places.put(partition, place.offset()));
+                .of(user, group)
+                .forEach((partition, place) -> currentOffsets.put(partition, place.offset()));
         Input to = input.object("to");
-        var wanted = new TreeMap<String, Collection<Integer>>();
+        var selected = new TreeMap<String, Collection<Integer>>();
         if (input.objects("topics").isEmpty()) {
-            places.keySet().forEach(each -> add(wanted, each.topic(), List.of(each.partition())));
+            currentOffsets
+                    .keySet()
+                    .forEach(each -> add(selected, each.topic(), List.of(each.partition())));
         }
         for (Input topic : input.objects("topics")) {
-            TopicImage image = topics.find(visitor, topic.text("topic"));
+            TopicImage image = topics.find(user, topic.text("topic"));
             add(
-                    wanted,
+                    selected,
                     image.name(),
                     topic.has("partitions")
                             ? topic.numbers("partitions")
@@ -177,10 +181,10 @@ public final class GroupsApi {
         }
         var changed = new ArrayList<JsonObject>();
         var targets = new HashMap<TopicPartition, Long>();
-        wanted.forEach((name, partitions) -> {
-            rights.require(visitor, READ, TOPIC, name);
-            TopicImage topic = topics.find(visitor, name);
-            targets(visitor, topic, partitions, places, to)
+        selected.forEach((name, partitions) -> {
+            permissions.require(user, READ, TOPIC, name);
+            TopicImage topic = topics.find(user, name);
+            targets(user, topic, partitions, currentOffsets, to)
                     .forEach((number, target) -> {
                         var partition = new TopicPartition(name, number);
                         targets.put(partition, target);
@@ -188,34 +192,35 @@ public final class GroupsApi {
                                 new JsonObject()
                                         .with("topic", name)
                                         .with("partition", number)
-                                        .with("from", places.get(partition))
+                                        .with("from", currentOffsets.get(partition))
                                         .with("to", target));
                     });
         });
         if (!input.flag("preview") && !targets.isEmpty()) {
-            committed.set(visitor, group, targets);
+            committed.set(user, group, targets);
         }
         return new JsonObject().with("offsets", changed);
     }
 
     private static void add(
-            Map<String, Collection<Integer>> wanted, String topic, Collection<Integer> partitions) {
-        wanted.computeIfAbsent(topic, _ -> new HashSet<>()).addAll(partitions);
+            Map<String, Collection<Integer>> selected,
+            String topic,
+            Collection<Integer> partitions) {
+        selected.computeIfAbsent(topic, _ -> new HashSet<>()).addAll(partitions);
     }
 
     /// Computes the new offset of each partition, clamped to the start and end of its log.
     private SortedMap<Integer, Long> targets(
-            Visitor visitor,
+            ConsoleUser user,
             TopicImage topic,
             Collection<Integer> partitions,
-            Map<TopicPartition, Long> places,
+            Map<TopicPartition, Long> currentOffsets,
             Input to) {
-        Map<Integer, Long> starts = offsets.at(visitor, topic, partitions, OffsetForTime.EARLIEST);
-        Map<Integer, Long> ends = offsets.at(visitor, topic, partitions, OffsetForTime.LATEST);
+        Map<Integer, Long> starts = offsets.at(user, topic, partitions, OffsetForTime.EARLIEST);
+        Map<Integer, Long> ends = offsets.at(user, topic, partitions, OffsetForTime.LATEST);
         Map<Integer, Long> byTime =
                 to.has("time")
-                        ? offsets.at(
-                                visitor, topic, partitions, to.number("time", 0, Long.MAX_VALUE))
+                        ? offsets.at(user, topic, partitions, to.number("time", 0, Long.MAX_VALUE))
                         : Map.of();
         var targets = new TreeMap<Integer, Long>();
         for (int partition : partitions) {
@@ -231,11 +236,12 @@ public final class GroupsApi {
             } else if (to.has("offset")) {
                 target = to.number("offset", 0, Long.MAX_VALUE);
             } else if (to.has("shift")) {
-                Long from = places.get(new TopicPartition(topic.name(), partition));
+                Long from = currentOffsets.get(new TopicPartition(topic.name(), partition));
                 long shift = to.number("shift", -Long.MAX_VALUE / 2, Long.MAX_VALUE / 2);
                 target = (from == null ? start : from) + shift;
             } else {
-                throw Refusal.bad("to must contain one of earliest, latest, time, offset or shift");
+                throw ConsoleException.badRequest(
+                        "to must contain one of earliest, latest, time, offset or shift");
             }
             targets.put(partition, Math.clamp(target, start, Math.max(start, end)));
         }

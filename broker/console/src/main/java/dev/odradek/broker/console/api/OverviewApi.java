@@ -1,8 +1,8 @@
 package dev.odradek.broker.console.api;
 
-import static dev.odradek.broker.console.api.Operation.get;
-import static dev.odradek.broker.console.api.Operation.getLater;
-import static dev.odradek.broker.console.api.Operation.to;
+import static dev.odradek.broker.console.api.ConsoleOperation.get;
+import static dev.odradek.broker.console.api.ConsoleOperation.getAsync;
+import static dev.odradek.broker.console.api.ConsoleOperation.to;
 import static dev.odradek.metadata.AclOperation.ALTER;
 import static dev.odradek.metadata.AclOperation.ALTER_CONFIGS;
 import static dev.odradek.metadata.AclOperation.CREATE;
@@ -11,13 +11,13 @@ import static dev.odradek.metadata.AclOperation.DESCRIBE_CONFIGS;
 import static dev.odradek.metadata.ResourceType.TOPIC;
 
 import dev.odradek.base.task.WorkerPool;
-import dev.odradek.broker.console.cluster.Changes;
+import dev.odradek.broker.console.cluster.ChangeWatcher;
 import dev.odradek.broker.console.cluster.ClusterCounts.Counts;
 import dev.odradek.broker.console.cluster.ConsoleNode;
+import dev.odradek.broker.console.cluster.ConsolePermissions;
+import dev.odradek.broker.console.cluster.ConsoleUser;
 import dev.odradek.broker.console.cluster.Groups;
-import dev.odradek.broker.console.cluster.Rights;
 import dev.odradek.broker.console.cluster.Topics;
-import dev.odradek.broker.console.cluster.Visitor;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.partition.Traffic;
@@ -37,17 +37,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Console operations that describe the current user and the state of the cluster.
 public final class OverviewApi {
-    /// Disk usage is cached for at least this long, and for at least [#DISKS_KEPT_TIMES] times as
+    /// Disk usage is cached for at least this long, and for at least [#DISKS_CACHE_FACTOR] times as
     /// long as it took to compute, which is a fraction of a second with 100,000 partitions.
-    private static final long DISKS_KEPT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long DISKS_CACHE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final int DISKS_KEPT_TIMES = 100;
+    private static final int DISKS_CACHE_FACTOR = 100;
 
     private final ConsoleNode node;
-    private final Rights rights;
+    private final ConsolePermissions permissions;
     private final Topics topics;
     private final Groups groups;
-    private final Changes changes;
+    private final ChangeWatcher changes;
     private final WorkerPool workers;
 
     private record Disks(List<JsonObject> list, long untilNanos) {}
@@ -56,29 +56,29 @@ public final class OverviewApi {
 
     public OverviewApi(
             ConsoleNode node,
-            Rights rights,
+            ConsolePermissions permissions,
             Topics topics,
             Groups groups,
-            Changes changes,
+            ChangeWatcher changes,
             WorkerPool workers) {
         this.node = node;
-        this.rights = rights;
+        this.permissions = permissions;
         this.topics = topics;
         this.groups = groups;
         this.changes = changes;
         this.workers = workers;
     }
 
-    public List<Operation> operations() {
+    public List<ConsoleOperation> operations() {
         return List.of(
-                get("me", this::me), getLater("overview", this::nextOverview, to(DESCRIBE, TOPIC)));
+                get("me", this::me), getAsync("overview", this::nextOverview, to(DESCRIBE, TOPIC)));
     }
 
-    private JsonObject me(Visitor visitor, Input input) {
-        boolean describesCluster = rights.mayOnCluster(visitor, DESCRIBE);
-        boolean seesConfigs = rights.mayOnCluster(visitor, DESCRIBE_CONFIGS);
+    private JsonObject me(ConsoleUser user, Input input) {
+        boolean describesCluster = permissions.allowsOnCluster(user, DESCRIBE);
+        boolean seesConfigs = permissions.allowsOnCluster(user, DESCRIBE_CONFIGS);
         return new JsonObject()
-                .with("user", visitor.name())
+                .with("user", user.name())
                 .with("loginNeeded", false)
                 .with("clusterId", node.context().clusterId())
                 .with("nodeId", node.nodeId())
@@ -88,36 +88,38 @@ public final class OverviewApi {
                         new JsonObject()
                                 .with(
                                         "createTopics",
-                                        rights.maySome(visitor, CREATE, TOPIC)
-                                                || rights.mayOnCluster(visitor, CREATE))
-                                .with("alterCluster", rights.mayOnCluster(visitor, ALTER))
+                                        permissions.allowsSome(user, CREATE, TOPIC)
+                                                || permissions.allowsOnCluster(user, CREATE))
+                                .with("alterCluster", permissions.allowsOnCluster(user, ALTER))
                                 .with("describeCluster", describesCluster)
                                 .with(
                                         "seeAcls",
-                                        describesCluster && rights.authorization().isEnabled())
+                                        describesCluster && permissions.authorization().isEnabled())
                                 .with("seeUsers", describesCluster)
                                 .with("seeMoves", describesCluster)
                                 .with("seeQuorum", describesCluster)
                                 .with("seeQuotas", seesConfigs)
                                 .with("seeConfigs", seesConfigs)
-                                .with("alterConfigs", rights.mayOnCluster(visitor, ALTER_CONFIGS)));
+                                .with(
+                                        "alterConfigs",
+                                        permissions.allowsOnCluster(user, ALTER_CONFIGS)));
     }
 
     /// If `after` is given, which is the `changes` value of an earlier response, waits until
     /// something has changed.
-    private CompletableFuture<JsonObject> nextOverview(Visitor visitor, Input input) {
+    private CompletableFuture<JsonObject> nextOverview(ConsoleUser user, Input input) {
         return input.has("after")
                 ? changes.after(input.number("after", 0, Long.MAX_VALUE))
-                        .thenApplyAsync(_ -> overview(visitor), workers::execute)
-                : CompletableFuture.completedFuture(overview(visitor));
+                        .thenApplyAsync(_ -> overview(user), workers::execute)
+                : CompletableFuture.completedFuture(overview(user));
     }
 
-    private JsonObject overview(Visitor visitor) {
+    private JsonObject overview(ConsoleUser user) {
         // Read the version before the data that it covers, so that no change is missed.
         long version = changes.version();
         ClusterImage image = node.image();
-        boolean seesAll = rights.mayOnCluster(visitor, DESCRIBE);
-        Counts counts = topics.counts(visitor, image, seesAll);
+        boolean seesAll = permissions.allowsOnCluster(user, DESCRIBE);
+        Counts counts = topics.counts(user, image, seesAll);
         int controllerId = node.context().controllerId();
         return new JsonObject()
                 .with("changes", version)
@@ -127,7 +129,7 @@ public final class OverviewApi {
                 .with("partitions", counts.partitions)
                 .with("underReplicated", counts.underReplicated)
                 .with("offline", counts.offline)
-                .with("groups", groups.count(visitor))
+                .with("groups", groups.count(user))
                 .with("self", seesAll ? self() : null)
                 .with("disks", seesAll ? disks() : List.of());
     }
@@ -200,8 +202,9 @@ public final class OverviewApi {
             List<JsonObject> list =
                     node.replication().logs().describe().stream().map(OverviewApi::disk).toList();
             long endNanos = node.clock().nanoTime();
-            long keptNanos = Math.max(DISKS_KEPT_NANOS, DISKS_KEPT_TIMES * (endNanos - startNanos));
-            known = new Disks(list, endNanos + keptNanos);
+            long cacheNanos =
+                    Math.max(DISKS_CACHE_NANOS, DISKS_CACHE_FACTOR * (endNanos - startNanos));
+            known = new Disks(list, endNanos + cacheNanos);
             disks = known;
         }
         return known.list();

@@ -1,18 +1,18 @@
 package dev.odradek.broker.console.api;
 
-import static dev.odradek.broker.console.api.Operation.get;
-import static dev.odradek.broker.console.api.Operation.post;
-import static dev.odradek.broker.console.api.Operation.to;
+import static dev.odradek.broker.console.api.ConsoleOperation.get;
+import static dev.odradek.broker.console.api.ConsoleOperation.post;
+import static dev.odradek.broker.console.api.ConsoleOperation.to;
 import static dev.odradek.metadata.AclOperation.ALTER_CONFIGS;
 import static dev.odradek.metadata.AclOperation.DESCRIBE_CONFIGS;
 import static dev.odradek.metadata.ResourceType.CLUSTER;
 
+import dev.odradek.broker.console.cluster.ConsoleUser;
 import dev.odradek.broker.console.cluster.NodeRequests;
-import dev.odradek.broker.console.cluster.Visitor;
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
-import dev.odradek.broker.console.json.Refusal;
 import dev.odradek.metadata.QuotaEntity;
 import dev.odradek.metadata.QuotaEntity.Part;
 import dev.odradek.wire.message.AlterClientQuotasRequest;
@@ -30,18 +30,17 @@ import java.util.List;
 public record QuotasApi(NodeRequests requests) {
     private record Quota(QuotaEntity entity, DescribeClientQuotasResponse.EntryData entry) {}
 
-    public List<Operation> operations() {
+    public List<ConsoleOperation> operations() {
         return List.of(
                 get("quotas", this::list, to(DESCRIBE_CONFIGS, CLUSTER)),
                 post("quotas/alter", this::alter, to(ALTER_CONFIGS, CLUSTER)));
     }
 
-    private JsonObject list(Visitor visitor, Input input) {
+    private JsonObject list(ConsoleUser user, Input input) {
         Listing listing = Listing.of(input);
         var response =
-                requests.ask(
-                        visitor, Apis.DESCRIBE_CLIENT_QUOTAS, new DescribeClientQuotasRequest());
-        Refusal.check(response.errorCode(), response.errorMessage());
+                requests.call(user, Apis.DESCRIBE_CLIENT_QUOTAS, new DescribeClientQuotasRequest());
+        ConsoleException.check(response.errorCode(), response.errorMessage());
         var found = new ArrayList<Quota>();
         var entries = response.entries();
         for (var entry :
@@ -50,12 +49,12 @@ public record QuotasApi(NodeRequests requests) {
                     entry.entity().stream()
                             .map(each -> new Part(each.entityType(), each.entityName()))
                             .toList();
-            if (parts.stream().anyMatch(each -> listing.isFound(String.valueOf(each.name())))) {
+            if (parts.stream().anyMatch(each -> listing.matches(String.valueOf(each.name())))) {
                 found.add(new Quota(new QuotaEntity(parts), entry));
             }
         }
         found.sort(Comparator.comparing(Quota::entity));
-        return listing.byNumber(found, QuotasApi::item);
+        return listing.pageByIndex(found, QuotasApi::item);
     }
 
     private static JsonObject item(Quota quota) {
@@ -66,7 +65,7 @@ public record QuotasApi(NodeRequests requests) {
         return new JsonObject().with("entity", entity).with("values", values);
     }
 
-    private JsonObject alter(Visitor visitor, Input input) {
+    private JsonObject alter(ConsoleUser user, Input input) {
         var entry = new EntryData();
         Input entity = input.object("entity");
         for (String type : entity.fields().keySet()) {
@@ -79,14 +78,14 @@ public record QuotasApi(NodeRequests requests) {
         }
         input.texts("delete").forEach(key -> entry.ops().add(new OpData().key(key).remove(true)));
         if (entry.entity().isEmpty() || entry.ops().isEmpty()) {
-            throw Refusal.bad(
+            throw ConsoleException.badRequest(
                     "entity must contain user, client-id or ip, and set or delete must contain"
                             + " a quota");
         }
         var request = new AlterClientQuotasRequest();
         request.entries().add(entry);
-        var result = requests.ask(visitor, Apis.ALTER_CLIENT_QUOTAS, request).entries().getFirst();
-        Refusal.check(result.errorCode(), result.errorMessage());
+        var result = requests.call(user, Apis.ALTER_CLIENT_QUOTAS, request).entries().getFirst();
+        ConsoleException.check(result.errorCode(), result.errorMessage());
         return new JsonObject();
     }
 }

@@ -1,6 +1,6 @@
 package dev.odradek.broker.console.api;
 
-import dev.odradek.broker.console.api.ReadRecords.Item;
+import dev.odradek.broker.console.api.FetchedRecords.Item;
 import dev.odradek.broker.console.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,10 +11,10 @@ import java.util.PriorityQueue;
 /// Merges the records of several partitions by timestamp, keeping each partition in offset order.
 final class RecordMerge {
     private static final class Source {
-        private final ReadRecords read;
+        private final FetchedRecords read;
         private int shown;
 
-        private Source(ReadRecords read) {
+        private Source(FetchedRecords read) {
             this.read = read;
         }
 
@@ -30,23 +30,23 @@ final class RecordMerge {
     private final List<Source> sources;
     private final List<Item> merged = new ArrayList<>();
 
-    private RecordMerge(Collection<ReadRecords> reads) {
+    private RecordMerge(Collection<FetchedRecords> reads) {
         this.sources = reads.stream().map(Source::new).toList();
     }
 
     /// Returns the first records and the offsets at which to continue.
-    static JsonObject first(Collection<ReadRecords> reads, int limit) {
+    static JsonObject first(Collection<FetchedRecords> reads, int limit) {
         var merge = new RecordMerge(reads);
         merge.run(limit, true);
-        return merge.answer(merge.merged);
+        return merge.response(merge.merged);
     }
 
     /// Returns the last records and the offsets at which to continue.
-    static JsonObject last(Collection<ReadRecords> reads, int limit) {
+    static JsonObject last(Collection<FetchedRecords> reads, int limit) {
         var merge = new RecordMerge(reads);
         merge.run(Integer.MAX_VALUE, false);
         List<Item> all = merge.merged;
-        return merge.answer(all.subList(Math.max(0, all.size() - limit), all.size()));
+        return merge.response(all.subList(Math.max(0, all.size() - limit), all.size()));
     }
 
     /// @param inOrder whether to stop when a partition runs out of fetched records but has more in
@@ -69,7 +69,7 @@ final class RecordMerge {
         }
     }
 
-    private JsonObject answer(List<Item> items) {
+    private JsonObject response(List<Item> items) {
         var next = new JsonObject();
         for (Source source : sources) {
             next.with(

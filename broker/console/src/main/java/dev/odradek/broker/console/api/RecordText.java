@@ -1,8 +1,8 @@
 package dev.odradek.broker.console.api;
 
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
-import dev.odradek.broker.console.json.Refusal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.ByteBuffer;
@@ -26,27 +26,27 @@ public final class RecordText {
         if (sizeBytes < 0) {
             return null;
         }
-        boolean isCut = sizeBytes > SHOWN_BYTES_MAX;
+        boolean isTruncated = sizeBytes > SHOWN_BYTES_MAX;
         byte[] bytes = ByteBufUtil.getBytes(buffer, at, Math.min(sizeBytes, SHOWN_BYTES_MAX));
-        String text = text(bytes, isCut);
+        String text = text(bytes, isTruncated);
         var shown =
                 text == null
                         ? new JsonObject().with("base64", Base64.getEncoder().encodeToString(bytes))
                         : new JsonObject().with("text", text);
-        return isCut ? shown.with("truncated", true).with("bytes", sizeBytes) : shown;
+        return isTruncated ? shown.with("truncated", true).with("bytes", sizeBytes) : shown;
     }
 
     /// Decodes the bytes, or returns null if they are not valid UTF-8.
     ///
-    /// @param isCut whether truncation may have split the last character
-    private static @Nullable String text(byte[] bytes, boolean isCut) {
+    /// @param isTruncated whether truncation may have split the last character
+    private static @Nullable String text(byte[] bytes, boolean isTruncated) {
         CharsetDecoder decoder =
                 StandardCharsets.UTF_8
                         .newDecoder()
                         .onMalformedInput(CodingErrorAction.REPORT)
                         .onUnmappableCharacter(CodingErrorAction.REPORT);
         var chars = CharBuffer.allocate(bytes.length);
-        return decoder.decode(ByteBuffer.wrap(bytes), chars, !isCut).isError()
+        return decoder.decode(ByteBuffer.wrap(bytes), chars, !isTruncated).isError()
                 ? null
                 : chars.flip().toString();
     }
@@ -67,9 +67,10 @@ public final class RecordText {
             try {
                 return Base64.getDecoder().decode(base64);
             } catch (IllegalArgumentException e) {
-                throw Refusal.bad(name + " is not valid Base64: " + e.getMessage());
+                throw ConsoleException.badRequest(name + " is not valid Base64: " + e.getMessage());
             }
         }
-        throw Refusal.bad(name + " must be null, {\"text\":\"...\"} or {\"base64\":\"...\"}");
+        throw ConsoleException.badRequest(
+                name + " must be null, {\"text\":\"...\"} or {\"base64\":\"...\"}");
     }
 }

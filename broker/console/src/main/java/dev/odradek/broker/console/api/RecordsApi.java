@@ -1,22 +1,22 @@
 package dev.odradek.broker.console.api;
 
-import static dev.odradek.broker.console.api.Operation.getLater;
-import static dev.odradek.broker.console.api.Operation.post;
-import static dev.odradek.broker.console.api.Operation.to;
+import static dev.odradek.broker.console.api.ConsoleOperation.getAsync;
+import static dev.odradek.broker.console.api.ConsoleOperation.post;
+import static dev.odradek.broker.console.api.ConsoleOperation.to;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.AclOperation.READ;
 import static dev.odradek.metadata.AclOperation.WRITE;
 import static dev.odradek.metadata.ResourceType.TOPIC;
 
 import dev.odradek.broker.console.cluster.ConsoleNode;
+import dev.odradek.broker.console.cluster.ConsolePermissions;
+import dev.odradek.broker.console.cluster.ConsoleUser;
 import dev.odradek.broker.console.cluster.NodeRequests;
 import dev.odradek.broker.console.cluster.Offsets;
-import dev.odradek.broker.console.cluster.Rights;
 import dev.odradek.broker.console.cluster.Topics;
-import dev.odradek.broker.console.cluster.Visitor;
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
-import dev.odradek.broker.console.json.Refusal;
 import dev.odradek.log.OffsetForTime;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.ErrorCode;
@@ -47,11 +47,11 @@ import org.jspecify.annotations.Nullable;
 /// Console operations that read records as a consumer would, and produce single records.
 public final class RecordsApi {
     private static final int LIMIT_MAX = 500;
-    private static final int LIMIT = 100;
+    private static final int DEFAULT_LIMIT = 100;
     private static final int WAIT_MS_MAX = 5_000;
 
     /// The maximum wait on a remote leader, where the fetches of other users queue behind this one.
-    private static final int WAIT_ELSEWHERE_MS_MAX = 500;
+    private static final int REMOTE_WAIT_MS_MAX = 500;
 
     static final int PARTITIONS_MAX = 100;
 
@@ -67,7 +67,7 @@ public final class RecordsApi {
     private static final int PRODUCE_MS_MAX = 10_000;
 
     private final ConsoleNode node;
-    private final Rights rights;
+    private final ConsolePermissions permissions;
     private final Topics topics;
     private final Offsets offsets;
     private final NodeRequests requests;
@@ -75,51 +75,51 @@ public final class RecordsApi {
 
     public RecordsApi(
             ConsoleNode node,
-            Rights rights,
+            ConsolePermissions permissions,
             Topics topics,
             Offsets offsets,
             NodeRequests requests,
             RandomGenerator random) {
         this.node = node;
-        this.rights = rights;
+        this.permissions = permissions;
         this.topics = topics;
         this.offsets = offsets;
         this.requests = requests;
         this.random = random;
     }
 
-    public List<Operation> operations() {
+    public List<ConsoleOperation> operations() {
         return List.of(
-                getLater("records", this::read, to(DESCRIBE, TOPIC), to(READ, TOPIC)),
+                getAsync("records", this::read, to(DESCRIBE, TOPIC), to(READ, TOPIC)),
                 post("records/produce", this::produce, to(DESCRIBE, TOPIC), to(WRITE, TOPIC)));
     }
 
-    private CompletableFuture<JsonObject> read(Visitor visitor, Input input) {
-        TopicImage topic = topics.find(visitor, input.text("topic"));
-        rights.require(visitor, READ, TOPIC, topic.name());
-        int limit = input.count("limit", 1, LIMIT_MAX, LIMIT);
+    private CompletableFuture<JsonObject> read(ConsoleUser user, Input input) {
+        TopicImage topic = topics.find(user, input.text("topic"));
+        permissions.require(user, READ, TOPIC, topic.name());
+        int limit = input.count("limit", 1, LIMIT_MAX, DEFAULT_LIMIT);
         int waitMs = input.count("maxWaitMs", 0, WAIT_MS_MAX, 0);
-        boolean isOne = input.has("partition");
+        boolean isSinglePartition = input.has("partition");
         boolean isLast = input.has("last");
-        Map<Integer, Long> from = from(visitor, topic, input, limit);
-        var reads = new TreeMap<Integer, ReadRecords>();
+        Map<Integer, Long> from = from(user, topic, input, limit);
+        var reads = new TreeMap<Integer, FetchedRecords>();
         from.forEach((partition, offset) ->
                 reads.put(
                         partition,
-                        new ReadRecords(
+                        new FetchedRecords(
                                 topic.name(),
                                 partition,
                                 offset,
                                 limit,
                                 SHOWN_BYTES_MAX / Math.max(1, from.size()),
                                 isLast)));
-        return fetchLater(visitor, topic, reads, waitMs)
+        return fetchAsync(user, topic, reads, waitMs)
                 .thenApply(_ -> {
-                    for (int i = 1; i < FETCHES_MAX && fetch(visitor, topic, reads); i++) {
+                    for (int i = 1; i < FETCHES_MAX && fetch(user, topic, reads); i++) {
                         // Fetch until the response is full or no records remain.
                     }
-                    if (isOne) {
-                        return ofOne(reads.firstEntry().getValue());
+                    if (isSinglePartition) {
+                        return singlePartitionResponse(reads.firstEntry().getValue());
                     }
                     return isLast
                             ? RecordMerge.last(reads.values(), limit)
@@ -129,9 +129,9 @@ public final class RecordsApi {
 
     // Start offsets.
 
-    private Map<Integer, Long> from(Visitor visitor, TopicImage topic, Input input, int limit) {
+    private Map<Integer, Long> from(ConsoleUser user, TopicImage topic, Input input, int limit) {
         if (input.has("from")) {
-            return places(input.text("from"));
+            return parseOffsets(input.text("from"));
         }
         Collection<Integer> partitions =
                 input.has("partition")
@@ -141,21 +141,21 @@ public final class RecordsApi {
         var from = new HashMap<Integer, Long>();
         if (input.has("offset")) {
             if (!input.has("partition")) {
-                throw Refusal.bad("offset requires a partition");
+                throw ConsoleException.badRequest("offset requires a partition");
             }
             long offset = input.number("offset", 0, Long.MAX_VALUE);
             partitions.forEach(each -> from.put(each, offset));
             return from;
         }
-        Map<Integer, Long> ends = offsets.at(visitor, topic, partitions, OffsetForTime.LATEST);
+        Map<Integer, Long> ends = offsets.at(user, topic, partitions, OffsetForTime.LATEST);
         if (input.has("time")) {
             long timestampMs = input.number("time", 0, Long.MAX_VALUE);
             from.putAll(ends);
-            from.putAll(offsets.at(visitor, topic, partitions, timestampMs));
+            from.putAll(offsets.at(user, topic, partitions, timestampMs));
             return from;
         }
         long last = input.number("last", 0, LIMIT_MAX, limit);
-        Map<Integer, Long> starts = offsets.at(visitor, topic, partitions, OffsetForTime.EARLIEST);
+        Map<Integer, Long> starts = offsets.at(user, topic, partitions, OffsetForTime.EARLIEST);
         ends.forEach((partition, end) ->
                 from.put(partition, Math.max(starts.getOrDefault(partition, 0L), end - last)));
         return from;
@@ -163,7 +163,7 @@ public final class RecordsApi {
 
     private static void checkCount(int partitions) {
         if (partitions > PARTITIONS_MAX) {
-            throw Refusal.bad(
+            throw ConsoleException.badRequest(
                     "Records can be shown for at most "
                             + PARTITIONS_MAX
                             + " partitions at a time; select a partition");
@@ -171,13 +171,13 @@ public final class RecordsApi {
     }
 
     /// @param text partition:offset pairs, such as `0:12,1:40`
-    private static Map<Integer, Long> places(String text) {
+    private static Map<Integer, Long> parseOffsets(String text) {
         var from = new HashMap<Integer, Long>();
-        for (String place : text.split(",", -1)) {
-            int colon = place.indexOf(':');
+        for (String pair : text.split(",", -1)) {
+            int colon = pair.indexOf(':');
             try {
-                int partition = Integer.parseInt(place, 0, Math.max(0, colon), 10);
-                long offset = Long.parseLong(place, colon + 1, place.length(), 10);
+                int partition = Integer.parseInt(pair, 0, Math.max(0, colon), 10);
+                long offset = Long.parseLong(pair, colon + 1, pair.length(), 10);
                 if (partition >= 0 && offset >= 0) {
                     from.put(partition, offset);
                     continue;
@@ -185,7 +185,8 @@ public final class RecordsApi {
             } catch (NumberFormatException _) {
                 // Reported below.
             }
-            throw Refusal.bad("from must be a list of partition:offset pairs, such as 0:12,1:40");
+            throw ConsoleException.badRequest(
+                    "from must be a list of partition:offset pairs, such as 0:12,1:40");
         }
         checkCount(from.size());
         return from;
@@ -194,21 +195,21 @@ public final class RecordsApi {
     // Fetches.
 
     /// Sends the first fetch, which may wait for records.
-    private CompletableFuture<?> fetchLater(
-            Visitor visitor, TopicImage topic, Map<Integer, ReadRecords> reads, int waitMs) {
+    private CompletableFuture<?> fetchAsync(
+            ConsoleUser user, TopicImage topic, Map<Integer, FetchedRecords> reads, int waitMs) {
         Map<Integer, List<Integer>> byLeader = Offsets.byLeader(topic, reads.keySet());
         List<CompletableFuture<?>> fetches = new ArrayList<>();
         byLeader.forEach((leader, partitions) -> {
             boolean isAlone = leader == node.nodeId() && byLeader.size() == 1;
-            int thisWaitMs = isAlone ? waitMs : Math.min(waitMs, WAIT_ELSEWHERE_MS_MAX);
+            int thisWaitMs = isAlone ? waitMs : Math.min(waitMs, REMOTE_WAIT_MS_MAX);
             fetches.add(
-                    requests.askLater(
+                    requests.callAsync(
                                     leader,
-                                    visitor,
+                                    user,
                                     Apis.FETCH,
                                     request(topic, reads, partitions, thisWaitMs),
                                     thisWaitMs)
-                            .thenAccept(response -> take(response, reads)));
+                            .thenAccept(response -> addResponse(response, reads)));
         });
         return CompletableFuture.allOf(fetches.toArray(CompletableFuture[]::new));
     }
@@ -216,18 +217,18 @@ public final class RecordsApi {
     /// Fetches again for the partitions that need more records.
     ///
     /// @return whether any partition needed more
-    private boolean fetch(Visitor visitor, TopicImage topic, Map<Integer, ReadRecords> reads) {
+    private boolean fetch(ConsoleUser user, TopicImage topic, Map<Integer, FetchedRecords> reads) {
         List<Integer> open =
                 reads.values().stream()
-                        .filter(ReadRecords::isOpen)
-                        .map(ReadRecords::partition)
+                        .filter(FetchedRecords::needsMore)
+                        .map(FetchedRecords::partition)
                         .toList();
         Offsets.byLeader(topic, open)
                 .forEach((leader, partitions) ->
-                        take(
-                                requests.askAt(
+                        addResponse(
+                                requests.callBroker(
                                         leader,
-                                        visitor,
+                                        user,
                                         Apis.FETCH,
                                         request(topic, reads, partitions, 0)),
                                 reads));
@@ -236,14 +237,15 @@ public final class RecordsApi {
 
     private static FetchRequest request(
             TopicImage topic,
-            Map<Integer, ReadRecords> reads,
+            Map<Integer, FetchedRecords> reads,
             List<Integer> partitions,
             int waitMs) {
-        var asked = new FetchTopic().topic(topic.name()).topicId(topic.id());
+        var fetchTopic = new FetchTopic().topic(topic.name()).topicId(topic.id());
         for (int partition : partitions) {
-            ReadRecords read = reads.get(partition);
+            FetchedRecords read = reads.get(partition);
             if (read != null) {
-                asked.partitions()
+                fetchTopic
+                        .partitions()
                         .add(
                                 new FetchPartition()
                                         .partition(partition)
@@ -258,17 +260,17 @@ public final class RecordsApi {
                         .maxBytes(FETCH_BYTES_MAX)
                         // No fetch session.
                         .sessionEpoch(-1);
-        request.topics().add(asked);
+        request.topics().add(fetchTopic);
         return request;
     }
 
     /// Adds a fetch response. Responses from several leaders are added one at a time.
-    private static void take(FetchResponse response, Map<Integer, ReadRecords> reads) {
-        Refusal.check(response.errorCode(), null);
+    private static void addResponse(FetchResponse response, Map<Integer, FetchedRecords> reads) {
+        ConsoleException.check(response.errorCode(), null);
         synchronized (reads) {
             for (var topic : response.responses()) {
                 for (var partition : topic.partitions()) {
-                    ReadRecords read = reads.get(partition.partitionIndex());
+                    FetchedRecords read = reads.get(partition.partitionIndex());
                     if (read != null) {
                         read.add(partition);
                     }
@@ -279,9 +281,9 @@ public final class RecordsApi {
 
     // Responses.
 
-    private static JsonObject ofOne(ReadRecords read) {
+    private static JsonObject singlePartitionResponse(FetchedRecords read) {
         return new JsonObject()
-                .with("records", read.items().stream().map(ReadRecords.Item::json).toList())
+                .with("records", read.items().stream().map(FetchedRecords.Item::json).toList())
                 .with("nextOffset", read.nextOffset())
                 .with("start", read.start())
                 .with("end", read.end());
@@ -289,9 +291,9 @@ public final class RecordsApi {
 
     // Producing.
 
-    private JsonObject produce(Visitor visitor, Input input) {
-        TopicImage topic = topics.find(visitor, input.text("topic"));
-        rights.require(visitor, WRITE, TOPIC, topic.name());
+    private JsonObject produce(ConsoleUser user, Input input) {
+        TopicImage topic = topics.find(user, input.text("topic"));
+        permissions.require(user, WRITE, TOPIC, topic.name());
         byte[] key = RecordText.bytes(input, "key");
         int partition = partition(topic, input, key);
         int leader = Offsets.byLeader(topic, List.of(partition)).keySet().iterator().next();
@@ -314,7 +316,7 @@ public final class RecordsApi {
         var request = new ProduceRequest().acks(ACKS_ALL).timeoutMs(PRODUCE_MS_MAX);
         request.topicData().add(data);
         var result =
-                requests.askAt(leader, visitor, Apis.PRODUCE, request)
+                requests.callBroker(leader, user, Apis.PRODUCE, request)
                         .responses()
                         .getFirst()
                         .partitionResponses()
@@ -323,7 +325,7 @@ public final class RecordsApi {
                 result.recordErrors().isEmpty()
                         ? result.errorMessage()
                         : result.recordErrors().getFirst().batchIndexErrorMessage();
-        Refusal.check(result.errorCode(), reason);
+        ConsoleException.check(result.errorCode(), reason);
         return new JsonObject().with("partition", partition).with("offset", result.baseOffset());
     }
 
@@ -335,7 +337,7 @@ public final class RecordsApi {
             return (int) input.number("partition", 0, Integer.MAX_VALUE);
         }
         if (count == 0) {
-            throw Refusal.of(
+            throw ConsoleException.of(
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, topic.name() + " has no partitions");
         }
         return key == null

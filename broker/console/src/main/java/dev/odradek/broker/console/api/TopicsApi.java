@@ -1,8 +1,8 @@
 package dev.odradek.broker.console.api;
 
-import static dev.odradek.broker.console.api.Operation.get;
-import static dev.odradek.broker.console.api.Operation.post;
-import static dev.odradek.broker.console.api.Operation.to;
+import static dev.odradek.broker.console.api.ConsoleOperation.get;
+import static dev.odradek.broker.console.api.ConsoleOperation.post;
+import static dev.odradek.broker.console.api.ConsoleOperation.to;
 import static dev.odradek.metadata.AclOperation.ALTER;
 import static dev.odradek.metadata.AclOperation.ALTER_CONFIGS;
 import static dev.odradek.metadata.AclOperation.CREATE;
@@ -18,16 +18,16 @@ import dev.odradek.broker.config.table.TopicSettings;
 import dev.odradek.broker.console.cluster.ClusterCounts;
 import dev.odradek.broker.console.cluster.ClusterCounts.Counts;
 import dev.odradek.broker.console.cluster.ConsoleNode;
-import dev.odradek.broker.console.cluster.FromTopics;
+import dev.odradek.broker.console.cluster.ConsolePermissions;
+import dev.odradek.broker.console.cluster.ConsoleUser;
 import dev.odradek.broker.console.cluster.NodeRequests;
 import dev.odradek.broker.console.cluster.Offsets;
-import dev.odradek.broker.console.cluster.Rights;
 import dev.odradek.broker.console.cluster.Topics;
-import dev.odradek.broker.console.cluster.Visitor;
+import dev.odradek.broker.console.cluster.TopicsMemo;
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
-import dev.odradek.broker.console.json.Refusal;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
@@ -57,61 +57,66 @@ public final class TopicsApi {
     private static final int TIMEOUT_MS = 10_000;
 
     private final ConsoleNode node;
-    private final Rights rights;
+    private final ConsolePermissions permissions;
     private final Topics topics;
     private final Offsets offsets;
     private final NodeRequests requests;
 
     /// The names of topics with offline or under-replicated partitions.
-    private final FromTopics<Set<String>> troubled = new FromTopics<>(TopicsApi::troubled);
+    private final TopicsMemo<Set<String>> unhealthyTopics =
+            new TopicsMemo<>(TopicsApi::unhealthyTopics);
 
     public TopicsApi(
             ConsoleNode node,
-            Rights rights,
+            ConsolePermissions permissions,
             Topics topics,
             Offsets offsets,
             NodeRequests requests) {
         this.node = node;
-        this.rights = rights;
+        this.permissions = permissions;
         this.topics = topics;
         this.offsets = offsets;
         this.requests = requests;
     }
 
-    public List<Operation> operations() {
+    public List<ConsoleOperation> operations() {
         return List.of(
                 get("topics", this::list, to(DESCRIBE, TOPIC)),
                 get("topic", this::show, to(DESCRIBE, TOPIC)),
                 post("topics/create", this::create, to(CREATE, TOPIC)),
                 post("topics/delete", this::delete, to(DESCRIBE, TOPIC), to(DELETE, TOPIC)),
-                post("topics/partitions", this::grow, to(DESCRIBE, TOPIC), to(ALTER, TOPIC)));
+                post(
+                        "topics/partitions",
+                        this::addPartitions,
+                        to(DESCRIBE, TOPIC),
+                        to(ALTER, TOPIC)));
     }
 
-    private JsonObject list(Visitor visitor, Input input) {
+    private JsonObject list(ConsoleUser user, Input input) {
         Listing listing = Listing.of(input);
         boolean showsInternal = input.flag("internal");
-        boolean showsTroubled = input.flag("troubled");
+        boolean onlyUnhealthy = input.flag("troubled");
         ClusterImage image = node.image();
-        Set<String> wanted = showsTroubled ? troubled.of(image.topics()) : Set.of();
+        Set<String> wanted = onlyUnhealthy ? unhealthyTopics.of(image.topics()) : Set.of();
         List<TopicImage> found =
                 topics.all(
-                        visitor,
+                        user,
                         image,
                         topic ->
                                 (showsInternal || !InternalTopics.isInternal(topic.name()))
-                                        && listing.isFound(topic.name())
-                                        && (!showsTroubled || wanted.contains(topic.name())));
+                                        && listing.matches(topic.name())
+                                        && (!onlyUnhealthy || wanted.contains(topic.name())));
         return listing.page(found, TopicImage::name, topic -> summary(image, topic));
     }
 
-    private static Set<String> troubled(TopicsImage topics) {
+    private static Set<String> unhealthyTopics(TopicsImage topics) {
         return topics.byName().values().stream()
-                .filter(TopicsApi::isTroubled)
+                .filter(TopicsApi::isUnhealthy)
                 .map(TopicImage::name)
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    private static boolean isTroubled(TopicImage topic) {
+    private static boolean isUnhealthy(TopicImage topic) {
         for (PartitionRegistration partition : topic.partitions().values()) {
             if (!partition.hasLeader() || ClusterCounts.isUnderReplicated(partition)) {
                 return true;
@@ -153,16 +158,16 @@ public final class TopicsApi {
     private @Nullable Long sizeBytes(TopicImage topic) {
         Long sum = null;
         for (int partition : topic.partitions().keySet()) {
-            Partition here = node.partitions().get(new TopicPartition(topic.name(), partition));
-            if (here != null) {
-                sum = (sum == null ? 0 : sum) + here.log().sizeBytes();
+            Partition local = node.partitions().get(new TopicPartition(topic.name(), partition));
+            if (local != null) {
+                sum = (sum == null ? 0 : sum) + local.log().sizeBytes();
             }
         }
         return sum;
     }
 
-    private JsonObject show(Visitor visitor, Input input) {
-        TopicImage topic = topics.find(visitor, input.text("name"));
+    private JsonObject show(ConsoleUser user, Input input) {
+        TopicImage topic = topics.find(user, input.text("name"));
         String name = topic.name();
         Listing listing = Listing.of(input);
         int after = (int) input.number("after", 0, Integer.MAX_VALUE, -1);
@@ -190,21 +195,21 @@ public final class TopicsApi {
                 .with(
                         "may",
                         new JsonObject()
-                                .with("delete", rights.may(visitor, DELETE, TOPIC, name))
-                                .with("alter", rights.may(visitor, ALTER, TOPIC, name))
-                                .with("read", rights.may(visitor, READ, TOPIC, name))
-                                .with("write", rights.may(visitor, WRITE, TOPIC, name))
+                                .with("delete", permissions.allows(user, DELETE, TOPIC, name))
+                                .with("alter", permissions.allows(user, ALTER, TOPIC, name))
+                                .with("read", permissions.allows(user, READ, TOPIC, name))
+                                .with("write", permissions.allows(user, WRITE, TOPIC, name))
                                 .with(
                                         "seeConfigs",
-                                        rights.may(visitor, DESCRIBE_CONFIGS, TOPIC, name))
+                                        permissions.allows(user, DESCRIBE_CONFIGS, TOPIC, name))
                                 .with(
                                         "alterConfigs",
-                                        rights.may(visitor, ALTER_CONFIGS, TOPIC, name)));
+                                        permissions.allows(user, ALTER_CONFIGS, TOPIC, name)));
     }
 
     private JsonObject partition(
             TopicPartition id, PartitionRegistration partition, Offsets.Range range) {
-        Partition here = node.partitions().get(id);
+        Partition local = node.partitions().get(id);
         return new JsonObject()
                 .with("id", id.partition())
                 .with("leader", partition.hasLeader() ? partition.leader() : null)
@@ -212,10 +217,10 @@ public final class TopicsApi {
                 .with("isr", partition.isr())
                 .with("start", range.start())
                 .with("end", range.end())
-                .with("size", here == null ? null : here.log().sizeBytes());
+                .with("size", local == null ? null : local.log().sizeBytes());
     }
 
-    private JsonObject create(Visitor visitor, Input input) {
+    private JsonObject create(ConsoleUser user, Input input) {
         var topic =
                 new CreatableTopic()
                         .name(input.text("name"))
@@ -227,28 +232,28 @@ public final class TopicsApi {
                         topic.configs().add(new CreatableTopicConfig().name(name).value(value)));
         var request = new CreateTopicsRequest().timeoutMs(TIMEOUT_MS);
         request.topics().add(topic);
-        var result = requests.ask(visitor, Apis.CREATE_TOPICS, request).topics().getFirst();
-        Refusal.check(result.errorCode(), result.errorMessage());
+        var result = requests.call(user, Apis.CREATE_TOPICS, request).topics().getFirst();
+        ConsoleException.check(result.errorCode(), result.errorMessage());
         return new JsonObject().with("name", topic.name());
     }
 
-    private JsonObject delete(Visitor visitor, Input input) {
-        TopicImage topic = topics.find(visitor, input.text("name"));
+    private JsonObject delete(ConsoleUser user, Input input) {
+        TopicImage topic = topics.find(user, input.text("name"));
         var request = new DeleteTopicsRequest().timeoutMs(TIMEOUT_MS);
         request.topics().add(new DeleteTopicState().name(topic.name()));
-        var result = requests.ask(visitor, Apis.DELETE_TOPICS, request).responses().getFirst();
-        Refusal.check(result.errorCode(), result.errorMessage());
+        var result = requests.call(user, Apis.DELETE_TOPICS, request).responses().getFirst();
+        ConsoleException.check(result.errorCode(), result.errorMessage());
         return new JsonObject().with("name", topic.name());
     }
 
-    private JsonObject grow(Visitor visitor, Input input) {
-        TopicImage topic = topics.find(visitor, input.text("name"));
+    private JsonObject addPartitions(ConsoleUser user, Input input) {
+        TopicImage topic = topics.find(user, input.text("name"));
         int count = (int) input.number("count", 1, Integer.MAX_VALUE);
         var request = new CreatePartitionsRequest().timeoutMs(TIMEOUT_MS);
         request.topics()
                 .add(new CreatePartitionsTopic().name(topic.name()).count(count).assignments(null));
-        var result = requests.ask(visitor, Apis.CREATE_PARTITIONS, request).results().getFirst();
-        Refusal.check(result.errorCode(), result.errorMessage());
+        var result = requests.call(user, Apis.CREATE_PARTITIONS, request).results().getFirst();
+        ConsoleException.check(result.errorCode(), result.errorMessage());
         return new JsonObject().with("name", topic.name()).with("count", count);
     }
 }

@@ -1,18 +1,18 @@
 package dev.odradek.broker.console.api;
 
-import static dev.odradek.broker.console.api.Operation.get;
-import static dev.odradek.broker.console.api.Operation.post;
-import static dev.odradek.broker.console.api.Operation.to;
+import static dev.odradek.broker.console.api.ConsoleOperation.get;
+import static dev.odradek.broker.console.api.ConsoleOperation.post;
+import static dev.odradek.broker.console.api.ConsoleOperation.to;
 import static dev.odradek.metadata.AclOperation.ALTER;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.ResourceType.CLUSTER;
 
+import dev.odradek.broker.console.cluster.ConsoleUser;
 import dev.odradek.broker.console.cluster.NodeRequests;
-import dev.odradek.broker.console.cluster.Visitor;
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.Input;
 import dev.odradek.broker.console.json.JsonObject;
 import dev.odradek.broker.console.json.Listing;
-import dev.odradek.broker.console.json.Refusal;
 import dev.odradek.metadata.ScramMechanism;
 import dev.odradek.wire.message.AlterUserScramCredentialsRequest;
 import dev.odradek.wire.message.AlterUserScramCredentialsRequest.ScramCredentialDeletion;
@@ -38,24 +38,24 @@ public final class UsersApi {
         this.random = random;
     }
 
-    public List<Operation> operations() {
+    public List<ConsoleOperation> operations() {
         return List.of(
                 get("users", this::list, to(DESCRIBE, CLUSTER)),
                 post("users/set", this::set, to(ALTER, CLUSTER)),
                 post("users/delete", this::delete, to(ALTER, CLUSTER)));
     }
 
-    private JsonObject list(Visitor visitor, Input input) {
+    private JsonObject list(ConsoleUser user, Input input) {
         Listing listing = Listing.of(input);
         var response =
-                requests.ask(
-                        visitor,
+                requests.call(
+                        user,
                         Apis.DESCRIBE_USER_SCRAM_CREDENTIALS,
                         new DescribeUserScramCredentialsRequest().users(null));
-        Refusal.check(response.errorCode(), response.errorMessage());
+        ConsoleException.check(response.errorCode(), response.errorMessage());
         List<DescribeUserScramCredentialsResult> found =
                 response.results().stream()
-                        .filter(each -> listing.isFound(each.user()))
+                        .filter(each -> listing.matches(each.user()))
                         .sorted(Comparator.comparing(DescribeUserScramCredentialsResult::user))
                         .toList();
         return listing.page(
@@ -81,12 +81,12 @@ public final class UsersApi {
     private static ScramMechanism mechanism(Input input) {
         ScramMechanism mechanism = ScramMechanism.of(input.text("mechanism"));
         if (mechanism == null) {
-            throw Refusal.bad("mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512");
+            throw ConsoleException.badRequest("mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512");
         }
         return mechanism;
     }
 
-    private JsonObject set(Visitor visitor, Input input) {
+    private JsonObject set(ConsoleUser user, Input input) {
         ScramMechanism mechanism = mechanism(input);
         int iterations =
                 input.count(
@@ -107,25 +107,25 @@ public final class UsersApi {
                                 .saltedPassword(
                                         mechanism.saltedPassword(
                                                 input.text("password"), salt, iterations)));
-        return alter(visitor, request);
+        return alter(user, request);
     }
 
-    private JsonObject delete(Visitor visitor, Input input) {
+    private JsonObject delete(ConsoleUser user, Input input) {
         var request = new AlterUserScramCredentialsRequest();
         request.deletions()
                 .add(
                         new ScramCredentialDeletion()
                                 .name(input.text("name"))
                                 .mechanism(mechanism(input).type()));
-        return alter(visitor, request);
+        return alter(user, request);
     }
 
-    private JsonObject alter(Visitor visitor, AlterUserScramCredentialsRequest request) {
+    private JsonObject alter(ConsoleUser user, AlterUserScramCredentialsRequest request) {
         var result =
-                requests.ask(visitor, Apis.ALTER_USER_SCRAM_CREDENTIALS, request)
+                requests.call(user, Apis.ALTER_USER_SCRAM_CREDENTIALS, request)
                         .results()
                         .getFirst();
-        Refusal.check(result.errorCode(), result.errorMessage());
+        ConsoleException.check(result.errorCode(), result.errorMessage());
         return new JsonObject().with("name", result.user());
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe: all state is guarded by this object's monitor.
 public final class ClusterCounts {
-    private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Clock clock;
     private @Nullable TopicsImage counted;
@@ -71,7 +71,7 @@ public final class ClusterCounts {
     @SuppressWarnings("ReferenceEquality") // comparing all topics would take longer than counting
     public synchronized Counts of(TopicsImage topics) {
         long nowNanos = clock.nanoTime();
-        if (counted == null || (counted != topics && nowNanos - countedNanos >= KEPT_NANOS)) {
+        if (counted == null || (counted != topics && nowNanos - countedNanos >= CACHE_NANOS)) {
             counts = of(topics.byName().values());
             counted = topics;
             countedNanos = nowNanos;

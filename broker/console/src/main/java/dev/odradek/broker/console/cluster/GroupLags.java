@@ -1,9 +1,9 @@
 package dev.odradek.broker.console.cluster;
 
 import dev.odradek.broker.console.cluster.GroupListing.Item;
-import dev.odradek.broker.console.cluster.GroupOffsets.Place;
+import dev.odradek.broker.console.cluster.GroupOffsets.Position;
 import dev.odradek.broker.console.cluster.GroupOffsets.Source;
-import dev.odradek.broker.console.json.Refusal;
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.log.LogFailureException;
 import dev.odradek.wire.TopicPartition;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param offsets provides the end offsets of partitions
 public record GroupLags(ConsoleNode node, GroupOffsets committed, Offsets offsets) {
     /// The maximum number of timestamp lookups per response, because each reads from disk.
-    private static final int TIMES_MAX = 200;
+    private static final int TIMESTAMP_LOOKUPS_MAX = 200;
 
     /// The lag of one group on one partition. Unknown values are null.
     ///
@@ -36,36 +36,36 @@ public record GroupLags(ConsoleNode node, GroupOffsets committed, Offsets offset
             @Nullable Long ms) {}
 
     /// Returns the lag of one group for each partition.
-    public List<Lag> of(Visitor visitor, Item group) {
-        SortedMap<TopicPartition, Place> places = committed.of(visitor, group);
-        return lags(places, offsets.ends(places.keySet()), new Times());
+    public List<Lag> of(ConsoleUser user, Item group) {
+        SortedMap<TopicPartition, Position> positions = committed.of(user, group);
+        return lags(positions, offsets.ends(positions.keySet()), new RecordAges());
     }
 
     /// Returns the total lag of each group, omitting groups whose offsets are unavailable. Each
     /// coordinator is queried once for share groups and once for other groups, and each leader
     /// once.
-    public Map<String, Lag> sums(Visitor visitor, List<Item> groups) {
+    public Map<String, Lag> sums(ConsoleUser user, List<Item> groups) {
         var bySource = new HashMap<Source, List<String>>();
         for (Item group : groups) {
             bySource.computeIfAbsent(Source.of(group), _ -> new ArrayList<>()).add(group.id());
         }
-        var places = new HashMap<String, SortedMap<TopicPartition, Place>>();
+        var positions = new HashMap<String, SortedMap<TopicPartition, Position>>();
         bySource.forEach((source, ids) -> {
             try {
-                places.putAll(committed.of(visitor, source, ids));
-            } catch (Refusal _) {
+                positions.putAll(committed.of(user, source, ids));
+            } catch (ConsoleException _) {
                 // The group list is still useful without these lags.
             }
         });
         Set<TopicPartition> partitions = new HashSet<>();
-        places.values().forEach(each -> partitions.addAll(each.keySet()));
+        positions.values().forEach(each -> partitions.addAll(each.keySet()));
         Map<TopicPartition, Long> ends = offsets.ends(partitions);
-        var times = new Times();
+        var ages = new RecordAges();
         var sums = new HashMap<String, Lag>();
         for (Item group : groups) {
-            SortedMap<TopicPartition, Place> place = places.get(group.id());
-            if (place != null && !place.isEmpty()) {
-                lags(place, ends, times).stream()
+            SortedMap<TopicPartition, Position> position = positions.get(group.id());
+            if (position != null && !position.isEmpty()) {
+                lags(position, ends, ages).stream()
                         .reduce(GroupLags::sum)
                         .ifPresent(sum -> sums.put(group.id(), sum));
             }
@@ -74,17 +74,19 @@ public record GroupLags(ConsoleNode node, GroupOffsets committed, Offsets offset
     }
 
     private List<Lag> lags(
-            Map<TopicPartition, Place> places, Map<TopicPartition, Long> ends, Times times) {
-        List<Lag> lags = new ArrayList<>(places.size());
-        places.forEach((partition, place) -> {
-            long offset = place.offset();
+            Map<TopicPartition, Position> positions,
+            Map<TopicPartition, Long> ends,
+            RecordAges ages) {
+        List<Lag> lags = new ArrayList<>(positions.size());
+        positions.forEach((partition, position) -> {
+            long offset = position.offset();
             Long end = ends.get(partition);
             // A commit may be newer than the end that was looked up.
             Long records =
-                    place.lag() != null || end == null
-                            ? place.lag()
+                    position.lag() != null || end == null
+                            ? position.lag()
                             : (Long) Math.max(0, end - offset);
-            Long ms = records == null || records == 0 ? records : times.of(partition, offset);
+            Long ms = records == null || records == 0 ? records : ages.of(partition, offset);
             lags.add(new Lag(partition, offset, end, records, ms));
         });
         return lags;
@@ -107,37 +109,38 @@ public record GroupLags(ConsoleNode node, GroupOffsets committed, Offsets offset
     }
 
     /// Looks up the ages of records for one response.
-    private final class Times {
+    private final class RecordAges {
         private final long nowMs = node.clock().wallMs();
-        private final Map<GroupPlace, Long> known = new HashMap<>();
+        private final Map<PartitionOffset, Long> known = new HashMap<>();
 
-        private record GroupPlace(TopicPartition partition, long offset) {}
+        private record PartitionOffset(TopicPartition partition, long offset) {}
 
         /// Returns the age of a record in ms, or null if this broker has no replica or the lookup
         /// limit has been reached.
         @Nullable Long of(TopicPartition partition, long offset) {
-            Partition here = node.partitions().get(partition);
-            if (here == null) {
+            Partition local = node.partitions().get(partition);
+            if (local == null) {
                 return null;
             }
             // Records that retention has deleted will never be consumed.
-            var place = new GroupPlace(partition, Math.max(offset, here.log().logStartOffset()));
-            Long writtenMs = known.get(place);
-            if (writtenMs == null && known.size() < TIMES_MAX) {
-                writtenMs = writtenMs(here, place.offset());
-                known.put(place, writtenMs);
+            var position =
+                    new PartitionOffset(partition, Math.max(offset, local.log().logStartOffset()));
+            Long writtenMs = known.get(position);
+            if (writtenMs == null && known.size() < TIMESTAMP_LOOKUPS_MAX) {
+                writtenMs = writtenMs(local, position.offset());
+                known.put(position, writtenMs);
             }
             return writtenMs == null || writtenMs < 0
                     ? null
                     : (Long) Math.max(0, nowMs - writtenMs);
         }
 
-        private static long writtenMs(Partition here, long offset) {
-            if (here.log().isStalled()) {
+        private static long writtenMs(Partition local, long offset) {
+            if (local.log().isStalled()) {
                 return -1;
             }
             try {
-                return here.read(log -> log.timestampAt(offset)).longValue();
+                return local.read(log -> log.timestampAt(offset)).longValue();
             } catch (LogFailureException _) {
                 // The log has already reported the failure.
                 return -1;

@@ -1,8 +1,8 @@
 package dev.odradek.broker.console.cluster;
 
 import dev.odradek.broker.console.cluster.GroupListing.Item;
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.JsonObject;
-import dev.odradek.broker.console.json.Refusal;
 import dev.odradek.groups.consumer.EmbeddedProtocol;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.coordinator.ConsumerProtocolAssignment;
@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Describes the members of a group and their assignments, in the same form for every group type.
-public record GroupMembers(NodeRequests requests, Visitor visitor) {
+public record GroupMembers(NodeRequests requests, ConsoleUser user) {
     /// The state of a group without members. Source: Kafka GroupState.
     private static final String EMPTY = "Empty";
 
@@ -45,62 +45,62 @@ public record GroupMembers(NodeRequests requests, Visitor visitor) {
                 short errorCode,
                 @Nullable String errorMessage,
                 List<M> members,
-                Function<M, JsonObject> form) {
+                Function<M, JsonObject> formatter) {
             return new Described(
                     groupId,
                     errorCode,
                     errorMessage,
                     members.size(),
-                    () -> members.stream().map(form).toList());
+                    () -> members.stream().map(formatter).toList());
         }
     }
 
-    /// @throws Refusal if the coordinator returns an error or does not respond
+    /// @throws ConsoleException if the coordinator returns an error or does not respond
     public List<JsonObject> of(Item group) {
-        var where = new Coordinated(group.coordinator(), group.type());
-        Described found = describe(where, List.of(group.id())).getFirst();
-        Refusal.check(found.errorCode(), found.errorMessage());
+        var key = new BatchKey(group.coordinator(), group.type());
+        Described found = describe(key, List.of(group.id())).getFirst();
+        ConsoleException.check(found.errorCode(), found.errorMessage());
         return found.members().get();
     }
 
-    private record Coordinated(int coordinator, String type) {}
+    private record BatchKey(int coordinator, String type) {}
 
     /// Returns the member count of each group, omitting groups that could not be described. Each
     /// coordinator is queried once per group type.
     public Map<String, Integer> counts(List<Item> groups) {
         var counts = new HashMap<String, Integer>();
-        var asked = new LinkedHashMap<Coordinated, List<String>>();
+        var batches = new LinkedHashMap<BatchKey, List<String>>();
         for (Item group : groups) {
             if (group.state().equals(EMPTY)) {
                 counts.put(group.id(), 0);
             } else {
-                asked.computeIfAbsent(
-                                new Coordinated(group.coordinator(), group.type()),
+                batches.computeIfAbsent(
+                                new BatchKey(group.coordinator(), group.type()),
                                 _ -> new ArrayList<>())
                         .add(group.id());
             }
         }
-        asked.forEach((where, ids) -> {
+        batches.forEach((key, ids) -> {
             try {
-                for (Described each : describe(where, ids)) {
+                for (Described each : describe(key, ids)) {
                     if (each.errorCode() == ErrorCode.NONE.code()) {
                         counts.put(each.groupId(), each.memberCount());
                     }
                 }
-            } catch (Refusal _) {
+            } catch (ConsoleException _) {
                 // The group list is still useful without these counts.
             }
         });
         return counts;
     }
 
-    private List<Described> describe(Coordinated where, List<String> ids) {
-        return switch (where.type()) {
+    private List<Described> describe(BatchKey key, List<String> ids) {
+        return switch (key.type()) {
             case "consumer" ->
                     requests
-                            .askAt(
-                                    where.coordinator(),
-                                    visitor,
+                            .callBroker(
+                                    key.coordinator(),
+                                    user,
                                     Apis.CONSUMER_GROUP_DESCRIBE,
                                     new ConsumerGroupDescribeRequest().groupIds(ids))
                             .groups()
@@ -115,9 +115,9 @@ public record GroupMembers(NodeRequests requests, Visitor visitor) {
                             .toList();
             case "share" ->
                     requests
-                            .askAt(
-                                    where.coordinator(),
-                                    visitor,
+                            .callBroker(
+                                    key.coordinator(),
+                                    user,
                                     Apis.SHARE_GROUP_DESCRIBE,
                                     new ShareGroupDescribeRequest().groupIds(ids))
                             .groups()
@@ -132,9 +132,9 @@ public record GroupMembers(NodeRequests requests, Visitor visitor) {
                             .toList();
             case "streams" ->
                     requests
-                            .askAt(
-                                    where.coordinator(),
-                                    visitor,
+                            .callBroker(
+                                    key.coordinator(),
+                                    user,
                                     Apis.STREAMS_GROUP_DESCRIBE,
                                     new StreamsGroupDescribeRequest().groupIds(ids))
                             .groups()
@@ -149,9 +149,9 @@ public record GroupMembers(NodeRequests requests, Visitor visitor) {
                             .toList();
             default ->
                     requests
-                            .askAt(
-                                    where.coordinator(),
-                                    visitor,
+                            .callBroker(
+                                    key.coordinator(),
+                                    user,
                                     Apis.DESCRIBE_GROUPS,
                                     new DescribeGroupsRequest().groups(ids))
                             .groups()

@@ -1,7 +1,7 @@
 package dev.odradek.broker.console.cluster;
 
 import dev.odradek.broker.console.cluster.GroupListing.Item;
-import dev.odradek.broker.console.json.Refusal;
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.wire.ErrorCode;
@@ -41,11 +41,11 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
     ///
     /// @param lag the lag that the coordinator reports for a share group, where records after the
     ///   offset may already be acknowledged; otherwise null
-    public record Place(long offset, @Nullable Long lag) {}
+    public record Position(long offset, @Nullable Long lag) {}
 
     /// Returns the positions of one group.
-    public SortedMap<TopicPartition, Place> of(Visitor visitor, Item group) {
-        return of(visitor, Source.of(group), List.of(group.id()))
+    public SortedMap<TopicPartition, Position> of(ConsoleUser user, Item group) {
+        return of(user, Source.of(group), List.of(group.id()))
                 .getOrDefault(group.id(), new TreeMap<>(ORDER));
     }
 
@@ -57,15 +57,15 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
     }
 
     /// Returns the positions of several groups, by group ID.
-    public Map<String, SortedMap<TopicPartition, Place>> of(
-            Visitor visitor, Source source, List<String> ids) {
+    public Map<String, SortedMap<TopicPartition, Position>> of(
+            ConsoleUser user, Source source, List<String> ids) {
         return source.isShare()
-                ? ofShareGroups(visitor, source.coordinator(), ids)
-                : committed(visitor, source.coordinator(), ids);
+                ? ofShareGroups(user, source.coordinator(), ids)
+                : committed(user, source.coordinator(), ids);
     }
 
-    private Map<String, SortedMap<TopicPartition, Place>> committed(
-            Visitor visitor, int coordinator, List<String> ids) {
+    private Map<String, SortedMap<TopicPartition, Position>> committed(
+            ConsoleUser user, int coordinator, List<String> ids) {
         var request = new OffsetFetchRequest();
         ids.forEach(id ->
                 request.groups()
@@ -75,18 +75,18 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
                                         .memberId(null)
                                         .memberEpoch(NO_GENERATION)
                                         .topics(null)));
-        var committed = new LinkedHashMap<String, SortedMap<TopicPartition, Place>>();
+        var committed = new LinkedHashMap<String, SortedMap<TopicPartition, Position>>();
         for (var group :
-                requests.askAt(coordinator, visitor, Apis.OFFSET_FETCH, request).groups()) {
-            Refusal.check(group.errorCode(), null);
-            var offsets = new TreeMap<TopicPartition, Place>(ORDER);
+                requests.callBroker(coordinator, user, Apis.OFFSET_FETCH, request).groups()) {
+            ConsoleException.check(group.errorCode(), null);
+            var offsets = new TreeMap<TopicPartition, Position>(ORDER);
             for (var topic : group.topics()) {
                 String name = name(topic.name(), topic.topicId());
                 for (var partition : topic.partitions()) {
                     if (name != null && partition.errorCode() == ErrorCode.NONE.code()) {
                         offsets.put(
                                 new TopicPartition(name, partition.partitionIndex()),
-                                new Place(partition.committedOffset(), null));
+                                new Position(partition.committedOffset(), null));
                     }
                 }
             }
@@ -105,31 +105,31 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
         return topic == null ? null : topic.name();
     }
 
-    private Map<String, SortedMap<TopicPartition, Place>> ofShareGroups(
-            Visitor visitor, int coordinator, List<String> ids) {
+    private Map<String, SortedMap<TopicPartition, Position>> ofShareGroups(
+            ConsoleUser user, int coordinator, List<String> ids) {
         var request = new DescribeShareGroupOffsetsRequest();
         for (String id : ids) {
             request.groups()
                     .add(new DescribeShareGroupOffsetsRequestGroup().groupId(id).topics(null));
         }
         var response =
-                requests.askAt(coordinator, visitor, Apis.DESCRIBE_SHARE_GROUP_OFFSETS, request);
-        var places = new LinkedHashMap<String, SortedMap<TopicPartition, Place>>();
-        response.groups().forEach(group -> places.put(group.groupId(), places(group)));
-        return places;
+                requests.callBroker(coordinator, user, Apis.DESCRIBE_SHARE_GROUP_OFFSETS, request);
+        var positions = new LinkedHashMap<String, SortedMap<TopicPartition, Position>>();
+        response.groups().forEach(group -> positions.put(group.groupId(), positions(group)));
+        return positions;
     }
 
-    private static SortedMap<TopicPartition, Place> places(
+    private static SortedMap<TopicPartition, Position> positions(
             DescribeShareGroupOffsetsResponseGroup found) {
-        Refusal.check(found.errorCode(), found.errorMessage());
-        var offsets = new TreeMap<TopicPartition, Place>(ORDER);
+        ConsoleException.check(found.errorCode(), found.errorMessage());
+        var offsets = new TreeMap<TopicPartition, Position>(ORDER);
         for (var topic : found.topics()) {
             for (var partition : topic.partitions()) {
                 if (partition.errorCode() == ErrorCode.NONE.code()
                         && partition.startOffset() >= 0) {
                     offsets.put(
                             new TopicPartition(topic.topicName(), partition.partitionIndex()),
-                            new Place(
+                            new Position(
                                     partition.startOffset(),
                                     partition.lag() < 0 ? null : (Long) partition.lag()));
                 }
@@ -140,10 +140,10 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
 
     /// Sets the offsets of a group without members.
     ///
-    /// @throws Refusal if an offset cannot be set
-    public void set(Visitor visitor, Item group, Map<TopicPartition, Long> offsets) {
+    /// @throws ConsoleException if an offset cannot be set
+    public void set(ConsoleUser user, Item group, Map<TopicPartition, Long> offsets) {
         if (group.type().equals("share")) {
-            setShareGroup(visitor, group, offsets);
+            setShareGroup(user, group, offsets);
             return;
         }
         var topics = new LinkedHashMap<String, OffsetCommitRequestTopic>();
@@ -164,7 +164,7 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
                         .memberId(NO_MEMBER)
                         .generationIdOrMemberEpoch(NO_GENERATION);
         request.topics().addAll(topics.values());
-        var response = requests.askAt(group.coordinator(), visitor, Apis.OFFSET_COMMIT, request);
+        var response = requests.callBroker(group.coordinator(), user, Apis.OFFSET_COMMIT, request);
         for (var topic : response.topics()) {
             for (var partition : topic.partitions()) {
                 check(group, partition.errorCode(), null);
@@ -177,7 +177,7 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
         return found == null ? Uuid.ZERO : found.id();
     }
 
-    private void setShareGroup(Visitor visitor, Item group, Map<TopicPartition, Long> offsets) {
+    private void setShareGroup(ConsoleUser user, Item group, Map<TopicPartition, Long> offsets) {
         var topics = new LinkedHashMap<String, AlterShareGroupOffsetsRequestTopic>();
         offsets.forEach((partition, offset) ->
                 topics.computeIfAbsent(
@@ -191,8 +191,8 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
         var request = new AlterShareGroupOffsetsRequest().groupId(group.id());
         request.topics().addAll(topics.values());
         var response =
-                requests.askAt(
-                        group.coordinator(), visitor, Apis.ALTER_SHARE_GROUP_OFFSETS, request);
+                requests.callBroker(
+                        group.coordinator(), user, Apis.ALTER_SHARE_GROUP_OFFSETS, request);
         check(group, response.errorCode(), response.errorMessage());
         for (var topic : response.responses()) {
             for (var partition : topic.partitions()) {
@@ -204,12 +204,12 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
     private static void check(Item group, short code, @Nullable String message) {
         ErrorCode error = ErrorCode.of(code);
         if (error == ErrorCode.UNKNOWN_MEMBER_ID || error == ErrorCode.NON_EMPTY_GROUP) {
-            throw Refusal.of(
+            throw ConsoleException.of(
                     error,
                     "Group "
                             + group.id()
                             + " has active members; stop them before resetting offsets");
         }
-        Refusal.check(code, message);
+        ConsoleException.check(code, message);
     }
 }

@@ -3,7 +3,7 @@ package dev.odradek.broker.console.cluster;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.console.cluster.GroupListing.Item;
 import dev.odradek.broker.console.cluster.HandlerCall.Pending;
-import dev.odradek.broker.console.json.Refusal;
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ListGroupsRequest;
@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 /// and the authorizer filters out those that the user may not describe.
 public final class Groups {
     /// How long a user's cached listing is used to look up a group.
-    private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /// How long a cached listing is used for the group count, which is polled often and requires
     /// every broker to list all its groups.
-    private static final long COUNT_KEPT_NANOS = TimeUnit.SECONDS.toNanos(15);
+    private static final long COUNT_CACHE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final ConsoleNode node;
     private final NodeRequests requests;
@@ -39,24 +39,22 @@ public final class Groups {
     }
 
     /// Returns the number of groups, which may be some seconds out of date.
-    public int count(Visitor visitor) {
-        return listing(visitor, COUNT_KEPT_NANOS).items().size();
+    public int count(ConsoleUser user) {
+        return listing(user, COUNT_CACHE_NANOS).items().size();
     }
 
-    private GroupListing listing(Visitor visitor, long keptNanos) {
-        GroupListing known = visitor.groups();
-        return known == null || clock.nanoTime() - known.nanos() > keptNanos
-                ? list(visitor)
-                : known;
+    private GroupListing listing(ConsoleUser user, long cacheNanos) {
+        GroupListing known = user.groups();
+        return known == null || clock.nanoTime() - known.nanos() > cacheNanos ? list(user) : known;
     }
 
-    /// @throws Refusal if the group does not exist or the user may not describe it
-    public Item find(Visitor visitor, String id) {
-        Item known = find(listing(visitor, KEPT_NANOS), id);
+    /// @throws ConsoleException if the group does not exist or the user may not describe it
+    public Item find(ConsoleUser user, String id) {
+        Item known = find(listing(user, CACHE_NANOS), id);
         // The group may be newer than the cached listing.
-        Item found = known == null ? find(list(visitor), id) : known;
+        Item found = known == null ? find(list(user), id) : known;
         if (found == null) {
-            throw Refusal.noGroup(id);
+            throw ConsoleException.unknownGroup(id);
         }
         return found;
     }
@@ -71,29 +69,30 @@ public final class Groups {
     }
 
     /// Discards the user's cached listing after the user has changed a group.
-    public void changed(Visitor visitor) {
-        visitor.groups(null);
+    public void invalidate(ConsoleUser user) {
+        user.groups(null);
     }
 
     /// Lists the groups, bypassing the cache.
     ///
-    /// @throws Refusal if the user's quota is exceeded
-    public GroupListing list(Visitor visitor) {
-        Map<Integer, CompletableFuture<Pending<ListGroupsResponse>>> asked = new LinkedHashMap<>();
+    /// @throws ConsoleException if the user's quota is exceeded
+    public GroupListing list(ConsoleUser user) {
+        Map<Integer, CompletableFuture<Pending<ListGroupsResponse>>> inFlight =
+                new LinkedHashMap<>();
         for (BrokerRegistration broker : node.image().brokers().values()) {
             if (!broker.fenced()) {
-                asked.put(
+                inFlight.put(
                         broker.id(),
                         requests.begin(
-                                visitor, broker.id(), Apis.LIST_GROUPS, new ListGroupsRequest()));
+                                user, broker.id(), Apis.LIST_GROUPS, new ListGroupsRequest()));
             }
         }
         var byId = new LinkedHashMap<String, Item>();
         var missing = new ArrayList<Integer>();
-        asked.forEach((broker, pending) -> {
+        inFlight.forEach((broker, pending) -> {
             try {
                 ListGroupsResponse response = requests.await(pending);
-                Refusal.check(response.errorCode(), null);
+                ConsoleException.check(response.errorCode(), null);
                 response.groups()
                         .forEach(group ->
                                 byId.put(
@@ -104,16 +103,16 @@ public final class Groups {
                                                 group.groupState(),
                                                 group.protocolType(),
                                                 broker)));
-            } catch (Refusal refusal) {
-                if (refusal.status() == Refusal.TOO_MANY) {
-                    throw refusal;
+            } catch (ConsoleException error) {
+                if (error.status() == ConsoleException.TOO_MANY_REQUESTS) {
+                    throw error;
                 }
                 missing.add(broker);
             }
         });
         List<Item> sorted = byId.values().stream().sorted(Comparator.comparing(Item::id)).toList();
         var listing = new GroupListing(sorted, missing, clock.nanoTime());
-        visitor.groups(listing);
+        user.groups(listing);
         return listing;
     }
 }

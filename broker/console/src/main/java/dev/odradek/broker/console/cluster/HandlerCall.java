@@ -1,10 +1,10 @@
 package dev.odradek.broker.console.cluster;
 
-import dev.odradek.broker.console.json.Refusal;
-import dev.odradek.broker.dispatch.Answer;
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.dispatch.CloseReason;
+import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.broker.dispatch.ResponseSlot;
-import dev.odradek.broker.net.response.WholeAnswer;
+import dev.odradek.broker.net.response.InMemoryResponse;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.ResponseFrames;
@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 ///
 /// @param <R> the response type
 final class HandlerCall<R extends Message> implements ResponseSlot {
-    private final Visitor visitor;
+    private final ConsoleUser user;
     private final Api<?, R> api;
     private final short version;
     private final CompletableFuture<Pending<R>> pending;
@@ -30,11 +30,11 @@ final class HandlerCall<R extends Message> implements ResponseSlot {
         R read();
     }
 
-    /// @param pending completed with the response or with a [Refusal]; a caller that stops waiting
-    ///   may complete it earlier
+    /// @param pending completed with the response or with a [ConsoleException]; a caller that stops
+    ///   waiting may complete it earlier
     HandlerCall(
-            Visitor visitor, Api<?, R> api, short version, CompletableFuture<Pending<R>> pending) {
-        this.visitor = visitor;
+            ConsoleUser user, Api<?, R> api, short version, CompletableFuture<Pending<R>> pending) {
+        this.user = user;
         this.api = api;
         this.version = version;
         this.pending = pending;
@@ -46,18 +46,18 @@ final class HandlerCall<R extends Message> implements ResponseSlot {
 
     @Override
     public void throttle(int timeMs) {
-        visitor.throttle(timeMs);
+        user.throttle(timeMs);
     }
 
     @Override
-    public void answer(Answer answer) {
+    public void respond(OutgoingResponse answer) {
         if (!pending.complete(() -> read(answer))) {
             answer.discard(UnpooledByteBufAllocator.DEFAULT);
         }
     }
 
     @Override
-    public void nothing() {
+    public void completeWithoutResponse() {
         fail(ErrorCode.UNKNOWN_SERVER_ERROR, "The request produced no response");
     }
 
@@ -71,15 +71,15 @@ final class HandlerCall<R extends Message> implements ResponseSlot {
     }
 
     private void fail(ErrorCode error, String message) {
-        pending.completeExceptionally(Refusal.of(error, message));
+        pending.completeExceptionally(ConsoleException.of(error, message));
     }
 
-    private R read(Answer answer) {
+    private R read(OutgoingResponse answer) {
         ByteBuf frame;
         try {
-            frame = WholeAnswer.read(answer);
+            frame = InMemoryResponse.read(answer);
         } catch (IOException e) {
-            throw Refusal.of(
+            throw ConsoleException.of(
                     ErrorCode.KAFKA_STORAGE_ERROR, "Could not read records: " + e.getMessage());
         }
         var reader = new MessageReader(frame);

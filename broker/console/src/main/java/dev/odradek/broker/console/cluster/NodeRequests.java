@@ -4,13 +4,13 @@ import dev.odradek.base.task.TaskQueue;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.console.cluster.HandlerCall.Pending;
-import dev.odradek.broker.console.json.Refusal;
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.peer.ChannelNames;
 import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.broker.peer.PeerOutcome;
-import dev.odradek.broker.peer.Purposes;
 import dev.odradek.broker.security.acl.AuthorizationResult;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
@@ -49,7 +49,7 @@ public final class NodeRequests {
     private final RequestDispatcher dispatcher;
     private final PeerChannels peers;
     private final Supplier<ClusterImage> image;
-    private final Rights rights;
+    private final ConsolePermissions permissions;
     private final WorkerPool workers;
     private final TaskQueue timer;
     private final Clock clock;
@@ -61,7 +61,7 @@ public final class NodeRequests {
             RequestDispatcher dispatcher,
             PeerChannels peers,
             Supplier<ClusterImage> image,
-            Rights rights,
+            ConsolePermissions permissions,
             WorkerPool workers,
             TaskQueue timer,
             Clock clock) {
@@ -70,7 +70,7 @@ public final class NodeRequests {
         this.dispatcher = dispatcher;
         this.peers = peers;
         this.image = image;
-        this.rights = rights;
+        this.permissions = permissions;
         this.workers = workers;
         this.timer = timer;
         this.clock = clock;
@@ -82,35 +82,36 @@ public final class NodeRequests {
 
     /// Sends a request to this node and waits for the response.
     ///
-    /// @throws Refusal if there is no response
-    public <Q extends Message, R extends Message> R ask(Visitor visitor, Api<Q, R> api, Q request) {
-        return await(begin(visitor, brokerId, api, request));
+    /// @throws ConsoleException if there is no response
+    public <Q extends Message, R extends Message> R call(
+            ConsoleUser user, Api<Q, R> api, Q request) {
+        return await(begin(user, brokerId, api, request));
     }
 
     /// Sends a request to a broker and waits for the response.
     ///
-    /// @throws Refusal if there is no response
-    public <Q extends Message, R extends Message> R askAt(
-            int broker, Visitor visitor, Api<Q, R> api, Q request) {
-        return await(begin(visitor, broker, api, request));
+    /// @throws ConsoleException if there is no response
+    public <Q extends Message, R extends Message> R callBroker(
+            int broker, ConsoleUser user, Api<Q, R> api, Q request) {
+        return await(begin(user, broker, api, request));
     }
 
     /// Sends a request to a broker without blocking. The future completes on a worker.
     ///
     /// @param waitMs the time that the request is meant to wait
-    public <Q extends Message, R extends Message> CompletableFuture<R> askLater(
-            int broker, Visitor visitor, Api<Q, R> api, Q request, int waitMs) {
-        CompletableFuture<Pending<R>> pending = begin(visitor, broker, api, request);
+    public <Q extends Message, R extends Message> CompletableFuture<R> callAsync(
+            int broker, ConsoleUser user, Api<Q, R> api, Q request, int waitMs) {
+        CompletableFuture<Pending<R>> pending = begin(user, broker, api, request);
         var limit =
                 timer.schedule(
-                        waitMs + TIMEOUT_MS, () -> pending.completeExceptionally(noAnswer()));
+                        waitMs + TIMEOUT_MS, () -> pending.completeExceptionally(timeoutError()));
         var _ = pending.whenComplete((_, _) -> limit.cancel());
         return pending.thenApplyAsync(Pending::read, workers::execute);
     }
 
     /// Waits for a request that [#begin] started.
     ///
-    /// @throws Refusal if there is no response
+    /// @throws ConsoleException if there is no response
     <R> R await(CompletableFuture<Pending<R>> pending) {
         return await(pending, TIMEOUT_MS);
     }
@@ -120,25 +121,25 @@ public final class NodeRequests {
         try {
             return pending.get(timeoutMs, TimeUnit.MILLISECONDS).read();
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof Refusal refusal) {
-                throw refusal;
+            if (e.getCause() instanceof ConsoleException error) {
+                throw error;
             }
             throw new IllegalStateException(e.getCause());
         } catch (TimeoutException _) {
-            Refusal refusal = noAnswer();
-            if (pending.completeExceptionally(refusal)) {
-                throw refusal;
+            ConsoleException error = timeoutError();
+            if (pending.completeExceptionally(error)) {
+                throw error;
             }
             return pending.join().read();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            pending.completeExceptionally(noAnswer());
-            throw Refusal.of(ErrorCode.BROKER_NOT_AVAILABLE, "The node is shutting down");
+            pending.completeExceptionally(timeoutError());
+            throw ConsoleException.of(ErrorCode.BROKER_NOT_AVAILABLE, "The node is shutting down");
         }
     }
 
-    private static Refusal noAnswer() {
-        return Refusal.of(
+    private static ConsoleException timeoutError() {
+        return ConsoleException.of(
                 ErrorCode.REQUEST_TIMED_OUT,
                 "The request timed out after "
                         + TIMEOUT_MS / 1000
@@ -147,21 +148,21 @@ public final class NodeRequests {
 
     /// Sends a request to a broker. The caller must await the result.
     <Q extends Message, R extends Message> CompletableFuture<Pending<R>> begin(
-            Visitor visitor, int broker, Api<Q, R> api, Q request) {
-        long throttledMs = visitor.throttledMs();
+            ConsoleUser user, int broker, Api<Q, R> api, Q request) {
+        long throttledMs = user.throttledMs();
         if (throttledMs > 0) {
             return CompletableFuture.failedFuture(
-                    Refusal.of(
+                    ConsoleException.of(
                             ErrorCode.THROTTLING_QUOTA_EXCEEDED,
                             "Quota exceeded; try again in " + throttledMs + " ms"));
         }
         return broker == brokerId
-                ? beginHere(visitor, api, request)
-                : beginThere(visitor, broker, api, request);
+                ? beginLocal(user, api, request)
+                : beginRemote(user, broker, api, request);
     }
 
-    private <Q extends Message, R extends Message> CompletableFuture<Pending<R>> beginHere(
-            Visitor visitor, Api<Q, R> api, Q request) {
+    private <Q extends Message, R extends Message> CompletableFuture<Pending<R>> beginLocal(
+            ConsoleUser user, Api<Q, R> api, Q request) {
         RequestHandler<?, ?> handler = dispatcher.handler(ListenerRole.BROKER, api.key());
         if (handler == null) {
             throw new IllegalStateException("No handler for " + api);
@@ -169,8 +170,8 @@ public final class NodeRequests {
         short version = handler.versions().highest();
         ByteBuf frame = frame(api, version, request);
         var pending = new CompletableFuture<Pending<R>>();
-        var call = new HandlerCall<>(visitor, api, version, pending);
-        var connection = visitor.connection();
+        var call = new HandlerCall<>(user, api, version, pending);
+        var connection = user.connection();
         connection
                 .loop()
                 .execute(() -> dispatcher.dispatch(connection, frame, clock.nanoTime(), call));
@@ -182,7 +183,7 @@ public final class NodeRequests {
                 new RequestHeader()
                         .requestApiKey(api.key().id())
                         .requestApiVersion(version)
-                        .clientId(Visitor.CLIENT_ID);
+                        .clientId(ConsoleUser.CLIENT_ID);
         List<FramePart> parts = RequestFrames.write(Unpooled.buffer(), header, request);
         if (parts.size() == 1 && parts.getFirst() instanceof FramePart.Bytes(ByteBuf frame)) {
             return frame.skipBytes(Integer.BYTES);
@@ -191,8 +192,8 @@ public final class NodeRequests {
                 "The " + api + " request has records that are not in memory");
     }
 
-    private <Q extends Message, R extends Message> CompletableFuture<Pending<R>> beginThere(
-            Visitor visitor, int broker, Api<Q, R> api, Q request) {
+    private <Q extends Message, R extends Message> CompletableFuture<Pending<R>> beginRemote(
+            ConsoleUser user, int broker, Api<Q, R> api, Q request) {
         BrokerRegistration registration = image.get().broker(broker);
         Endpoint endpoint =
                 registration == null || registration.fenced()
@@ -200,31 +201,33 @@ public final class NodeRequests {
                         : registration.endpoint(interBrokerListener).orElse(null);
         if (endpoint == null) {
             return CompletableFuture.failedFuture(
-                    Refusal.of(
+                    ConsoleException.of(
                             ErrorCode.BROKER_NOT_AVAILABLE,
                             "Broker " + broker + " is not available"));
         }
-        AuthorizationResult<R> checked = rights.check(visitor, api, request);
-        R refusal = checked.refusal();
-        if (refusal != null) {
-            return CompletableFuture.completedFuture(() -> refusal);
+        AuthorizationResult<R> checked = permissions.check(user, api, request);
+        R error = checked.errorResponse();
+        if (error != null) {
+            return CompletableFuture.completedFuture(() -> error);
         }
         var pending = new CompletableFuture<Pending<R>>();
         // Responses arrive in order and a fetch may wait for records, so fetches have their own
         // channel.
-        String purpose = api.equals(Apis.FETCH) ? Purposes.CONSOLE_FETCH : Purposes.CONSOLE;
-        peers.channel(purpose, endpoint.address())
+        String channelName =
+                api.equals(Apis.FETCH) ? ChannelNames.CONSOLE_FETCH : ChannelNames.CONSOLE;
+        peers.channel(channelName, endpoint.address())
                 .send(
                         api,
                         _ -> request,
                         TIMEOUT_MS,
                         outcome -> {
-                            if (outcome instanceof PeerOutcome.Answered<R>(R response, _)) {
-                                complete(response);
-                                pending.complete(() -> rights.complete(visitor, checked, response));
+                            if (outcome instanceof PeerOutcome.Responded<R>(R response, _)) {
+                                prepareResponse(response);
+                                pending.complete(
+                                        () -> permissions.complete(user, checked, response));
                             } else {
                                 pending.completeExceptionally(
-                                        Refusal.of(
+                                        ConsoleException.of(
                                                 ErrorCode.BROKER_NOT_AVAILABLE,
                                                 "Broker " + broker + " did not respond"));
                             }
@@ -235,7 +238,7 @@ public final class NodeRequests {
     /// Prepares a response from another broker. Copies its records, which are released with the
     /// frame, and fills in topic names, because newer versions carry only topic IDs and the
     /// authorizer needs names.
-    private void complete(Message response) {
+    private void prepareResponse(Message response) {
         if (response instanceof FetchResponse fetched) {
             for (var topic : fetched.responses()) {
                 for (var partition : topic.partitions()) {

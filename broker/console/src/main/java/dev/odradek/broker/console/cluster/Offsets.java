@@ -1,7 +1,7 @@
 package dev.odradek.broker.console.cluster;
 
 import dev.odradek.broker.console.cluster.HandlerCall.Pending;
-import dev.odradek.broker.console.json.Refusal;
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.metadata.PartitionRegistration;
@@ -32,7 +32,7 @@ public final class Offsets {
 
     private static final int CONSUMER = -1;
     private static final int ANY_EPOCH = -1;
-    private static final long ENDS_MS_MAX = 3_000;
+    private static final long END_OFFSETS_TIMEOUT_MS = 3_000;
 
     private final ConsoleNode node;
     private final NodeRequests requests;
@@ -50,50 +50,51 @@ public final class Offsets {
     /// Returns the ranges of one topic's partitions, by partition index.
     public Map<Integer, Range> ranges(TopicImage topic, Collection<Integer> partitions) {
         var ranges = new HashMap<Integer, Range>();
-        var elsewhere = new ArrayList<TopicPartition>();
+        var remote = new ArrayList<TopicPartition>();
         for (int number : partitions) {
             var id = new TopicPartition(topic.name(), number);
-            Partition here = node.partitions().get(id);
-            if (here == null) {
-                elsewhere.add(id);
+            Partition local = node.partitions().get(id);
+            if (local == null) {
+                remote.add(id);
             } else {
                 ranges.put(
-                        number, new Range(here.log().logStartOffset(), here.log().highWatermark()));
+                        number,
+                        new Range(local.log().logStartOffset(), local.log().highWatermark()));
             }
         }
-        ends(elsewhere).forEach((id, end) -> ranges.put(id.partition(), new Range(null, end)));
+        ends(remote).forEach((id, end) -> ranges.put(id.partition(), new Range(null, end)));
         return ranges;
     }
 
     /// Returns the end offsets of partitions, omitting those whose leader does not respond in time.
     Map<TopicPartition, Long> ends(Collection<TopicPartition> partitions) {
         var ends = new ConcurrentHashMap<TopicPartition, Long>();
-        var elsewhere = new ArrayList<TopicPartition>();
+        var remote = new ArrayList<TopicPartition>();
         for (TopicPartition partition : partitions) {
-            Partition here = node.partitions().get(partition);
-            if (here == null) {
-                elsewhere.add(partition);
+            Partition local = node.partitions().get(partition);
+            if (local == null) {
+                remote.add(partition);
             } else {
-                ends.put(partition, here.log().highWatermark());
+                ends.put(partition, local.log().highWatermark());
             }
         }
-        if (elsewhere.isEmpty()) {
+        if (remote.isEmpty()) {
             return ends;
         }
-        var answered = new CountDownLatch(1);
+        var done = new CountDownLatch(1);
         node.ends()
                 .find(
-                        elsewhere,
-                        answers -> {
-                            answers.forEach((partition, answer) -> {
-                                if (answer instanceof OffsetQuery.Found found) {
+                        remote,
+                        results -> {
+                            results.forEach((partition, result) -> {
+                                if (result instanceof OffsetQuery.Found found) {
                                     ends.put(partition, found.offset());
                                 }
                             });
-                            answered.countDown();
+                            done.countDown();
                         });
         try {
-            var _ = answered.await(ENDS_MS_MAX, TimeUnit.MILLISECONDS);
+            var _ = done.await(END_OFFSETS_TIMEOUT_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -104,22 +105,22 @@ public final class Offsets {
     ///
     /// @param timestampMs a timestamp, or one of the constants of [dev.odradek.log.OffsetForTime]
     /// @return the offsets, omitting partitions without such a record
-    /// @throws Refusal if a lookup fails
+    /// @throws ConsoleException if a lookup fails
     public Map<Integer, Long> at(
-            Visitor visitor, TopicImage topic, Collection<Integer> partitions, long timestampMs) {
+            ConsoleUser user, TopicImage topic, Collection<Integer> partitions, long timestampMs) {
         var pending = new ArrayList<CompletableFuture<Pending<ListOffsetsResponse>>>();
         byLeader(topic, partitions)
                 .forEach((leader, led) ->
                         pending.add(
                                 requests.begin(
-                                        visitor,
+                                        user,
                                         leader,
                                         Apis.LIST_OFFSETS,
                                         request(topic, led, timestampMs))));
         var offsets = new HashMap<Integer, Long>();
         for (var each : pending) {
             for (var partition : requests.await(each).topics().getFirst().partitions()) {
-                Refusal.check(partition.errorCode(), null);
+                ConsoleException.check(partition.errorCode(), null);
                 if (partition.offset() >= 0) {
                     offsets.put(partition.partitionIndex(), partition.offset());
                 }
@@ -130,9 +131,10 @@ public final class Offsets {
 
     private static ListOffsetsRequest request(
             TopicImage topic, List<Integer> partitions, long timestampMs) {
-        var asked = new ListOffsetsTopic().name(topic.name());
+        var requestTopic = new ListOffsetsTopic().name(topic.name());
         for (int partition : partitions) {
-            asked.partitions()
+            requestTopic
+                    .partitions()
                     .add(
                             new ListOffsetsPartition()
                                     .partitionIndex(partition)
@@ -140,25 +142,25 @@ public final class Offsets {
                                     .timestamp(timestampMs));
         }
         var request = new ListOffsetsRequest().replicaId(CONSUMER);
-        request.topics().add(asked);
+        request.topics().add(requestTopic);
         return request;
     }
 
     /// Groups partition indexes by leader.
     ///
-    /// @throws Refusal if a partition does not exist or has no leader
+    /// @throws ConsoleException if a partition does not exist or has no leader
     public static Map<Integer, List<Integer>> byLeader(
             TopicImage topic, Collection<Integer> partitions) {
         var byLeader = new LinkedHashMap<Integer, List<Integer>>();
         for (int number : partitions) {
             PartitionRegistration partition = topic.partition(number);
             if (partition == null) {
-                throw Refusal.of(
+                throw ConsoleException.of(
                         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
                         topic.name() + " has no partition " + number);
             }
             if (!partition.hasLeader()) {
-                throw Refusal.of(
+                throw ConsoleException.of(
                         ErrorCode.LEADER_NOT_AVAILABLE,
                         "Partition "
                                 + number

@@ -2,7 +2,7 @@ package dev.odradek.broker.console.cluster;
 
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.console.cluster.HandlerCall.Pending;
-import dev.odradek.broker.console.json.Refusal;
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeLogDirsRequest;
 import dev.odradek.wire.message.DescribeLogDirsRequest.DescribableLogDirTopic;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaSizes {
     /// The timeout for all brokers together. A broker that hangs must not keep a user from
     /// canceling a reassignment to it.
-    private static final long PATIENCE_MS = 1_000;
+    private static final long TIMEOUT_MS = 1_000;
 
     private final Map<Replica, Long> sizes = new HashMap<>();
 
@@ -27,22 +27,22 @@ public final class ReplicaSizes {
     private ReplicaSizes() {}
 
     /// Queries each broker once, in parallel. Requires `Describe` on the cluster.
-    public static ReplicaSizes ask(
-            NodeRequests requests, Clock clock, Visitor visitor, List<Replica> replicas) {
-        var asked = new HashMap<Integer, CompletableFuture<Pending<DescribeLogDirsResponse>>>();
+    public static ReplicaSizes query(
+            NodeRequests requests, Clock clock, ConsoleUser user, List<Replica> replicas) {
+        var inFlight = new HashMap<Integer, CompletableFuture<Pending<DescribeLogDirsResponse>>>();
         replicas.stream()
                 .collect(Collectors.groupingBy(Replica::broker))
                 .forEach((broker, own) ->
-                        asked.put(
+                        inFlight.put(
                                 broker,
                                 requests.begin(
-                                        visitor, broker, Apis.DESCRIBE_LOG_DIRS, request(own))));
-        long untilMs = clock.monotonicMs() + PATIENCE_MS;
+                                        user, broker, Apis.DESCRIBE_LOG_DIRS, request(own))));
+        long deadlineMs = clock.monotonicMs() + TIMEOUT_MS;
         var found = new ReplicaSizes();
-        asked.forEach((broker, pending) -> {
+        inFlight.forEach((broker, pending) -> {
             try {
-                found.add(broker, requests.await(pending, untilMs - clock.monotonicMs()));
-            } catch (Refusal _) {
+                found.add(broker, requests.await(pending, deadlineMs - clock.monotonicMs()));
+            } catch (ConsoleException _) {
                 // This broker's sizes are shown as unknown.
             }
         });

@@ -4,7 +4,7 @@ import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.ResourceType.TOPIC;
 
 import dev.odradek.broker.console.cluster.ClusterCounts.Counts;
-import dev.odradek.broker.console.json.Refusal;
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.TopicImage;
 import dev.odradek.metadata.TopicsImage;
@@ -14,72 +14,73 @@ import java.util.function.Predicate;
 /// The topics that a user may describe. Other topics appear not to exist.
 public final class Topics {
     private final ConsoleNode node;
-    private final Rights rights;
+    private final ConsolePermissions permissions;
     private final ClusterCounts counts;
 
     /// The topics that a user may describe, valid until topics or permissions change.
     ///
     /// @param list the topics, sorted by name
     /// @param counts the counts for `list`, computed lazily because few pages need them
-    record Seen(TopicsImage of, long rights, List<TopicImage> list, FromTopics<Counts> counts) {
+    record Visible(
+            TopicsImage of, long permissions, List<TopicImage> list, TopicsMemo<Counts> counts) {
         @SuppressWarnings(
                 "ReferenceEquality") // comparing all topics would take longer than recomputing
         boolean isOf(TopicsImage topics, long changes) {
-            return of == topics && rights == changes;
+            return of == topics && permissions == changes;
         }
     }
 
-    public Topics(ConsoleNode node, Rights rights) {
+    public Topics(ConsoleNode node, ConsolePermissions permissions) {
         this.node = node;
-        this.rights = rights;
+        this.permissions = permissions;
         this.counts = new ClusterCounts(node.clock());
     }
 
-    /// @throws Refusal if the topic does not exist or the user may not describe it
-    public TopicImage find(Visitor visitor, String name) {
+    /// @throws ConsoleException if the topic does not exist or the user may not describe it
+    public TopicImage find(ConsoleUser user, String name) {
         TopicImage topic = node.image().topics().topic(name);
-        if (topic == null || !rights.may(visitor, DESCRIBE, TOPIC, name)) {
-            throw Refusal.noTopic(name);
+        if (topic == null || !permissions.allows(user, DESCRIBE, TOPIC, name)) {
+            throw ConsoleException.unknownTopic(name);
         }
         return topic;
     }
 
     /// Returns the matching topics that the user may describe, sorted by name.
     public List<TopicImage> all(
-            Visitor visitor, ClusterImage image, Predicate<TopicImage> isWanted) {
-        return (rights.authorization().isEnabled()
-                        ? seen(visitor, image.topics()).list().stream()
+            ConsoleUser user, ClusterImage image, Predicate<TopicImage> filter) {
+        return (permissions.authorization().isEnabled()
+                        ? visible(user, image.topics()).list().stream()
                         : image.topics().byName().values().stream())
-                .filter(isWanted)
+                .filter(filter)
                 .toList();
     }
 
-    private Seen seen(Visitor visitor, TopicsImage topics) {
-        Seen known = visitor.topics();
-        long changes = rights.changes(visitor);
+    private Visible visible(ConsoleUser user, TopicsImage topics) {
+        Visible known = user.topics();
+        long changes = permissions.changes(user);
         if (known == null || !known.isOf(topics, changes)) {
             List<TopicImage> allowed =
-                    rights.allowed(
-                            visitor,
+                    permissions.allowed(
+                            user,
                             DESCRIBE,
                             TOPIC,
                             List.copyOf(topics.byName().values()),
                             TopicImage::name);
             known =
-                    new Seen(
+                    new Visible(
                             topics,
                             changes,
                             allowed,
-                            new FromTopics<>(_ -> ClusterCounts.of(allowed)));
-            visitor.topics(known);
+                            new TopicsMemo<>(_ -> ClusterCounts.of(allowed)));
+            user.topics(known);
         }
         return known;
     }
 
     /// @param seesAll whether the user may see the counts for the whole cluster
-    public Counts counts(Visitor visitor, ClusterImage image, boolean seesAll) {
+    public Counts counts(ConsoleUser user, ClusterImage image, boolean seesAll) {
         return seesAll
                 ? counts.of(image.topics())
-                : seen(visitor, image.topics()).counts().of(image.topics());
+                : visible(user, image.topics()).counts().of(image.topics());
     }
 }

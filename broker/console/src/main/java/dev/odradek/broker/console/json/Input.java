@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The input of a request: the query parameters of its URL, or a JSON object. On invalid input,
-/// each getter throws a [Refusal] that names the field and its valid values.
+/// each getter throws a [ConsoleException] that names the field and its valid values.
 public record Input(Map<String, Object> fields) {
     static final Input NONE = new Input(Map.of());
 
@@ -24,7 +24,8 @@ public record Input(Map<String, Object> fields) {
         try {
             return new Input(Json.object(json));
         } catch (IllegalArgumentException e) {
-            throw Refusal.bad("The request body must be a JSON object: " + e.getMessage());
+            throw ConsoleException.badRequest(
+                    "The request body must be a JSON object: " + e.getMessage());
         }
     }
 
@@ -40,7 +41,7 @@ public record Input(Map<String, Object> fields) {
     private Object get(String name) {
         Object value = find(name);
         if (value == null) {
-            throw Refusal.bad(name + " is missing");
+            throw ConsoleException.badRequest(name + " is missing");
         }
         return value;
     }
@@ -49,7 +50,7 @@ public record Input(Map<String, Object> fields) {
     public String text(String name) {
         String text = textOrNull(name);
         if (text == null || text.isEmpty()) {
-            throw Refusal.bad(name + " is missing");
+            throw ConsoleException.badRequest(name + " is missing");
         }
         return text;
     }
@@ -59,7 +60,7 @@ public record Input(Map<String, Object> fields) {
         if (value == null || value instanceof String) {
             return (String) value;
         }
-        throw Refusal.bad(name + " must be a string");
+        throw ConsoleException.badRequest(name + " must be a string");
     }
 
     public boolean flag(String name) {
@@ -70,7 +71,7 @@ public record Input(Map<String, Object> fields) {
         return switch (value.toString()) {
             case "true" -> true;
             case "false" -> false;
-            default -> throw Refusal.bad(name + " must be true or false");
+            default -> throw ConsoleException.badRequest(name + " must be true or false");
         };
     }
 
@@ -84,7 +85,7 @@ public record Input(Map<String, Object> fields) {
         } catch (NumberFormatException _) {
             // Reported below.
         }
-        throw Refusal.bad(
+        throw ConsoleException.badRequest(
                 name
                         + " must be an integer "
                         + (max < Long.MAX_VALUE
@@ -92,19 +93,19 @@ public record Input(Map<String, Object> fields) {
                                 : "of at least " + min));
     }
 
-    public long number(String name, long min, long max, long otherwise) {
-        return has(name) ? number(name, min, max) : otherwise;
+    public long number(String name, long min, long max, long defaultValue) {
+        return has(name) ? number(name, min, max) : defaultValue;
     }
 
-    public int count(String name, int min, int max, int otherwise) {
-        return (int) number(name, min, max, otherwise);
+    public int count(String name, int min, int max, int defaultValue) {
+        return (int) number(name, min, max, defaultValue);
     }
 
     public double decimal(String name) {
         if (get(name) instanceof Number number) {
             return number.doubleValue();
         }
-        throw Refusal.bad(name + " must be a number");
+        throw ConsoleException.badRequest(name + " must be a number");
     }
 
     /// Returns a nested object; empty if the field is absent.
@@ -117,7 +118,7 @@ public record Input(Map<String, Object> fields) {
         if (value instanceof Map<?, ?> map) {
             return new Input((Map<String, Object>) map);
         }
-        throw Refusal.bad(name + " must be an object");
+        throw ConsoleException.badRequest(name + " must be an object");
     }
 
     /// Returns the elements of a list; empty if the field is absent.
@@ -129,7 +130,7 @@ public record Input(Map<String, Object> fields) {
         if (value instanceof List<?> list) {
             return list;
         }
-        throw Refusal.bad(name + " must be a list");
+        throw ConsoleException.badRequest(name + " must be a list");
     }
 
     @SuppressWarnings("unchecked") // Json only creates maps with string keys
@@ -137,7 +138,7 @@ public record Input(Map<String, Object> fields) {
         var objects = new ArrayList<Input>();
         for (Object each : list(name)) {
             if (!(each instanceof Map<?, ?> map)) {
-                throw Refusal.bad(name + " must be a list of objects");
+                throw ConsoleException.badRequest(name + " must be a list of objects");
             }
             objects.add(new Input((Map<String, Object>) map));
         }
@@ -148,7 +149,7 @@ public record Input(Map<String, Object> fields) {
         var texts = new ArrayList<String>();
         for (Object each : list(name)) {
             if (!(each instanceof String text)) {
-                throw Refusal.bad(name + " must be a list of strings");
+                throw ConsoleException.badRequest(name + " must be a list of strings");
             }
             texts.add(text);
         }
@@ -160,7 +161,8 @@ public record Input(Map<String, Object> fields) {
         var numbers = new ArrayList<Integer>();
         for (Object each : list(name)) {
             if (!(each instanceof Long number) || number < 0 || number > Integer.MAX_VALUE) {
-                throw Refusal.bad(name + " must be a list of non-negative integers");
+                throw ConsoleException.badRequest(
+                        name + " must be a list of non-negative integers");
             }
             numbers.add(number.intValue());
         }

@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
 /// @param after the `next` value of the previous page; null for the first page
 public record Listing(String search, @Nullable String after, int limit) {
     static final int LIMIT_MAX = 1_000;
-    private static final int USUAL = 100;
+    private static final int DEFAULT_LIMIT = 100;
 
     public static Listing of(Input input) {
         String search = input.textOrNull("search");
         return new Listing(
                 search == null ? "" : search.toLowerCase(Locale.ROOT),
                 input.textOrNull("after"),
-                input.count("limit", 1, LIMIT_MAX, USUAL));
+                input.count("limit", 1, LIMIT_MAX, DEFAULT_LIMIT));
     }
 
-    public boolean isFound(String name) {
+    public boolean matches(String name) {
         return search.isEmpty() || name.toLowerCase(Locale.ROOT).contains(search);
     }
 
@@ -59,12 +59,12 @@ public record Listing(String search, @Nullable String after, int limit) {
 
     /// Builds one page of results that have no names; `next` is the number of elements before the
     /// next page.
-    public <T> JsonObject byNumber(List<T> found, Function<T, ?> write) {
+    public <T> JsonObject pageByIndex(List<T> found, Function<T, ?> write) {
         return page(found, skipped(found), String::valueOf, write);
     }
 
-    /// Returns the elements that [#byNumber] would include.
-    public <T> List<T> shownByNumber(List<T> found) {
+    /// Returns the elements that [#pageByIndex] would include.
+    public <T> List<T> shownByIndex(List<T> found) {
         return found.stream().skip(skipped(found)).limit(limit).toList();
     }
 
@@ -72,7 +72,7 @@ public record Listing(String search, @Nullable String after, int limit) {
         try {
             return after == null ? 0 : Math.clamp(Long.parseLong(after), 0, found.size());
         } catch (NumberFormatException _) {
-            throw Refusal.bad("after must be the next value of the previous page");
+            throw ConsoleException.badRequest("after must be the next value of the previous page");
         }
     }
 

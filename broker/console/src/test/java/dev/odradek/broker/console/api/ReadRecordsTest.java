@@ -3,8 +3,8 @@ package dev.odradek.broker.console.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.odradek.broker.console.json.ConsoleException;
 import dev.odradek.broker.console.json.JsonObject;
-import dev.odradek.broker.console.json.Refusal;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.BufferedRecords;
 import dev.odradek.wire.compress.Codec;
@@ -37,20 +37,20 @@ class ReadRecordsTest {
                 .records(new BufferedRecords(records));
     }
 
-    private static List<Long> offsets(ReadRecords read) {
-        return read.items().stream().map(ReadRecords.Item::offset).toList();
+    private static List<Long> offsets(FetchedRecords read) {
+        return read.items().stream().map(FetchedRecords.Item::offset).toList();
     }
 
     @Test
     void theFirstOnesEndWhereItIsFull() {
-        var read = new ReadRecords("t", 0, 1, 4, 10_000, false);
+        var read = new FetchedRecords("t", 0, 1, 4, 10_000, false);
         read.add(data(0, 5, 100));
         // A fetch brings whole batches.
         assertThat(offsets(read)).containsExactly(1L, 2L, 3L, 4L);
         assertThat(read.nextOffset()).isEqualTo(5);
-        assertThat(read.isOpen()).isFalse();
+        assertThat(read.needsMore()).isFalse();
 
-        var large = new ReadRecords("t", 0, 0, 500, 3 * VALUE_BYTES, false);
+        var large = new FetchedRecords("t", 0, 0, 500, 3 * VALUE_BYTES, false);
         large.add(data(0, 5, 100));
         assertThat(offsets(large)).containsExactly(0L, 1L, 2L);
         assertThat(large.nextOffset()).isEqualTo(3);
@@ -58,19 +58,19 @@ class ReadRecordsTest {
 
     @Test
     void theLastOnesPushOutThoseBefore() {
-        var read = new ReadRecords("t", 0, 0, 500, 3 * VALUE_BYTES, true);
+        var read = new FetchedRecords("t", 0, 0, 500, 3 * VALUE_BYTES, true);
         read.add(data(0, 2, 100));
         assertThat(offsets(read)).containsExactly(1L, 2L, 3L);
         read.add(data(4, 2, 100));
         assertThat(offsets(read)).containsExactly(5L, 6L, 7L);
-        assertThat(read.isOpen()).isFalse();
+        assertThat(read.needsMore()).isFalse();
     }
 
     @Test
     void partitionsAreMergedByTimeAndNothingIsLeftOut() {
-        var one = new ReadRecords("t", 0, 0, 10, 10_000, false);
+        var one = new FetchedRecords("t", 0, 0, 10, 10_000, false);
         one.add(data(0, 2, 100));
-        var other = new ReadRecords("t", 1, 0, 10, 10_000, false);
+        var other = new FetchedRecords("t", 1, 0, 10, 10_000, false);
         other.add(data(0, 2, 98));
         // 0: 100 99 98 97, 1: 98 97 96 95. Within a partition offsets count.
         assertThat(RecordMerge.first(List.of(one, other), 5).get("next"))
@@ -81,7 +81,7 @@ class ReadRecordsTest {
 
     @Test
     void whatCannotBeReadSaysWhere() {
-        var read = new ReadRecords("t", 3, 7, 10, 10_000, false);
+        var read = new FetchedRecords("t", 3, 7, 10, 10_000, false);
         assertThatThrownBy(() ->
                         read.add(
                                 new PartitionData()
@@ -92,7 +92,7 @@ class ReadRecordsTest {
             bytes.setZero(bytes.writerIndex() - 20, 20);
         }
         assertThatThrownBy(() -> read.add(broken))
-                .isInstanceOf(Refusal.class)
+                .isInstanceOf(ConsoleException.class)
                 .hasMessageContaining("The batch at offset 7 of partition 3 of t cannot be shown");
     }
 }

@@ -13,10 +13,10 @@ class ChangesTest {
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
     private final AtomicBoolean changed = new AtomicBoolean();
-    private final Changes changes = new Changes(() -> changed.getAndSet(false), clock);
+    private final ChangeWatcher changes = new ChangeWatcher(() -> changed.getAndSet(false), clock);
 
     private void look() {
-        for (int i = 0; i < Changes.TICKS_PER_LOOK; i++) {
+        for (int i = 0; i < ChangeWatcher.TICKS_PER_CHECK; i++) {
             changes.tick();
         }
     }
@@ -53,10 +53,13 @@ class ChangesTest {
     @Test
     void waitsAreBoundedInNumberAndTime() {
         long seen = changes.version();
-        var waits = Stream.generate(() -> changes.after(seen)).limit(Changes.WAITING_MAX).toList();
+        var waits =
+                Stream.generate(() -> changes.after(seen))
+                        .limit(ChangeWatcher.WAITING_MAX)
+                        .toList();
         assertThat(changes.after(seen)).isCompleted();
 
-        tasks.runForMs(Changes.WAIT_MS_MAX - 1);
+        tasks.runForMs(ChangeWatcher.WAIT_MS_MAX - 1);
         look();
         assertThat(waits).allSatisfy(wait -> assertThat(wait).isNotDone());
 

@@ -43,19 +43,19 @@ public final class CoordinatorElections implements MetadataPublisher.Subscriber 
         coordinatorByTopic.forEach((name, coordinator) -> {
             TopicImage topic = image.topics().topic(name);
             if (topic != null) {
-                coordinator.topicHas(topic.partitions().size());
+                coordinator.onTopicPartitionCount(topic.partitions().size());
             }
         });
         LocalReplicaChanges changes = LocalReplicaChanges.of(delta.topics(), brokerId);
         changes.deleted().forEach(this::resign);
         changes.followers().keySet().forEach(this::resign);
         onServed(changes.leaders().keySet());
-        Map<String, Uuid> gone = new HashMap<>();
+        Map<String, Uuid> deletedTopics = new HashMap<>();
         for (TopicImage topic : delta.topics().deleted()) {
-            gone.put(topic.name(), topic.id());
+            deletedTopics.put(topic.name(), topic.id());
         }
-        if (!gone.isEmpty()) {
-            coordinatorByTopic.values().forEach(each -> each.onTopicsDeleted(gone));
+        if (!deletedTopics.isEmpty()) {
+            coordinatorByTopic.values().forEach(each -> each.onTopicsDeleted(deletedTopics));
         }
     }
 
@@ -68,7 +68,7 @@ public final class CoordinatorElections implements MetadataPublisher.Subscriber 
     private void resign(TopicPartition id) {
         CoordinatorRuntime<?> coordinator = coordinatorByTopic.get(id.topic());
         if (coordinator != null) {
-            coordinator.resign(id.partition());
+            coordinator.onResignation(id.partition());
         }
     }
 
@@ -86,11 +86,11 @@ public final class CoordinatorElections implements MetadataPublisher.Subscriber 
             return;
         }
         if (partition != null && partition.leadership() instanceof Leadership.Leading leading) {
-            coordinator.lead(new PartitionCoordinatorLog(partition, leading.epoch()));
+            coordinator.onElection(new PartitionCoordinatorLog(partition, leading.epoch()));
         } else {
             // The log is unavailable, so resign rather than serve state that can no longer be
             // written.
-            coordinator.resign(id.partition());
+            coordinator.onResignation(id.partition());
         }
     }
 }

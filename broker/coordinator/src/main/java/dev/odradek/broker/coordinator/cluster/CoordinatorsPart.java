@@ -15,13 +15,13 @@ import dev.odradek.broker.coordinator.EndOffsets;
 import dev.odradek.broker.coordinator.GroupCoordinator;
 import dev.odradek.broker.coordinator.GroupMeters;
 import dev.odradek.broker.coordinator.InternalTopicCreation;
-import dev.odradek.broker.coordinator.LeaderOffsets;
+import dev.odradek.broker.coordinator.LeaderEndOffsets;
 import dev.odradek.broker.coordinator.MarkerAppender;
 import dev.odradek.broker.coordinator.MarkerSender;
 import dev.odradek.broker.coordinator.ShareCoordinator;
 import dev.odradek.broker.coordinator.ShareStateRoutes;
 import dev.odradek.broker.coordinator.ShareStateSender;
-import dev.odradek.broker.coordinator.TopicRights;
+import dev.odradek.broker.coordinator.TopicPermissions;
 import dev.odradek.broker.coordinator.TransactionCoordinator;
 import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.metadata.MetadataPublisher;
@@ -67,8 +67,8 @@ public final class CoordinatorsPart implements NodePart {
     /// @param creatable filters the internal topics that a member may create
     /// @param customAssignor loads an assignor by its class name
     public record GroupPolicies(
-            TopicRights describable,
-            TopicRights creatable,
+            TopicPermissions describable,
+            TopicPermissions creatable,
             Function<String, Assignor> customAssignor) {}
 
     public CoordinatorsPart(
@@ -180,7 +180,7 @@ public final class CoordinatorsPart implements NodePart {
                 node.config(),
                 node.clock(),
                 node.tasks(),
-                new ClusterOfTransactions(
+                new BrokerTransactionCluster(
                         node.metadata().cluster(), groups, producerIds, markerSender));
     }
 
@@ -229,7 +229,7 @@ public final class CoordinatorsPart implements NodePart {
     ///
     /// @param timeoutMs how long another broker may take to respond
     public EndOffsets endOffsets(int timeoutMs) {
-        return new LeaderOffsets(
+        return new LeaderEndOffsets(
                 node.nodeId(),
                 node.interBrokerListener(),
                 node::image,
@@ -257,6 +257,6 @@ public final class CoordinatorsPart implements NodePart {
         shutdown.step("the transaction coordinator", transactions::close);
         shutdown.step("the group coordinator", groups::close);
         shutdown.step("the share coordinator", shares.runtime()::close);
-        groupWorkers.close(WorkerPool.OTHERS_MS_MAX);
+        groupWorkers.close(WorkerPool.CLOSE_TIMEOUT_MS);
     }
 }

@@ -28,12 +28,12 @@ public final class GroupTopics implements MetadataPublisher.Subscriber, Supplier
         for (TopicChange change : delta.topics().changed()) {
             hasNew |= change.before() == null;
         }
-        boolean isOther = !delta.topics().isEmpty() || !delta.brokers().isEmpty();
+        boolean contentChanged = !delta.topics().isEmpty() || !delta.brokers().isEmpty();
         long version = image.provenance().offset();
         view =
                 new View(
                         image,
-                        isOther ? version : view.contentVersion(),
+                        contentChanged ? version : view.contentVersion(),
                         hasNew ? version : view.newestTopicVersion());
     }
 

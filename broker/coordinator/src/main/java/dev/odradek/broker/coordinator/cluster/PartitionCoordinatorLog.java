@@ -77,7 +77,7 @@ final class PartitionCoordinatorLog implements CoordinatorLog {
     }
 
     @Override
-    public int batchBytesMax() {
+    public int maxBatchBytes() {
         var config = partition.log().config();
         return Math.min(config.messages().bytesMax(), config.segments().segmentBytes());
     }
@@ -88,12 +88,14 @@ final class PartitionCoordinatorLog implements CoordinatorLog {
     }
 
     @Override
-    public Appended append(ByteBuf batch, VerificationGuard guard, int transactionVersion) {
+    public AppendResult append(ByteBuf batch, VerificationGuard guard, int transactionVersion) {
         return switch (partition.append(
                 batch, AppendOrigin.COORDINATOR, true, leaderEpoch, guard, transactionVersion)) {
-            case AppendOutcome.Appended at -> new Appended.At(at.baseOffset(), at.lastOffset());
-            case AppendOutcome.Duplicate at -> new Appended.At(at.baseOffset(), at.lastOffset());
-            case AppendOutcome.Rejected rejected -> new Appended.Rejected(rejected.error());
+            case AppendOutcome.Appended at ->
+                    new AppendResult.Written(at.baseOffset(), at.lastOffset());
+            case AppendOutcome.Duplicate at ->
+                    new AppendResult.Written(at.baseOffset(), at.lastOffset());
+            case AppendOutcome.Rejected rejected -> new AppendResult.Rejected(rejected.error());
         };
     }
 
@@ -124,9 +126,9 @@ final class PartitionCoordinatorLog implements CoordinatorLog {
     }
 
     @Override
-    public int read(long fromOffset, int bytesMax, ByteBuf target) throws IOException {
+    public int read(long fromOffset, int maxBytes, ByteBuf target) throws IOException {
         return switch (partition.read(
-                log -> log.read(fromOffset, bytesMax, ReadBound.LOG_END, true))) {
+                log -> log.read(fromOffset, maxBytes, ReadBound.LOG_END, true))) {
             case LogSlice slice -> {
                 int before = target.writerIndex();
                 try {
@@ -138,7 +140,12 @@ final class PartitionCoordinatorLog implements CoordinatorLog {
             }
             case LogRead.OutOfRange range ->
                     throw new IOException(
-                            "offset %d of %s is out of range [%d, %d]".formatted(fromOffset, partition.topicPartition(), range.logStartOffset(), range.logEndOffset()));
+                            "offset %d of %s is out of range [%d, %d]"
+                                    .formatted(
+                                            fromOffset,
+                                            partition.topicPartition(),
+                                            range.logStartOffset(),
+                                            range.logEndOffset()));
         };
     }
 
@@ -149,7 +156,10 @@ final class PartitionCoordinatorLog implements CoordinatorLog {
         ErrorCode error = partition.deleteRecordsBefore(offset, _ -> {});
         if (error != ErrorCode.NONE) {
             log.debug(
-                    "Failed to delete the records of {} below offset {}: {}", partition.topicPartition(), offset, error);
+                    "Failed to delete the records of {} below offset {}: {}",
+                    partition.topicPartition(),
+                    offset,
+                    error);
         }
     }
 }

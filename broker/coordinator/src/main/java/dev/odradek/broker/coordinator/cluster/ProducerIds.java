@@ -13,7 +13,7 @@ public final class ProducerIds {
     private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
     private long next;
     private long end;
-    private boolean asking;
+    private boolean requestInFlight;
 
     /// The controller's response to a block request.
     ///
@@ -39,10 +39,10 @@ public final class ProducerIds {
         synchronized (this) {
             if (next == end) {
                 waiters.add(waiter);
-                if (asking) {
+                if (requestInFlight) {
                     return;
                 }
-                asking = true;
+                requestInFlight = true;
                 id = -1;
             } else {
                 id = next++;
@@ -58,7 +58,7 @@ public final class ProducerIds {
     private void onBlock(Block block) {
         ArrayDeque<Waiter> served;
         synchronized (this) {
-            asking = false;
+            requestInFlight = false;
             if (block.error() == ErrorCode.NONE) {
                 next = block.firstId();
                 end = block.firstId() + block.count();

@@ -29,17 +29,17 @@ import org.slf4j.LoggerFactory;
 /// one request per topic is in flight to the controller. Also locates coordinators, which are the
 /// leaders of internal topic partitions.
 public final class TopicCreation implements TopicAutoCreation, CoordinatorDirectory {
-    private static final RateLimitedLog refusals =
+    private static final RateLimitedLog failureLog =
             RateLimitedLog.forFailures(
                     LoggerFactory.getLogger("dev.odradek.broker.metadata.TopicCreation"));
 
     /// The partition count or replication factor that selects the controller's default.
-    private static final int BY_CONTROLLER = -1;
+    private static final int CONTROLLER_DEFAULT = -1;
 
     private final MetadataCache cluster;
     private final LiveConfig config;
     private final BiConsumer<CreateTopicsRequest, Consumer<CreateTopicsResponse>> controller;
-    private final Set<String> underWay = ConcurrentHashMap.newKeySet();
+    private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
 
     /// @param controller sends CreateTopics requests to the controller
     public TopicCreation(
@@ -68,51 +68,57 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
             if (coordinator != null) {
                 createTopic(coordinator);
             } else {
-                ask(onFirstUse(topic));
+                sendRequest(autoCreatedTopic(topic));
             }
         }
     }
 
     /// Returns the definition of an auto-created topic. Defaults that are explicitly set on this
     /// broker take precedence over the controller's. Source: Kafka DefaultAutoTopicCreationManager.
-    private CreatableTopic onFirstUse(String name) {
-        BrokerConfig own = config.current();
+    private CreatableTopic autoCreatedTopic(String name) {
+        BrokerConfig brokerConfig = config.current();
         Setting<Integer> partitions = LogSettings.NUM_PARTITIONS;
         Setting<Integer> replicas = ReplicationSettings.DEFAULT_REPLICATION_FACTOR;
         return new CreatableTopic()
                 .name(name)
-                .numPartitions(own.isSet(partitions) ? own.get(partitions) : BY_CONTROLLER)
+                .numPartitions(
+                        brokerConfig.isSet(partitions)
+                                ? brokerConfig.get(partitions)
+                                : CONTROLLER_DEFAULT)
                 .replicationFactor(
-                        (short) (own.isSet(replicas) ? own.get(replicas) : BY_CONTROLLER));
+                        (short)
+                                (brokerConfig.isSet(replicas)
+                                        ? brokerConfig.get(replicas)
+                                        : CONTROLLER_DEFAULT));
     }
 
     @Override
     public void createTopic(CoordinatorType type) {
-        ask(type.newTopic(config.current()));
+        sendRequest(type.newTopic(config.current()));
     }
 
     @Override
-    public Located locate(CoordinatorType type, int partition, String listener) {
+    public LookupResult locate(CoordinatorType type, int partition, String listener) {
         ClusterImage image = cluster.image();
         TopicImage topic = image.topics().topic(type.topic());
         if (topic == null) {
-            return new Located.NoTopic();
+            return new LookupResult.NoTopic();
         }
         PartitionRegistration registration = topic.partition(partition);
         BrokerRegistration leader =
                 registration == null ? null : image.broker(registration.leader());
         if (leader == null || leader.fenced()) {
-            return new Located.NoLeader();
+            return new LookupResult.NoLeader();
         }
         var endpoint = leader.endpoint(listener);
         return endpoint.isEmpty()
-                ? new Located.NoLeader()
-                : new Located.At(
+                ? new LookupResult.NoLeader()
+                : new LookupResult.Found(
                         new Endpoint(leader.id(), endpoint.get().host(), endpoint.get().port()));
     }
 
-    private void ask(CreatableTopic topic) {
-        if (!underWay.add(topic.name())) {
+    private void sendRequest(CreatableTopic topic) {
+        if (!inFlight.add(topic.name())) {
             return;
         }
         var request =
@@ -123,12 +129,13 @@ public final class TopicCreation implements TopicAutoCreation, CoordinatorDirect
     }
 
     private void onCreated(String name, CreateTopicsResponse response) {
-        underWay.remove(name);
+        inFlight.remove(name);
         for (CreateTopicsResponse.CreatableTopicResult result : response.topics()) {
             ErrorCode error = ErrorCode.of(result.errorCode());
             if (error != ErrorCode.NONE && error != ErrorCode.TOPIC_ALREADY_EXISTS) {
-                refusals.warn(
-                        "Auto topic creation failed for %s: %s %s".formatted(name, error, result.errorMessage()));
+                failureLog.warn(
+                        "Auto topic creation failed for %s: %s %s"
+                                .formatted(name, error, result.errorMessage()));
             }
         }
     }

@@ -5,7 +5,7 @@ import static dev.odradek.broker.partition.TestLogs.batch;
 import static dev.odradek.broker.partition.TestLogs.registration;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.coordinator.CoordinatorLog.Appended;
+import dev.odradek.broker.coordinator.CoordinatorLog.AppendResult;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.log.LogConfig;
@@ -40,15 +40,15 @@ class PartitionCoordinatorLogTest {
             LogConfig defaults = LogConfig.defaults();
             String value = "x".repeat(2_000);
             int sizeBytes = batch(value).readableBytes();
-            assertThat(log.batchBytesMax()).isEqualTo(defaults.messages().bytesMax());
+            assertThat(log.maxBatchBytes()).isEqualTo(defaults.messages().bytesMax());
 
             partition.reconfigure(defaults.with(defaults.segments().withSegmentBytes(sizeBytes)));
 
-            assertThat(log.batchBytesMax()).isEqualTo(sizeBytes);
+            assertThat(log.maxBatchBytes()).isEqualTo(sizeBytes);
             assertThat(log.append(batch(value), VerificationGuard.NONE, 0))
-                    .isInstanceOf(Appended.At.class);
+                    .isInstanceOf(AppendResult.Written.class);
             assertThat(log.append(batch(value + "x"), VerificationGuard.NONE, 0))
-                    .isInstanceOf(Appended.Rejected.class);
+                    .isInstanceOf(AppendResult.Rejected.class);
         }
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.file.QuickStart;
-import dev.odradek.broker.coordinator.CoordinatorDirectory.Located;
+import dev.odradek.broker.coordinator.CoordinatorDirectory.LookupResult;
 import dev.odradek.broker.coordinator.CoordinatorType;
 import dev.odradek.broker.metadata.LiveConfig;
 import dev.odradek.broker.metadata.TestCluster;
@@ -158,7 +158,7 @@ class TopicCreationTest {
     @Test
     void aCoordinatorIsWhereItsPartitionIsLedAndReachedThroughTheListenerAskedFor() {
         assertThat(creation.locate(CoordinatorType.GROUP, 0, "PLAINTEXT"))
-                .isInstanceOf(Located.NoTopic.class);
+                .isInstanceOf(LookupResult.NoTopic.class);
         var id = new Uuid(5, 5);
         cluster.broker(1, "PLAINTEXT")
                 .topic(OFFSETS, id)
@@ -167,13 +167,13 @@ class TopicCreationTest {
 
         assertThat(creation.locate(CoordinatorType.GROUP, 0, "PLAINTEXT"))
                 .isInstanceOfSatisfying(
-                        Located.At.class,
+                        LookupResult.Found.class,
                         at -> assertThat(at.toString()).contains("host1").contains("9092"));
         assertThat(creation.locate(CoordinatorType.GROUP, 0, "OTHER"))
-                .isInstanceOf(Located.NoLeader.class);
+                .isInstanceOf(LookupResult.NoLeader.class);
         assertThat(creation.locate(CoordinatorType.GROUP, 1, "PLAINTEXT"))
-                .isInstanceOf(Located.NoLeader.class);
+                .isInstanceOf(LookupResult.NoLeader.class);
         assertThat(creation.locate(CoordinatorType.GROUP, 2, "PLAINTEXT"))
-                .isInstanceOf(Located.NoLeader.class);
+                .isInstanceOf(LookupResult.NoLeader.class);
     }
 }

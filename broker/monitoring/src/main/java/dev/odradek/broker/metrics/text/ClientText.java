@@ -33,21 +33,21 @@ public final class ClientText {
     void write(TextWriter out) {
         var byName = new TreeMap<String, List<ClientMetric>>();
         metrics.accept(metric ->
-                byName.computeIfAbsent(PREFIX + allowed(metric.name()), _ -> new ArrayList<>())
+                byName.computeIfAbsent(PREFIX + sanitize(metric.name()), _ -> new ArrayList<>())
                         .add(metric));
         byName.forEach((name, all) -> write(out, name, all));
     }
 
     private static void write(TextWriter out, String name, List<ClientMetric> all) {
         SeriesType type = all.getFirst().isCounter() ? SeriesType.COUNTER : SeriesType.GAUGE;
-        out.bytes(Family.heading(name, type, "Pushed by clients"));
-        Map<List<String>, Line> lines = new HashMap<>();
+        out.bytes(MetricFamily.heading(name, type, "Pushed by clients"));
+        Map<List<String>, LineTemplate> lines = new HashMap<>();
         var written = new HashSet<Map<String, String>>();
         for (ClientMetric metric : all) {
             Map<String, String> labels = labels(metric);
             if (written.add(labels)) {
                 List<String> names = List.copyOf(labels.keySet());
-                lines.computeIfAbsent(names, _ -> new Line(name, names, ""))
+                lines.computeIfAbsent(names, _ -> new LineTemplate(name, names, ""))
                         .write(out, metric.value(), labels.values().toArray(new String[0]));
             }
         }
@@ -61,7 +61,7 @@ public final class ClientText {
         labels.put("client_instance_id", metric.client().instanceId().toString());
         metric.attributes()
                 .forEach((attribute, value) -> {
-                    String label = allowed(attribute);
+                    String label = sanitize(attribute);
                     boolean isLabel = !label.isEmpty() && !Character.isDigit(label.charAt(0));
                     if (isLabel && !label.startsWith(RESERVED)) {
                         labels.putIfAbsent(label, value);
@@ -70,7 +70,7 @@ public final class ClientText {
         return labels;
     }
 
-    private static String allowed(String name) {
+    private static String sanitize(String name) {
         return FORBIDDEN.matcher(name).replaceAll("_");
     }
 }

@@ -20,18 +20,18 @@ import org.slf4j.LoggerFactory;
 /// Thread-safe.
 public final class ClusterText {
     private static final Logger log = LoggerFactory.getLogger(ClusterText.class);
-    private static final long GROUPS_MS_MAX = 5_000;
+    private static final long GROUPS_TIMEOUT_MS = 5_000;
 
     private final int brokerId;
     private final Supplier<ClusterImage> image;
     private final Partitions partitions;
     private final CoordinatorRuntime<GroupCoordinatorShard> groups;
-    private final RemoteEnds remoteEnds;
+    private final RemoteEndOffsets remoteEndOffsets;
     private final Clock clock;
 
     /// Record timestamps from the last scrape, with one entry for each position at which a group is
     /// lagging.
-    private volatile Map<GroupProgress.Position, Long> times = Map.of();
+    private volatile Map<GroupProgress.Position, Long> recordTimestamps = Map.of();
 
     /// @param groups queried for the committed offsets, on its own threads
     public ClusterText(
@@ -39,28 +39,28 @@ public final class ClusterText {
             Supplier<ClusterImage> image,
             Partitions partitions,
             CoordinatorRuntime<GroupCoordinatorShard> groups,
-            RemoteEnds remoteEnds,
+            RemoteEndOffsets remoteEndOffsets,
             Clock clock) {
         this.brokerId = brokerId;
         this.image = image;
         this.partitions = partitions;
         this.groups = groups;
-        this.remoteEnds = remoteEnds;
+        this.remoteEndOffsets = remoteEndOffsets;
         this.clock = clock;
     }
 
     void write(TextWriter out) {
         new PartitionText(brokerId, image.get(), partitions.all(), out).write();
-        var lag = new GroupText(partitions::get, clock.wallMs(), times);
-        lag.write(progress(), remoteEnds::of, out);
-        times = lag.times();
+        var lag = new GroupText(partitions::get, clock.wallMs(), recordTimestamps);
+        lag.write(progress(), remoteEndOffsets::of, out);
+        recordTimestamps = lag.recordTimestamps();
     }
 
     private List<GroupProgress> progress() {
         try {
             return groups
-                    .tell(GroupCoordinatorShard::progress)
-                    .get(GROUPS_MS_MAX, TimeUnit.MILLISECONDS)
+                    .queryAll(GroupCoordinatorShard::progress)
+                    .get(GROUPS_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                     .stream()
                     .flatMap(List::stream)
                     .toList();
@@ -68,7 +68,9 @@ public final class ClusterText {
             Thread.currentThread().interrupt();
         } catch (TimeoutException _) {
             log.warn(
-                    "Timed out after {} ms waiting for the group coordinator; this scrape omits" + " consumer lag", GROUPS_MS_MAX);
+                    "Timed out after {} ms waiting for the group coordinator; this scrape omits"
+                            + " consumer lag",
+                    GROUPS_TIMEOUT_MS);
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         }

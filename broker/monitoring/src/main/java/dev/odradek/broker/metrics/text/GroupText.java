@@ -23,97 +23,117 @@ final class GroupText {
 
     private final Function<TopicPartition, @Nullable Partition> hosted;
     private final long nowMs;
-    private final Map<GroupProgress.Position, Long> knownTimes;
-    private final Map<GroupProgress.Position, Long> times = new HashMap<>();
+    private final Map<GroupProgress.Position, Long> previousTimestamps;
+    private final Map<GroupProgress.Position, Long> recordTimestamps = new HashMap<>();
 
     /// The end offsets looked up in this scrape. Many groups read the same partitions.
-    private final Map<TopicPartition, Long> ends = new HashMap<>();
+    private final Map<TopicPartition, Long> endOffsets = new HashMap<>();
 
     /// A group's offset and lag in one partition.
     ///
     /// @param lag in records; [#UNKNOWN] if the end offset is unknown
     /// @param lagMs the age of the next record to read; [#UNKNOWN] without a local replica
-    private record Standing(
+    private record PartitionLag(
             String groupId, String topic, String partition, long offset, long lag, long lagMs) {}
 
     /// A group's totals over all partitions of a topic.
     ///
     /// @param lag [#UNKNOWN] if the lag of any partition is unknown
-    private record Total(String groupId, String topic, long offset, long lag) {}
+    private record TopicLag(String groupId, String topic, long offset, long lag) {}
 
     /// @param nowMs the wall-clock time
-    /// @param knownTimes the [#times] of the previous scrape, so that a stalled consumer costs one
-    ///   disk read instead of one per scrape
+    /// @param previousTimestamps the [#recordTimestamps] of the previous scrape, so that a stalled
+    ///   consumer costs one disk read instead of one per scrape
     GroupText(
             Function<TopicPartition, @Nullable Partition> hosted,
             long nowMs,
-            Map<GroupProgress.Position, Long> knownTimes) {
+            Map<GroupProgress.Position, Long> previousTimestamps) {
         this.hosted = hosted;
         this.nowMs = nowMs;
-        this.knownTimes = knownTimes;
+        this.previousTimestamps = previousTimestamps;
     }
 
-    /// @param elsewhere returns the end offsets of partitions without a local replica
+    /// @param remoteEndOffsets returns the end offsets of partitions without a local replica
     void write(
             List<GroupProgress> groups,
-            Function<Collection<TopicPartition>, Map<TopicPartition, Long>> elsewhere,
+            Function<Collection<TopicPartition>, Map<TopicPartition, Long>> remoteEndOffsets,
             TextWriter out) {
-        findEnds(groups, elsewhere);
-        var standings = new ArrayList<Standing>();
-        var totals = new ArrayList<Total>();
+        findEndOffsets(groups, remoteEndOffsets);
+        var partitionLags = new ArrayList<PartitionLag>();
+        var totals = new ArrayList<TopicLag>();
         for (GroupProgress group : groups) {
-            var byTopic = new HashMap<String, Total>();
+            var byTopic = new HashMap<String, TopicLag>();
             for (GroupProgress.Position position : group.positions()) {
-                Standing standing = standing(group.groupId(), position);
-                standings.add(standing);
+                PartitionLag partitionLag = partitionLag(group.groupId(), position);
+                partitionLags.add(partitionLag);
                 byTopic.merge(
-                        standing.topic(),
-                        new Total(
-                                standing.groupId(),
-                                standing.topic(),
-                                standing.offset(),
-                                standing.lag()),
+                        partitionLag.topic(),
+                        new TopicLag(
+                                partitionLag.groupId(),
+                                partitionLag.topic(),
+                                partitionLag.offset(),
+                                partitionLag.lag()),
                         GroupText::sum);
             }
             totals.addAll(byTopic.values());
         }
         var members = family(out, "members", "Number of members in the group", "consumergroup");
         groups.forEach(group -> members.add(group.memberCount(), group.groupId()));
-        each(out, standings, "current_offset", "Committed offset of the group in the partition", Standing::offset);
-        each(out, standings, "lag", "Number of records in the partition that the group has not consumed", Standing::lag);
-        seconds(out, standings);
-        sums(out, totals, "current_offset_sum", "Sum of the group's committed offsets in the topic", Total::offset);
-        sums(out, totals, "lag_sum", "Number of records in the topic that the group has not consumed", Total::lag);
+        each(
+                out,
+                partitionLags,
+                "current_offset",
+                "Committed offset of the group in the partition",
+                PartitionLag::offset);
+        each(
+                out,
+                partitionLags,
+                "lag",
+                "Number of records in the partition that the group has not consumed",
+                PartitionLag::lag);
+        writeLagSeconds(out, partitionLags);
+        writeSums(
+                out,
+                totals,
+                "current_offset_sum",
+                "Sum of the group's committed offsets in the topic",
+                TopicLag::offset);
+        writeSums(
+                out,
+                totals,
+                "lag_sum",
+                "Number of records in the topic that the group has not consumed",
+                TopicLag::lag);
     }
 
-    private void findEnds(
+    private void findEndOffsets(
             List<GroupProgress> groups,
-            Function<Collection<TopicPartition>, Map<TopicPartition, Long>> elsewhere) {
+            Function<Collection<TopicPartition>, Map<TopicPartition, Long>> remoteEndOffsets) {
         var unknown = new HashSet<TopicPartition>();
         for (GroupProgress group : groups) {
             for (GroupProgress.Position position : group.positions()) {
                 TopicPartition partition = position.partition();
-                if (!ends.containsKey(partition)) {
-                    Partition here = hosted.apply(partition);
-                    if (here == null) {
+                if (!endOffsets.containsKey(partition)) {
+                    Partition local = hosted.apply(partition);
+                    if (local == null) {
                         unknown.add(partition);
                     } else {
-                        ends.put(partition, here.log().highWatermark());
+                        endOffsets.put(partition, local.log().highWatermark());
                     }
                 }
             }
         }
         if (!unknown.isEmpty()) {
-            ends.putAll(elsewhere.apply(unknown));
+            endOffsets.putAll(remoteEndOffsets.apply(unknown));
         }
     }
 
-    private Standing standing(String groupId, GroupProgress.Position position) {
+    private PartitionLag partitionLag(String groupId, GroupProgress.Position position) {
         TopicPartition partition = position.partition();
-        Long end = ends.get(partition);
+        Long end = endOffsets.get(partition);
         // A commit may be newer than the end offset that was looked up.
         long lag = end == null ? UNKNOWN : Math.max(0, end - position.offset());
-        return new Standing(
+        return new PartitionLag(
                 groupId,
                 partition.topic(),
                 Integer.toString(partition.partition()),
@@ -123,28 +143,28 @@ final class GroupText {
     }
 
     private long ageMs(TopicPartition partition, long offset) {
-        Partition here = hosted.apply(partition);
-        if (here == null) {
+        Partition local = hosted.apply(partition);
+        if (local == null) {
             return UNKNOWN;
         }
         // Records that retention has deleted will never be read.
         var next =
                 new GroupProgress.Position(
-                        partition, Math.max(offset, here.log().logStartOffset()));
-        Long known = times.getOrDefault(next, knownTimes.get(next));
-        if (known == null && here.log().isStalled()) {
+                        partition, Math.max(offset, local.log().logStartOffset()));
+        Long known = recordTimestamps.getOrDefault(next, previousTimestamps.get(next));
+        if (known == null && local.log().isStalled()) {
             // The read could block the whole scrape, which has to report the stall.
             return UNKNOWN;
         }
         try {
             long writtenMs =
                     known == null
-                            ? here.read(log -> log.timestampAt(next.offset())).longValue()
+                            ? local.read(log -> log.timestampAt(next.offset())).longValue()
                             : known;
             if (writtenMs < 0) {
                 return UNKNOWN;
             }
-            times.put(next, writtenMs);
+            recordTimestamps.put(next, writtenMs);
             return Math.max(0, nowMs - writtenMs);
         } catch (LogFailureException _) {
             // The log has already reported the failure.
@@ -153,13 +173,13 @@ final class GroupText {
     }
 
     /// The timestamp of the next record to read, for each position at which a group is lagging.
-    Map<GroupProgress.Position, Long> times() {
-        return times;
+    Map<GroupProgress.Position, Long> recordTimestamps() {
+        return recordTimestamps;
     }
 
-    private static Total sum(Total one, Total other) {
+    private static TopicLag sum(TopicLag one, TopicLag other) {
         boolean isKnown = one.lag() != UNKNOWN && other.lag() != UNKNOWN;
-        return new Total(
+        return new TopicLag(
                 one.groupId(),
                 one.topic(),
                 one.offset() + other.offset(),
@@ -168,12 +188,12 @@ final class GroupText {
 
     private static void each(
             TextWriter out,
-            List<Standing> standings,
+            List<PartitionLag> partitionLags,
             String name,
             String help,
-            ToLongFunction<Standing> value) {
+            ToLongFunction<PartitionLag> value) {
         var family = family(out, name, help, "consumergroup", "topic", "partition");
-        for (Standing each : standings) {
+        for (PartitionLag each : partitionLags) {
             long number = value.applyAsLong(each);
             if (number != UNKNOWN) {
                 family.add(number, each.groupId(), each.topic(), each.partition());
@@ -181,7 +201,7 @@ final class GroupText {
         }
     }
 
-    private static void seconds(TextWriter out, List<Standing> standings) {
+    private static void writeLagSeconds(TextWriter out, List<PartitionLag> partitionLags) {
         var family =
                 family(
                         out,
@@ -190,21 +210,21 @@ final class GroupText {
                         "consumergroup",
                         "topic",
                         "partition");
-        for (Standing each : standings) {
+        for (PartitionLag each : partitionLags) {
             if (each.lagMs() != UNKNOWN) {
                 family.add(each.lagMs() / MS, each.groupId(), each.topic(), each.partition());
             }
         }
     }
 
-    private static void sums(
+    private static void writeSums(
             TextWriter out,
-            List<Total> totals,
+            List<TopicLag> totals,
             String name,
             String help,
-            ToLongFunction<Total> value) {
+            ToLongFunction<TopicLag> value) {
         var family = family(out, name, help, "consumergroup", "topic");
-        for (Total each : totals) {
+        for (TopicLag each : totals) {
             long number = value.applyAsLong(each);
             if (number != UNKNOWN) {
                 family.add(number, each.groupId(), each.topic());
@@ -212,7 +232,7 @@ final class GroupText {
         }
     }
 
-    private static Family family(TextWriter out, String name, String help, String... labels) {
-        return new Family(out, "kafka_consumergroup_" + name, SeriesType.GAUGE, help, labels);
+    private static MetricFamily family(TextWriter out, String name, String help, String... labels) {
+        return new MetricFamily(out, "kafka_consumergroup_" + name, SeriesType.GAUGE, help, labels);
     }
 }

@@ -24,7 +24,8 @@ final class JvmText {
             List.of(
                     new Size("used", "Used memory in bytes", MemoryUsage::getUsed),
                     new Size("committed", "Committed memory in bytes", MemoryUsage::getCommitted),
-                    new Size("max", "Maximum memory in bytes; -1 if unlimited", MemoryUsage::getMax),
+                    new Size(
+                            "max", "Maximum memory in bytes; -1 if unlimited", MemoryUsage::getMax),
                     new Size("init", "Initial memory in bytes", MemoryUsage::getInit));
 
     static void write(TextWriter out) {
@@ -56,19 +57,32 @@ final class JvmText {
         }
         List<BufferPoolMXBean> buffers =
                 ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class);
-        var used = gauge(out, "jvm_buffer_pool_used_bytes", "Memory used by the buffer pool in bytes", "pool");
+        var used =
+                gauge(
+                        out,
+                        "jvm_buffer_pool_used_bytes",
+                        "Memory used by the buffer pool in bytes",
+                        "pool");
         buffers.forEach(pool -> used.add(pool.getMemoryUsed(), pool.getName()));
-        var capacity = gauge(out, "jvm_buffer_pool_capacity_bytes", "Total capacity of the buffer pool in bytes", "pool");
+        var capacity =
+                gauge(
+                        out,
+                        "jvm_buffer_pool_capacity_bytes",
+                        "Total capacity of the buffer pool in bytes",
+                        "pool");
         buffers.forEach(pool -> capacity.add(pool.getTotalCapacity(), pool.getName()));
-        var count = gauge(out, "jvm_buffer_pool_used_buffers", "Number of buffers in the pool", "pool");
+        var count =
+                gauge(out, "jvm_buffer_pool_used_buffers", "Number of buffers in the pool", "pool");
         buffers.forEach(pool -> count.add(pool.getCount(), pool.getName()));
     }
 
     private static void collections(TextWriter out) {
         String name = "jvm_gc_collection_seconds";
-        out.bytes(Family.heading(name, SeriesType.SUMMARY, "Time spent in garbage collection in seconds"));
-        var count = new Line(name + "_count", List.of("gc"), "");
-        var sum = new Line(name + "_sum", List.of("gc"), "");
+        out.bytes(
+                MetricFamily.heading(
+                        name, SeriesType.SUMMARY, "Time spent in garbage collection in seconds"));
+        var count = new LineTemplate(name + "_count", List.of("gc"), "");
+        var sum = new LineTemplate(name + "_sum", List.of("gc"), "");
         for (GarbageCollectorMXBean each : ManagementFactory.getGarbageCollectorMXBeans()) {
             count.write(out, each.getCollectionCount(), each.getName());
             sum.write(out, each.getCollectionTime() / MS, each.getName());
@@ -77,16 +91,19 @@ final class JvmText {
 
     private static void threadsAndClasses(TextWriter out) {
         var threads = ManagementFactory.getThreadMXBean();
-        gauge(out, "jvm_threads_current", "Current number of threads").add(threads.getThreadCount());
-        gauge(out, "jvm_threads_daemon", "Current number of daemon threads").add(threads.getDaemonThreadCount());
+        gauge(out, "jvm_threads_current", "Current number of threads")
+                .add(threads.getThreadCount());
+        gauge(out, "jvm_threads_daemon", "Current number of daemon threads")
+                .add(threads.getDaemonThreadCount());
         gauge(out, "jvm_threads_peak", "Peak number of threads").add(threads.getPeakThreadCount());
         counter(out, "jvm_threads_started_total", "Total number of threads started")
                 .add(threads.getTotalStartedThreadCount());
         var classes = ManagementFactory.getClassLoadingMXBean();
-        gauge(out, "jvm_classes_currently_loaded", "Number of classes currently loaded").add(classes.getLoadedClassCount());
+        gauge(out, "jvm_classes_currently_loaded", "Number of classes currently loaded")
+                .add(classes.getLoadedClassCount());
         counter(out, "jvm_classes_loaded_total", "Total number of classes loaded")
                 .add(classes.getTotalLoadedClassCount());
-        new Family(
+        new MetricFamily(
                         out,
                         "jvm_runtime_info",
                         SeriesType.GAUGE,
@@ -115,11 +132,11 @@ final class JvmText {
         }
     }
 
-    private static Family gauge(TextWriter out, String name, String help, String... labels) {
-        return new Family(out, name, SeriesType.GAUGE, help, labels);
+    private static MetricFamily gauge(TextWriter out, String name, String help, String... labels) {
+        return new MetricFamily(out, name, SeriesType.GAUGE, help, labels);
     }
 
-    private static Family counter(TextWriter out, String name, String help) {
-        return new Family(out, name, SeriesType.COUNTER, help);
+    private static MetricFamily counter(TextWriter out, String name, String help) {
+        return new MetricFamily(out, name, SeriesType.COUNTER, help);
     }
 }

@@ -41,7 +41,7 @@ public enum Naming {
             if (attribute.equals("connections")) {
                 end += kind.keys().contains("cipher") ? "_tls" : "_software";
             }
-            String name = safe(kind.domain() + "_" + type + "_" + end);
+            String name = sanitize(kind.domain() + "_" + type + "_" + end);
             boolean isMax = RAFT.matcher(kind.type()).matches() && attribute.endsWith("-max");
             return new Series(
                     isMax ? name + "_total" : name,
@@ -80,8 +80,8 @@ public enum Naming {
 
         @Override
         Series ofUnnamed(MetricName kind, String attribute) {
-            String type = isOfSockets(kind) ? kind.type().replace("-", "") : kind.type();
-            String name = safe(kind.domain() + "_" + type + "_" + attribute);
+            String type = isSocketServer(kind) ? kind.type().replace("-", "") : kind.type();
+            String name = sanitize(kind.domain() + "_" + type + "_" + attribute);
             return new Series(
                     name.endsWith("_total")
                             ? name.substring(0, name.length() - "_total".length())
@@ -94,11 +94,11 @@ public enum Naming {
 
         @Override
         String label(MetricName kind, String key) {
-            String words = isOfSockets(kind) ? key.replaceAll("(?<=[a-z])(?=[A-Z])", "_") : key;
+            String words = isSocketServer(kind) ? key.replaceAll("(?<=[a-z])(?=[A-Z])", "_") : key;
             return words.toLowerCase(Locale.ROOT);
         }
 
-        private static boolean isOfSockets(MetricName kind) {
+        private static boolean isSocketServer(MetricName kind) {
             return kind.type().equals("socket-server-metrics");
         }
     };
@@ -144,7 +144,7 @@ public enum Naming {
             Matcher shown = rule.attribute().matcher(attribute);
             if (name.matches() && shown.matches() && (!rule.keyless() || kind.keys().isEmpty())) {
                 return new Series(
-                        safe(kind.domain() + "_" + kind.type() + "_" + name.group(1))
+                        sanitize(kind.domain() + "_" + kind.type() + "_" + name.group(1))
                                 + rule.suffix(),
                         rule.type(),
                         labels(kind),
@@ -166,13 +166,13 @@ public enum Naming {
                 .map(key ->
                         switch (key) {
                             case "brokerHost" -> "broker";
-                            case "brokerPort" -> Line.JOINED;
+                            case "brokerPort" -> LineTemplate.JOINED;
                             default -> UNSAFE_IN_LABEL.matcher(label(kind, key)).replaceAll("_");
                         })
                 .toList();
     }
 
-    static String safe(String name) {
+    static String sanitize(String name) {
         return UNSAFE.matcher(name.toLowerCase(Locale.ROOT)).replaceAll("_");
     }
 }

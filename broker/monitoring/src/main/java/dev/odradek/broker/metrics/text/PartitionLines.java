@@ -19,9 +19,9 @@ final class PartitionLines {
     }
 
     /// @param line must have a topic label followed by a partition label
-    void write(TextWriter out, Line line, int column) {
+    void write(TextWriter out, LineTemplate line, int column) {
         for (int row = 0; row < topics.length; row++) {
-            line.writeOfPartition(out, table.value(row, column), topics[row], table.index(row));
+            line.writePartition(out, table.value(row, column), topics[row], table.index(row));
         }
     }
 }

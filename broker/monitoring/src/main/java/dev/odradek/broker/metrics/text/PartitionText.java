@@ -27,15 +27,21 @@ final class PartitionText {
                             "oldest_offset",
                             "Log start offset of the partition",
                             led -> led.log().logStartOffset()),
-                    new Column("leader", "Broker ID of the partition leader", led -> led.leading().leaderId()),
+                    new Column(
+                            "leader",
+                            "Broker ID of the partition leader",
+                            led -> led.leading().leaderId()),
                     new Column(
                             "leader_is_preferred",
                             "1 if the preferred replica is the leader",
                             led ->
-                                    yes(
+                                    toFlag(
                                             led.leading().replicas().getFirst()
                                                     == led.leading().leaderId())),
-                    new Column("replicas", "Number of replicas", led -> led.leading().replicas().size()),
+                    new Column(
+                            "replicas",
+                            "Number of replicas",
+                            led -> led.leading().replicas().size()),
                     new Column(
                             "in_sync_replica",
                             "Number of in-sync replicas",
@@ -44,7 +50,7 @@ final class PartitionText {
                             "under_replicated_partition",
                             "1 if the partition is under-replicated",
                             led ->
-                                    yes(
+                                    toFlag(
                                             led.leading().isr().size()
                                                     < led.leading().replicas().size())));
 
@@ -54,25 +60,25 @@ final class PartitionText {
     private final TextWriter out;
 
     /// A partition that this broker leads.
-    private record Led(PartitionLog log, Leading leading) {}
+    private record LedPartition(PartitionLog log, Leading leading) {}
 
-    private record Column(String name, String help, ToLongFunction<Led> value) {}
+    private record Column(String name, String help, ToLongFunction<LedPartition> value) {}
 
     PartitionText(
             int brokerId, ClusterImage image, Collection<Partition> partitions, TextWriter out) {
         this.brokerId = brokerId;
         this.image = image;
         this.out = out;
-        List<Led> led = new ArrayList<>(partitions.size());
+        List<LedPartition> led = new ArrayList<>(partitions.size());
         for (Partition partition : partitions) {
             if (partition.leadership() instanceof Leading leading) {
-                led.add(new Led(partition.log(), leading));
+                led.add(new LedPartition(partition.log(), leading));
             }
         }
         table =
                 new PartitionTable(
                         led,
-                        (Led each) -> each.log().topicPartition(),
+                        (LedPartition each) -> each.log().topicPartition(),
                         COLUMNS.stream().map(Column::value).toList());
     }
 
@@ -84,8 +90,8 @@ final class PartitionText {
         }
     }
 
-    private static long yes(boolean is) {
-        return is ? 1 : 0;
+    private static long toFlag(boolean condition) {
+        return condition ? 1 : 0;
     }
 
     private void partitions() {
@@ -93,14 +99,14 @@ final class PartitionText {
         for (int i = 0; i < COLUMNS.size(); i++) {
             Column column = COLUMNS.get(i);
             String name = "kafka_topic_partition_" + column.name();
-            new Family(out, name, SeriesType.GAUGE, column.help(), "topic", "partition")
+            new MetricFamily(out, name, SeriesType.GAUGE, column.help(), "topic", "partition")
                     .addAll(lines, i);
         }
     }
 
     private void topics() {
         var family =
-                new Family(
+                new MetricFamily(
                         out,
                         "kafka_topic_partitions",
                         SeriesType.GAUGE,
@@ -126,12 +132,17 @@ final class PartitionText {
                         .filter(each -> each.id() == brokerId)
                         .isPresent();
         if (isFirst) {
-            new Family(out, "kafka_brokers", SeriesType.GAUGE, "Number of brokers in the cluster").add(count);
+            new MetricFamily(
+                            out,
+                            "kafka_brokers",
+                            SeriesType.GAUGE,
+                            "Number of brokers in the cluster")
+                    .add(count);
         }
         BrokerRegistration own = image.broker(brokerId);
         if (own != null && !own.fenced() && !own.endpoints().isEmpty()) {
             Endpoint endpoint = own.endpoints().values().iterator().next();
-            new Family(
+            new MetricFamily(
                             out,
                             "kafka_broker_info",
                             SeriesType.GAUGE,

@@ -46,7 +46,7 @@ final class RegistryText {
     }
 
     /// One attribute of all metrics of a kind.
-    private record Column(Series series, String attribute, Line line, byte[] heading) {}
+    private record Column(Series series, String attribute, LineTemplate line, byte[] heading) {}
 
     /// One source's contribution to a family. For example, `BytesInPerSec` has a broker-wide part
     /// and a per-topic part.
@@ -63,7 +63,7 @@ final class RegistryText {
             out.bytes(family.getFirst().column().heading());
             for (Part part : family) {
                 if (part.source() instanceof PartitionSources<?>.Source source) {
-                    tables.computeIfAbsent(source.among(), all -> new PartitionLines(all.table()))
+                    tables.computeIfAbsent(source.owner(), all -> new PartitionLines(all.table()))
                             .write(out, part.column().line(), source.column());
                 } else {
                     part.source()
@@ -115,8 +115,8 @@ final class RegistryText {
         return new Column(
                 series,
                 attribute,
-                new Line(series.name(), labels, series.last()),
-                Family.heading(series.name(), series.type(), kind + " " + attribute));
+                new LineTemplate(series.name(), labels, series.constantLabel()),
+                MetricFamily.heading(series.name(), series.type(), kind + " " + attribute));
     }
 
     private static void write(TextWriter out, Column column, Metric metric, String... values) {

@@ -6,7 +6,8 @@ import java.util.List;
 ///
 /// @param name the family name
 /// @param labels a label for each key of the MBean name, or [Line#JOINED]
-/// @param last a constant final label with its value; empty for none
+/// @param constantLabel a constant final label with its value; empty for none
 /// @param isLabel whether the attribute is text, which is exported as a label with the sample value
 ///   1
-record Series(String name, SeriesType type, List<String> labels, String last, boolean isLabel) {}
+record Series(
+        String name, SeriesType type, List<String> labels, String constantLabel, boolean isLabel) {}

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 /// All methods throw [UncheckedIOException] if the stream fails, because they are called from
 /// visitors that cannot throw checked exceptions.
 public final class TextWriter {
-    static final int PIECE_BYTES = 64 * 1024;
+    static final int CHUNK_BYTES = 64 * 1024;
 
     /// A char takes at most 3 bytes in UTF-8; 4 bytes encode a surrogate pair.
     private static final int CHAR_BYTES_MAX = 3;
@@ -22,7 +22,7 @@ public final class TextWriter {
     private static final double WHOLE_MAX = 1L << 53;
 
     private final OutputStream out;
-    private final byte[] piece = new byte[PIECE_BYTES];
+    private final byte[] chunk = new byte[CHUNK_BYTES];
     private int used;
 
     public TextWriter(OutputStream out) {
@@ -32,25 +32,25 @@ public final class TextWriter {
     /// Writes the buffered bytes to the stream.
     public void flush() {
         try {
-            out.write(piece, 0, used);
+            out.write(chunk, 0, used);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         used = 0;
     }
 
-    private void room(int bytes) {
-        if (PIECE_BYTES - used < bytes) {
+    private void ensureCapacity(int bytes) {
+        if (CHUNK_BYTES - used < bytes) {
             flush();
         }
     }
 
     /// Writes bytes that need no escaping.
     ///
-    /// @param bytes fewer than [#PIECE_BYTES]
+    /// @param bytes fewer than [#CHUNK_BYTES]
     void bytes(byte[] bytes) {
-        room(bytes.length);
-        System.arraycopy(bytes, 0, piece, used, bytes.length);
+        ensureCapacity(bytes.length);
+        System.arraycopy(bytes, 0, chunk, used, bytes.length);
         used += bytes.length;
     }
 
@@ -63,7 +63,7 @@ public final class TextWriter {
             if (until < length && Character.isHighSurrogate(value.charAt(until - 1))) {
                 until++;
             }
-            room((until - from) * CHAR_BYTES_MAX);
+            ensureCapacity((until - from) * CHAR_BYTES_MAX);
             escape(value, from, until);
             from = until;
         }
@@ -78,14 +78,14 @@ public final class TextWriter {
     }
 
     private void escape(String value, int from, int until) {
-        byte[] to = piece;
+        byte[] to = chunk;
         int at = used;
         int i = from;
         while (i < until) {
             char c = value.charAt(i);
             if (c >= 0x80) {
                 used = at;
-                i = wide(value, i, until);
+                i = writeNonAscii(value, i, until);
                 at = used;
                 continue;
             }
@@ -100,23 +100,23 @@ public final class TextWriter {
     }
 
     /// @return the index after the character; an unpaired surrogate becomes a question mark
-    private int wide(String value, int index, int until) {
+    private int writeNonAscii(String value, int index, int until) {
         char c = value.charAt(index);
         int next = index + 1;
         if (next < until && Character.isSurrogatePair(c, value.charAt(next))) {
             next++;
         }
         byte[] bytes = value.substring(index, next).getBytes(StandardCharsets.UTF_8);
-        System.arraycopy(bytes, 0, piece, used, bytes.length);
+        System.arraycopy(bytes, 0, chunk, used, bytes.length);
         used += bytes.length;
         return next;
     }
 
     void number(long value) {
-        room(NUMBER_BYTES_MAX);
+        ensureCapacity(NUMBER_BYTES_MAX);
         if (value >= 0 && value < 10) {
             // Most per-partition values are a single digit.
-            piece[used++] = (byte) ('0' + value);
+            chunk[used++] = (byte) ('0' + value);
             return;
         }
         if (value == Long.MIN_VALUE) {
@@ -125,7 +125,7 @@ public final class TextWriter {
         }
         long left = value;
         if (left < 0) {
-            piece[used++] = '-';
+            chunk[used++] = '-';
             left = -left;
         }
         int digits = 1;
@@ -133,7 +133,7 @@ public final class TextWriter {
             digits++;
         }
         for (int at = used + digits - 1; at >= used; at--) {
-            piece[at] = (byte) ('0' + left % 10);
+            chunk[at] = (byte) ('0' + left % 10);
             left /= 10;
         }
         used += digits;
@@ -154,7 +154,7 @@ public final class TextWriter {
     }
 
     void newLine() {
-        room(1);
-        piece[used++] = '\n';
+        ensureCapacity(1);
+        chunk[used++] = '\n';
     }
 }

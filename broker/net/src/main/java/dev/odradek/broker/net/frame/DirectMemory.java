@@ -22,7 +22,7 @@ public final class DirectMemory {
     /// The estimated memory for one additional entry in each of a thread's active caches.
     private static final int CACHE_ENTRY_BYTES = 64 * 1024;
 
-    private static final int CACHE_ENTRIES_MIN = 4;
+    private static final int MIN_CACHE_ENTRIES = 4;
 
     private DirectMemory() {}
 
@@ -52,7 +52,7 @@ public final class DirectMemory {
     /// are smaller, so that they take about an eighth and a sixteenth of the limit.
     public static ByteBufAllocator allocator(int loops) {
         long cacheEntries =
-                Math.max(CACHE_ENTRIES_MIN, LIMIT_BYTES / 16 / loops / CACHE_ENTRY_BYTES);
+                Math.max(MIN_CACHE_ENTRIES, LIMIT_BYTES / 16 / loops / CACHE_ENTRY_BYTES);
         return new PooledByteBufAllocator(
                 true,
                 0,

@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
 @OwnedBy("the connection's event loop")
 public final class FrameAssembler extends ChannelInboundHandlerAdapter {
     /// The minimum size of the buffer for a partial frame.
-    private static final int BUFFER_BYTES_MIN = 1024;
+    private static final int MIN_BUFFER_BYTES = 1024;
 
     /// The maximum ratio of a buffer's size to the bytes received.
     private static final int GROWTH = 4;
 
     /// Frames up to this size are allocated in full if the client's previous frame was as large.
-    public static final int PROVEN_BYTES_MAX = 2 * 1024 * 1024;
+    public static final int MAX_PREALLOCATED_BYTES = 2 * 1024 * 1024;
 
     private static final int LENGTH_AND_KEY_BYTES = Integer.BYTES + Short.BYTES;
 
@@ -39,7 +39,7 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
     private final FrameBudget.Share share;
     private final ReadGate gate;
     private final FrameSink sink;
-    private final int provenBytesMax;
+    private final int maxPreallocatedBytes;
     private final SenderProgress progress = new SenderProgress();
     private int frameBytesMax;
 
@@ -52,27 +52,27 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
     /// The memory reservation of `input`, if this class allocated that buffer.
     private @Nullable Reservation reservation;
 
-    private boolean hasLeft;
-    private boolean ended;
-    private int provenBytes;
+    private boolean isDisconnected;
+    private boolean isClosed;
+    private int previousFrameBytes;
     private long lastReadNanos;
 
     /// @param frameBytesMax the maximum frame size
-    /// @param provenBytesMax frames up to this size are allocated in full if the previous frame was
-    ///   as large
+    /// @param maxPreallocatedBytes frames up to this size are allocated in full if the previous
+    ///   frame was as large
     public FrameAssembler(
             Clock clock,
             FrameBudget.Share share,
             ReadGate gate,
             FrameSink sink,
             int frameBytesMax,
-            int provenBytesMax) {
+            int maxPreallocatedBytes) {
         this.clock = clock;
         this.share = share;
         this.gate = gate;
         this.sink = sink;
         this.frameBytesMax = frameBytesMax;
-        this.provenBytesMax = provenBytesMax;
+        this.maxPreallocatedBytes = maxPreallocatedBytes;
         this.lastReadNanos = clock.nanoTime();
     }
 
@@ -86,7 +86,7 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
     }
 
     /// Returns the partly filled buffer that the next read should fill, or null.
-    @Nullable ByteBuf wanting() {
+    @Nullable ByteBuf partialBuffer() {
         return reservation != null && input != null && input.isWritable() && backlog.isEmpty()
                 ? input
                 : null;
@@ -98,8 +98,8 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
     }
 
     /// Whether any connection is waiting for memory.
-    public boolean isMemoryShort() {
-        return share.isMemoryShort();
+    public boolean isMemoryExhausted() {
+        return share.isMemoryExhausted();
     }
 
     /// Whether the connection's requests hold more memory than the allowance that every connection
@@ -113,7 +113,7 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         var read = (ByteBuf) message;
         lastReadNanos = clock.nanoTime();
-        if (ended || input == read) {
+        if (isClosed || input == read) {
             read.release(); // This releases the extra reference that was taken for the read.
         } else if (input == null && backlog.isEmpty()) {
             input = read;
@@ -127,11 +127,11 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext context) {
         // A producer with acks=0 may close right after its last request. Requests that have arrived
         // are already in memory, and do not wait for the budget.
-        hasLeft = true;
-        share.end();
+        isDisconnected = true;
+        share.cancelWait();
         gate.lift(ReadGate.Hold.MEMORY);
         drain(context.alloc());
-        end();
+        close();
         context.fireChannelInactive();
     }
 
@@ -150,34 +150,39 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
     /// was not read does not count.
     ///
     /// @return the reason to close the connection, or null
-    public @Nullable String complaint(long nowNanos) {
+    public @Nullable String stallReason(long nowNanos) {
         if (reservation == null || !gate.isOpen()) {
             progress.restart(nowNanos);
             return null;
         }
         progress.check(nowNanos);
         if (progress.isStalled(nowNanos)) {
-            return "timed out receiving a request: fewer than %d bytes arrived in %d s".formatted(SenderProgress.STEP_BYTES, SenderProgress.STEP_SECONDS);
+            return "timed out receiving a request: fewer than %d bytes arrived in %d s"
+                    .formatted(SenderProgress.STEP_BYTES, SenderProgress.STEP_SECONDS);
         }
-        if (progress.isSilent(nowNanos) && reservation.frameClass() != null && isMemoryShort()) {
-            return ("the client sent nothing for %d s, and other requests are waiting for the" + " memory that its incomplete request holds").formatted(SenderProgress.SILENT_SECONDS);
+        if (progress.isSilent(nowNanos)
+                && reservation.frameClass() != null
+                && isMemoryExhausted()) {
+            return ("the client sent nothing for %d s, and other requests are waiting for the"
+                            + " memory that its incomplete request holds")
+                    .formatted(SenderProgress.SILENT_SECONDS);
         }
         return null;
     }
 
     /// Discards all buffered bytes. No further frames are passed on.
-    void end() {
-        if (ended) {
+    void close() {
+        if (isClosed) {
             return;
         }
-        ended = true;
+        isClosed = true;
         if (input != null) {
             input.release();
             input = null;
         }
         backlog.forEach(ByteBuf::release);
         backlog.clear();
-        share.end();
+        share.cancelWait();
         release(takeReservation());
     }
 
@@ -203,7 +208,7 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
             input = null;
             return true;
         }
-        int neededBytes = BUFFER_BYTES_MIN;
+        int neededBytes = MIN_BUFFER_BYTES;
         if (arrived >= Integer.BYTES) {
             int length = from.getInt(from.readerIndex());
             if (length < 0 || length > frameBytesMax) {
@@ -211,18 +216,18 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
                 return false;
             }
             if (arrived - Integer.BYTES >= length) {
-                return handOn(from, length);
+                return emitFrame(from, length);
             }
             neededBytes = Math.clamp((long) Integer.BYTES + length, 0, Integer.MAX_VALUE);
         }
-        ByteBuf room =
+        ByteBuf target =
                 reservation != null && from.isWritable()
                         ? from
                         : grow(allocator, from, neededBytes);
-        return room != null && fill(room);
+        return target != null && fill(target);
     }
 
-    private boolean handOn(ByteBuf from, int length) {
+    private boolean emitFrame(ByteBuf from, int length) {
         Reservation memory = takeReservation();
         if (memory == null && length > FrameBudget.FREE_BYTES) {
             // The frame arrived in a single read. It needs no buffer, but must not start while the
@@ -240,7 +245,7 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
         } else {
             frame = from.readRetainedSlice(length);
         }
-        provenBytes = Math.min(Integer.BYTES + length, provenBytesMax);
+        previousFrameBytes = Math.min(Integer.BYTES + length, maxPreallocatedBytes);
         try {
             sink.onFrame(frame, lastReadNanos);
         } finally {
@@ -252,23 +257,27 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
     }
 
     private void rejectLength(int length) {
-        String what =
+        String problem =
                 length < 0
                         ? "Invalid receive (size = " + length + ")"
-                        : "Invalid receive (size = " + length + " larger than " + frameBytesMax + ")";
-        end();
-        sink.onBroken(CloseReason.FRAME_SIZE, what + FrameHint.of(length));
+                        : "Invalid receive (size = "
+                                + length
+                                + " larger than "
+                                + frameBytesMax
+                                + ")";
+        close();
+        sink.onFatalError(CloseReason.FRAME_SIZE, problem + FrameHint.of(length));
     }
 
     /// Moves a partial frame into a larger buffer.
     ///
     /// @return the new buffer, or null if no memory is available
-    private @Nullable ByteBuf grow(ByteBufAllocator allocator, ByteBuf beginning, int neededBytes) {
-        int wantedBytes = (int) Math.min(neededBytes, allowedBytes(beginning.readableBytes()));
+    private @Nullable ByteBuf grow(ByteBufAllocator allocator, ByteBuf partial, int neededBytes) {
+        int wantedBytes = (int) Math.min(neededBytes, allowedBytes(partial.readableBytes()));
         Reservation larger =
                 wantedBytes <= FrameBudget.FREE_BYTES
                         ? share.reserveFree(wantedBytes)
-                        : reserve(beginning, neededBytes, wantedBytes);
+                        : reserve(partial, neededBytes, wantedBytes);
         if (larger == null) {
             return null;
         }
@@ -283,8 +292,8 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
                 progress.restart(lastReadNanos);
             }
             ByteBuf buffer = allocator.directBuffer(larger.bufferBytes(), larger.bufferBytes());
-            input = buffer.writeBytes(beginning);
-            beginning.release();
+            input = buffer.writeBytes(partial);
+            partial.release();
             return buffer;
         } finally {
             release(smaller);
@@ -294,12 +303,12 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
     private long allowedBytes(int arrived) {
         // The class of a request, and so its reservation, depends on its API key.
         return arrived < LENGTH_AND_KEY_BYTES
-                ? BUFFER_BYTES_MIN
-                : Math.max((long) GROWTH * arrived, Math.max(provenBytes, BUFFER_BYTES_MIN));
+                ? MIN_BUFFER_BYTES
+                : Math.max((long) GROWTH * arrived, Math.max(previousFrameBytes, MIN_BUFFER_BYTES));
     }
 
     private @Nullable Reservation reserve(ByteBuf frame, int neededBytes, int wantedBytes) {
-        if (hasLeft) {
+        if (isDisconnected) {
             long arrived =
                     frame.readableBytes()
                             + backlog.stream().mapToLong(ByteBuf::readableBytes).sum();
@@ -314,19 +323,21 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
     }
 
     private void rejectOversized(int frameBytes) {
-        end();
-        sink.onBroken(
+        close();
+        sink.onFatalError(
                 CloseReason.MEMORY,
-                ("a request of %d bytes does not fit in direct memory; raise" + " -XX:MaxDirectMemorySize").formatted(frameBytes));
+                ("a request of %d bytes does not fit in direct memory; raise"
+                                + " -XX:MaxDirectMemorySize")
+                        .formatted(frameBytes));
     }
 
     /// @return false if the backlog is empty
-    private boolean fill(ByteBuf room) {
+    private boolean fill(ByteBuf target) {
         ByteBuf next = backlog.peek();
         if (next == null) {
             return false;
         }
-        room.writeBytes(next, Math.min(room.writableBytes(), next.readableBytes()));
+        target.writeBytes(next, Math.min(target.writableBytes(), next.readableBytes()));
         if (!next.isReadable()) {
             backlog.remove().release();
         }

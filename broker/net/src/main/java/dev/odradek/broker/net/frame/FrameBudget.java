@@ -92,12 +92,12 @@ public final class FrameBudget {
 
     /// Adds first and checks afterwards, so that concurrent callers cannot exceed the limit. The
     /// caller subtracts the bytes again if they do not fit.
-    private boolean addAndCheck(Account account, Reservation wanted) {
-        long before = counter(wanted).getAndAdd(charge(wanted));
-        if (wanted.isWhole() && before == 0) {
+    private boolean addAndCheck(Account account, Reservation requested) {
+        long before = counter(requested).getAndAdd(charge(requested));
+        if (requested.isWhole() && before == 0) {
             return true;
         }
-        if (!wanted.isWhole() && exceedsPartialLimit()) {
+        if (!requested.isWhole() && exceedsPartialLimit()) {
             return false;
         }
         return account.usedBytes() <= account.reservedBytes || borrowedBytes() <= sharedBytes;
@@ -120,14 +120,14 @@ public final class FrameBudget {
     }
 
     /// Acquires memory without waiting, unless older requests of the class are waiting for it.
-    private boolean tryTake(Account account, Reservation wanted) {
-        if (wanted.isWhole() && account.hasWaiting) {
+    private boolean tryAcquire(Account account, Reservation requested) {
+        if (requested.isWhole() && account.hasWaiting) {
             return false;
         }
-        if (addAndCheck(account, wanted)) {
+        if (addAndCheck(account, requested)) {
             return true;
         }
-        release(wanted);
+        release(requested);
         return false;
     }
 
@@ -136,8 +136,8 @@ public final class FrameBudget {
     }
 
     private void subtract(AtomicLong counter, long bytes) {
-        long left = counter.addAndGet(-bytes);
-        Invariant.check(left >= 0, "request memory fell to %d bytes", left);
+        long remaining = counter.addAndGet(-bytes);
+        Invariant.check(remaining >= 0, "request memory fell to %d bytes", remaining);
         if (waitingCount > 0) {
             grant();
         }
@@ -162,8 +162,8 @@ public final class FrameBudget {
         for (Account account : accounts) {
             while (!account.waiting.isEmpty()) {
                 Waiter first = account.waiting.getFirst();
-                if (!addAndCheck(account, first.wanted)) {
-                    account.wholeBytes.addAndGet(-charge(first.wanted));
+                if (!addAndCheck(account, first.requested)) {
+                    account.wholeBytes.addAndGet(-charge(first.requested));
                     break;
                 }
                 account.waiting.removeFirst();
@@ -206,13 +206,13 @@ public final class FrameBudget {
 
     private static final class Waiter {
         final Account account;
-        final Reservation wanted;
+        final Reservation requested;
         final Runnable onGranted;
         volatile boolean isGranted;
 
-        Waiter(Account account, Reservation wanted, Runnable onGranted) {
+        Waiter(Account account, Reservation requested, Runnable onGranted) {
             this.account = account;
-            this.wanted = wanted;
+            this.requested = requested;
             this.onGranted = onGranted;
         }
     }
@@ -232,7 +232,7 @@ public final class FrameBudget {
         }
 
         /// Whether any connection is waiting for memory.
-        boolean isMemoryShort() {
+        boolean isMemoryExhausted() {
             return waitingCount > 0;
         }
 
@@ -258,18 +258,18 @@ public final class FrameBudget {
                 Account account = account(frameClass);
                 if (wantedBytes < frameBytes) {
                     var partial = new Reservation(frameClass, wantedBytes, false);
-                    if (tryTake(account, partial)) {
+                    if (tryAcquire(account, partial)) {
                         return partial;
                     }
                 }
                 var whole = new Reservation(frameClass, frameBytes, true);
-                if (tryTake(account, whole)) {
+                if (tryAcquire(account, whole)) {
                     return whole;
                 }
                 waiter = new Waiter(account, whole, onGranted);
                 enqueue(account, waiter);
             }
-            Reservation granted = waiter.isGranted ? waiter.wanted : null;
+            Reservation granted = waiter.isGranted ? waiter.requested : null;
             if (granted != null) {
                 waiter = null;
             }
@@ -286,14 +286,14 @@ public final class FrameBudget {
         }
 
         /// Charges a received request, regardless of the limit, until [#release(long)] is called.
-        public void takeAnyway(long frameBytes) {
+        public void forceAcquire(long frameBytes) {
             heldBytes += frameBytes;
             wholeBytes(frameBytes).addAndGet(DirectMemory.footprint(frameBytes));
         }
 
         /// Releases the charge of one request.
         ///
-        /// @param frameBytes the value that was passed to [#takeAnyway]
+        /// @param frameBytes the value that was passed to [#forceAcquire]
         public void release(long frameBytes) {
             heldBytes -= frameBytes;
             Invariant.check(heldBytes >= 0, "a connection released more memory than it took");
@@ -301,11 +301,11 @@ public final class FrameBudget {
         }
 
         /// Cancels the wait of a closed connection.
-        void end() {
-            Waiter ended = waiter;
+        void cancelWait() {
+            Waiter canceled = waiter;
             waiter = null;
-            if (ended != null && !dequeue(ended)) {
-                release(ended.wanted);
+            if (canceled != null && !dequeue(canceled)) {
+                release(canceled.requested);
             }
         }
 

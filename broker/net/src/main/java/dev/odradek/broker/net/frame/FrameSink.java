@@ -13,5 +13,5 @@ public interface FrameSink {
     void onFrame(ByteBuf frame, long receivedNanos);
 
     /// Called when the input cannot be framed. No further frames follow.
-    void onBroken(CloseReason reason, String detail);
+    void onFatalError(CloseReason reason, String detail);
 }

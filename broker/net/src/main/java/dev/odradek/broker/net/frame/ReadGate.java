@@ -18,7 +18,7 @@ public final class ReadGate {
         /// The client is not reading its responses.
         UNSENT,
         /// An authentication step is being evaluated.
-        LOGIN,
+        AUTHENTICATION,
         /// The client has exceeded its quota.
         THROTTLED,
         /// A connection limit has been reached.

@@ -18,7 +18,7 @@ final class SenderProgress {
 
     private long bytes;
     private long checkedBytes;
-    private long movedNanos;
+    private long lastProgressNanos;
     private long stepNanos;
 
     void received(int count) {
@@ -29,7 +29,7 @@ final class SenderProgress {
     void restart(long nowNanos) {
         bytes = 0;
         checkedBytes = 0;
-        movedNanos = nowNanos;
+        lastProgressNanos = nowNanos;
         stepNanos = nowNanos;
     }
 
@@ -39,7 +39,7 @@ final class SenderProgress {
             restart(nowNanos);
         } else if (bytes > checkedBytes) {
             checkedBytes = bytes;
-            movedNanos = nowNanos;
+            lastProgressNanos = nowNanos;
         }
     }
 
@@ -48,6 +48,6 @@ final class SenderProgress {
     }
 
     boolean isSilent(long nowNanos) {
-        return nowNanos - movedNanos > TimeUnit.SECONDS.toNanos(SILENT_SECONDS);
+        return nowNanos - lastProgressNanos > TimeUnit.SECONDS.toNanos(SILENT_SECONDS);
     }
 }

@@ -34,37 +34,38 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             LoggerFactory.getLogger("dev.odradek.broker.net.HttpConnection");
 
     /// The timeout for the first request, from connection setup to its last byte.
-    private static final long FIRST_MS_MAX = 10_000;
+    private static final long FIRST_REQUEST_TIMEOUT_MS = 10_000;
 
     /// The timeout for each later request, including the idle time before it. Prometheus keeps its
     /// connection open between scrapes.
-    private static final long NEXT_MS_MAX = 130_000;
+    private static final long NEXT_REQUEST_TIMEOUT_MS = 130_000;
 
     /// The timeout for a request body, after the headers.
-    private static final long BODY_MS_MAX = 15_000;
+    private static final long BODY_TIMEOUT_MS = 15_000;
 
     /// How long the rest of a rejected request is drained. Closing while data is still arriving
     /// would reset the connection and lose the response.
-    private static final long REST_MS_MAX = 1_000;
+    private static final long DRAIN_TIMEOUT_MS = 1_000;
 
-    private static final int PARAMETERS_MAX = 16;
+    private static final int MAX_PARAMETERS = 16;
 
     private final HttpPages pages;
-    private final HttpBodies bodies;
+    private final HttpRequestBodies bodies;
     private final HttpConnections connections;
     private final InetSocketAddress peer;
     private @Nullable SSLSession tls;
     private @Nullable Future<?> deadline;
-    private boolean isRefused;
+    private boolean isRejected;
 
     /// The request whose body is being read; null between requests.
-    private @Nullable Arriving arriving;
+    private @Nullable PendingRequest pending;
 
-    private record Arriving(HttpPages.Request head, HttpReply reply, HttpBodies.Body body) {}
+    private record PendingRequest(
+            HttpPages.Request head, HttpResponder responder, HttpRequestBodies.Body body) {}
 
     HttpConnection(
             HttpPages pages,
-            HttpBodies bodies,
+            HttpRequestBodies bodies,
             HttpConnections connections,
             InetSocketAddress peer) {
         this.pages = pages;
@@ -80,13 +81,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        await(context, FIRST_MS_MAX);
+        await(context, FIRST_REQUEST_TIMEOUT_MS);
     }
 
-    private void await(ChannelHandlerContext context, long msMax) {
+    private void await(ChannelHandlerContext context, long timeoutMs) {
         connections.markWaiting(context.channel());
         stopWaiting();
-        deadline = context.executor().schedule(() -> close(context), msMax, TimeUnit.MILLISECONDS);
+        deadline =
+                context.executor().schedule(() -> close(context), timeoutMs, TimeUnit.MILLISECONDS);
         context.channel().config().setAutoRead(true);
     }
 
@@ -99,13 +101,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, HttpObject message) {
-        if (isRefused) {
+        if (isRejected) {
             return;
         }
         if (message instanceof HttpRequest request) {
             begin(context, request);
-        } else if (message instanceof HttpContent content && arriving != null) {
-            gather(context, arriving, content);
+        } else if (message instanceof HttpContent content && pending != null) {
+            appendBody(context, pending, content);
         }
         // Otherwise the message is the end marker of the previous request, which had no body.
     }
@@ -113,32 +115,34 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private void begin(ChannelHandlerContext context, HttpRequest request) {
         context.channel().config().setAutoRead(false);
         stopWaiting();
-        var reply = new HttpReply(context.channel(), request, () -> await(context, NEXT_MS_MAX));
+        var responder =
+                new HttpResponder(
+                        context.channel(), request, () -> await(context, NEXT_REQUEST_TIMEOUT_MS));
         if (request.decoderResult().isFailure()) {
-            refuse(context, reply, 400, "Invalid HTTP request");
+            reject(context, responder, 400, "Invalid HTTP request");
             return;
         }
         boolean isPost = request.method().equals(HttpMethod.POST);
         boolean isChunked = HttpUtil.isTransferEncodingChunked(request);
         long sizeBytes = sizeBytes(request);
         if (!isPost && (isChunked || sizeBytes != 0)) {
-            refuse(context, reply, 413, "A request body is only allowed with POST");
+            reject(context, responder, 413, "A request body is only allowed with POST");
             return;
         }
         if (!isPost
                 && !request.method().equals(HttpMethod.GET)
                 && !request.method().equals(HttpMethod.HEAD)) {
-            reply.text(405, "Only GET and HEAD are supported, and POST for the console");
+            responder.text(405, "Only GET and HEAD are supported, and POST for the console");
             return;
         }
-        HttpPages.Request asked = read(request, isPost);
-        if (asked == null) {
-            refuse(context, reply, 400, "The URL contains an invalid percent-encoding");
+        HttpPages.Request parsed = read(request, isPost);
+        if (parsed == null) {
+            reject(context, responder, 400, "The URL contains an invalid percent-encoding");
         } else if (isPost) {
-            post(context, request, asked, reply, isChunked ? -1 : sizeBytes);
+            post(context, request, parsed, responder, isChunked ? -1 : sizeBytes);
         } else {
             connections.markBusy(context.channel());
-            pages.answer(asked, reply);
+            pages.handle(parsed, responder);
         }
     }
 
@@ -156,7 +160,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         try {
             var target =
                     new QueryStringDecoder(
-                            request.uri(), StandardCharsets.UTF_8, true, PARAMETERS_MAX);
+                            request.uri(), StandardCharsets.UTF_8, true, MAX_PARAMETERS);
             return new HttpPages.Request(
                     isPost,
                     target.path(),
@@ -164,7 +168,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                     headers(request.headers()),
                     new HttpPages.Transport(
                             peer, tls, request.protocolVersion().equals(HttpVersion.HTTP_1_0)),
-                    HttpBodies.NONE);
+                    HttpRequestBodies.NONE);
         } catch (IllegalArgumentException _) {
             return null;
         }
@@ -185,67 +189,80 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             ChannelHandlerContext context,
             HttpRequest request,
             HttpPages.Request head,
-            HttpReply reply,
+            HttpResponder responder,
             long sizeBytes) {
         int bytesMax = pages.bodyBytesMax(head);
         if (bytesMax == HttpPages.NO_POST) {
-            refuse(context, reply, 405, "POST is not supported for this path");
+            reject(context, responder, 405, "POST is not supported for this path");
         } else if (sizeBytes < 0) {
-            refuse(context, reply, 411, "A Content-Length header is required");
+            reject(context, responder, 411, "A Content-Length header is required");
         } else if (sizeBytes > bytesMax) {
-            refuse(context, reply, 413, "The request body must not exceed " + bytesMax + " bytes");
+            reject(
+                    context,
+                    responder,
+                    413,
+                    "The request body must not exceed " + bytesMax + " bytes");
         } else {
-            HttpBodies.Body body = bodies.begin((int) sizeBytes);
+            HttpRequestBodies.Body body = bodies.begin((int) sizeBytes);
             if (body == null) {
-                refuse(context, reply, 503, "This node is receiving too much request data; try again");
+                reject(
+                        context,
+                        responder,
+                        503,
+                        "This node is receiving too much request data; try again");
                 return;
             }
-            arriving = new Arriving(head, reply, body);
+            pending = new PendingRequest(head, responder, body);
             if (HttpUtil.is100ContinueExpected(request)) {
                 var _ =
                         context.writeAndFlush(
                                 new DefaultFullHttpResponse(
                                         HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
             }
-            await(context, BODY_MS_MAX);
+            await(context, BODY_TIMEOUT_MS);
         }
     }
 
-    private void gather(ChannelHandlerContext context, Arriving request, HttpContent content) {
+    private void appendBody(
+            ChannelHandlerContext context, PendingRequest request, HttpContent content) {
         request.body().add(content.content());
         if (content instanceof LastHttpContent) {
             context.channel().config().setAutoRead(false);
             stopWaiting();
-            arriving = null;
+            pending = null;
             connections.markBusy(context.channel());
-            pages.answer(request.head().with(request.body().end()), request.reply());
+            pages.handle(request.head().with(request.body().end()), request.responder());
         }
     }
 
-    private void refuse(ChannelHandlerContext context, HttpReply reply, int status, String line) {
-        isRefused = true;
-        reply.last(
+    private void reject(
+            ChannelHandlerContext context, HttpResponder responder, int status, String line) {
+        isRejected = true;
+        responder.last(
                 status,
                 line,
                 () -> {
                     var _ = ((DuplexChannel) context.channel()).shutdownOutput();
-                    await(context, REST_MS_MAX);
+                    await(context, DRAIN_TIMEOUT_MS);
                 });
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         stopWaiting();
-        if (arriving != null) {
-            var _ = arriving.body().end();
-            arriving = null;
+        if (pending != null) {
+            var _ = pending.body().end();
+            pending = null;
         }
     }
 
     /// Closes the connection after the client has disconnected or sent unparsable data.
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        log.debug("HTTP connection from {} failed: {}", context.channel().remoteAddress(), cause.toString());
+        log.debug(
+                "HTTP connection from {} failed: {}",
+                context.channel().remoteAddress(),
+                cause.toString());
         close(context);
     }
 

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 ///
 /// Threads: the event loop of all HTTP connections.
 final class HttpConnections {
-    static final int CONNECTIONS_MAX = 256;
+    static final int MAX_CONNECTIONS = 256;
 
     /// This many waiting connections are kept even if all others are busy, so that a new connection
     /// has time to send its request.
@@ -23,7 +23,7 @@ final class HttpConnections {
     private final SequencedSet<Channel> busy = new LinkedHashSet<>();
 
     void add(Channel channel) {
-        if (waiting.size() + busy.size() >= CONNECTIONS_MAX) {
+        if (waiting.size() + busy.size() >= MAX_CONNECTIONS) {
             var _ = (waiting.size() > WAITING_KEPT ? waiting : busy).removeFirst().close();
         }
         waiting.add(channel);

@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: the event loop of all its connections.
 public final class HttpListener extends ChannelInitializer<Channel> {
-    private static final int LINE_BYTES_MAX = 4096;
-    private static final int HEADER_BYTES_MAX = 8192;
+    private static final int MAX_LINE_BYTES = 4096;
+    private static final int MAX_HEADER_BYTES = 8192;
 
-    private static final int PIECE_BYTES_MAX = 1024;
+    private static final int MAX_CHUNK_BYTES = 1024;
 
     private final HttpPages pages;
-    private final HttpBodies bodies = new HttpBodies();
+    private final HttpRequestBodies bodies = new HttpRequestBodies();
     private final HttpConnections connections = new HttpConnections();
     private final @Nullable TlsEngines tls;
 
@@ -76,7 +76,7 @@ public final class HttpListener extends ChannelInitializer<Channel> {
             channel.pipeline().addLast(new HttpsDetector(tls, pages, connection, peer));
         }
         channel.pipeline()
-                .addLast(new HttpServerCodec(LINE_BYTES_MAX, HEADER_BYTES_MAX, PIECE_BYTES_MAX))
+                .addLast(new HttpServerCodec(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_CHUNK_BYTES))
                 // Pipelined requests are handled one at a time.
                 .addLast(new FlowControlHandler())
                 .addLast(connection);

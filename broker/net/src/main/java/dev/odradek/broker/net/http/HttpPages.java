@@ -58,12 +58,12 @@ public interface HttpPages {
     }
 
     /// Sends the single response to a request. May be called on any thread.
-    interface Reply {
+    interface Responder {
         /// Responds with one line of plain text.
         void text(int status, String line);
 
         /// Responds with 401 and requests HTTP Basic authentication.
-        void askLogin(String line);
+        void requireAuthentication(String line);
 
         /// Streams a long response as the client reads it. This blocks on the client, and so must
         /// not run on an event loop. If the body fails, the response is aborted.
@@ -100,5 +100,5 @@ public interface HttpPages {
 
     /// Handles a request. Called on the connection's event loop, and must not block. The
     /// connection's next request is delivered after the response has been sent.
-    void answer(Request request, Reply reply);
+    void handle(Request request, Responder responder);
 }

@@ -7,17 +7,21 @@ public final class BindAdvice {
     private BindAdvice() {}
 
     public static String of(ListenerBinding listener, @Nullable Throwable failure) {
-        String what =
+        String message =
                 failure == null ? "no channel was created" : String.valueOf(failure.getMessage());
-        if (what.contains("Address already in use")) {
-            return "the port is already in use; stop the process that uses it (see `ss -ltnp" + " sport = :" + listener.port() + "`) or change `listeners`";
+        if (message.contains("Address already in use")) {
+            return "the port is already in use; stop the process that uses it (see `ss -ltnp"
+                    + " sport = :"
+                    + listener.port()
+                    + "`) or change `listeners`";
         }
-        if (what.contains("Cannot assign requested address")) {
+        if (message.contains("Cannot assign requested address")) {
             return "the address does not belong to this machine; change `listeners`";
         }
-        if (what.contains("Permission denied")) {
-            return "permission denied: ports below 1024 require privileges; choose a higher" + " port in `listeners`";
+        if (message.contains("Permission denied")) {
+            return "permission denied: ports below 1024 require privileges; choose a higher"
+                    + " port in `listeners`";
         }
-        return what + "; change `listeners`";
+        return message + "; change `listeners`";
     }
 }

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe: all state is guarded by this object's monitor, which is a leaf lock.
 public final class ConnectionAdmission {
     /// The decision on an accepted connection.
-    public enum Verdict {
+    public enum Decision {
         ADMITTED,
-        TOO_MANY_OF_IP,
-        TOO_FAST_OF_IP,
+        IP_LIMIT_EXCEEDED,
+        IP_RATE_EXCEEDED,
         /// The node is at its limit and the listener is privileged, so another connection must be
         /// closed.
-        ADMITTED_IN_PLACE_OF_ANOTHER
+        ADMITTED_WITH_EVICTION
     }
 
     private static final int PRUNE_IPS_ABOVE = 10_000;
@@ -31,8 +31,8 @@ public final class ConnectionAdmission {
     private ConnectionLimits limits;
     private final Map<String, Integer> perListener = new HashMap<>();
     private final Map<InetAddress, Integer> perIp = new HashMap<>();
-    private final Map<InetAddress, RateLimiter> rateOfIp = new HashMap<>();
-    private final Map<String, RateLimiter> rateOfListener = new HashMap<>();
+    private final Map<InetAddress, RateLimiter> rateByIp = new HashMap<>();
+    private final Map<String, RateLimiter> rateByListener = new HashMap<>();
     private final RateLimiter rate = perSecond();
     private int total;
 
@@ -49,36 +49,37 @@ public final class ConnectionAdmission {
         return total;
     }
 
-    /// Counts an accepted connection. A rejected connection also counts until [#ended] is called.
-    public synchronized Verdict admit(ListenerBinding listener, InetAddress ip) {
+    /// Counts an accepted connection. A rejected connection also counts until [#onClosed] is
+    /// called.
+    public synchronized Decision admit(ListenerBinding listener, InetAddress ip) {
         long now = clock.nanoTime();
         total++;
         perListener.merge(listener.name(), 1, Integer::sum);
         int ofIp = perIp.merge(ip, 1, Integer::sum);
         rate.count(1, limits.creationRateMax(), now);
-        rateOfListener
+        rateByListener
                 .computeIfAbsent(listener.name(), _ -> perSecond())
                 .count(1, limits.listener(listener.name()).creationRateMax(), now);
         if (ofIp > limits.perIpMax(ip)) {
-            return Verdict.TOO_MANY_OF_IP;
+            return Decision.IP_LIMIT_EXCEEDED;
         }
         if (isTooFast(ip, now)) {
-            return Verdict.TOO_FAST_OF_IP;
+            return Decision.IP_RATE_EXCEEDED;
         }
         return total > limits.connectionsMax()
-                ? Verdict.ADMITTED_IN_PLACE_OF_ANOTHER
-                : Verdict.ADMITTED;
+                ? Decision.ADMITTED_WITH_EVICTION
+                : Decision.ADMITTED;
     }
 
     /// Records that a connection that was passed to [#admit] has closed.
-    public synchronized void ended(ListenerBinding listener, InetAddress ip) {
+    public synchronized void onClosed(ListenerBinding listener, InetAddress ip) {
         total--;
         perListener.merge(listener.name(), -1, ConnectionAdmission::sumOrNone);
         perIp.merge(ip, -1, ConnectionAdmission::sumOrNone);
     }
 
     /// Whether the connection counts allow the listener to accept another connection.
-    public synchronized boolean hasPlace(ListenerBinding listener) {
+    public synchronized boolean hasCapacity(ListenerBinding listener) {
         int ofListener = perListener.getOrDefault(listener.name(), 0);
         return ofListener < limits.listener(listener.name()).connectionsMax()
                 && (listener.privileged() || total < limits.connectionsMax());
@@ -89,7 +90,7 @@ public final class ConnectionAdmission {
     public synchronized long waitMs(ListenerBinding listener) {
         long now = clock.nanoTime();
         long ofNode = listener.privileged() ? 0 : rate.waitMs(1, limits.creationRateMax(), now);
-        RateLimiter own = rateOfListener.get(listener.name());
+        RateLimiter own = rateByListener.get(listener.name());
         long ofListener =
                 own == null
                         ? 0
@@ -102,10 +103,10 @@ public final class ConnectionAdmission {
         if (max == Integer.MAX_VALUE) {
             return false;
         }
-        if (rateOfIp.size() > PRUNE_IPS_ABOVE) {
-            rateOfIp.values().removeIf(other -> other.isIdle(now));
+        if (rateByIp.size() > PRUNE_IPS_ABOVE) {
+            rateByIp.values().removeIf(other -> other.isIdle(now));
         }
-        return !rateOfIp.computeIfAbsent(ip, _ -> perSecond()).tryCount(1, max, now);
+        return !rateByIp.computeIfAbsent(ip, _ -> perSecond()).tryCount(1, max, now);
     }
 
     /// Returns a limiter that allows bursts of one second's worth of connections.

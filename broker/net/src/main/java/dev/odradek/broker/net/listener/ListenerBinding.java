@@ -28,7 +28,7 @@ public record ListenerBinding(
     }
 
     /// Returns a copy that uses these TLS engines, or plaintext if `engines` is null.
-    public ListenerBinding by(@Nullable TlsEngines engines) {
+    public ListenerBinding withTls(@Nullable TlsEngines engines) {
         return new ListenerBinding(name, host, port, role, privileged, engines);
     }
 

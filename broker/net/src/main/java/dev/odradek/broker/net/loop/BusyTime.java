@@ -11,9 +11,9 @@ import java.nio.charset.StandardCharsets;
 public final class BusyTime {
     /// Contains the nanoseconds spent on a CPU, the nanoseconds spent waiting for a CPU, and the
     /// number of time slices.
-    private static final File LINUX = new File("/proc/thread-self/schedstat");
+    private static final File SCHEDSTAT = new File("/proc/thread-self/schedstat");
 
-    private static final int LINE_BYTES_MAX = 64;
+    private static final int MAX_LINE_BYTES = 64;
 
     /// Per thread, because the thread of an event loop may be replaced.
     private static final ThreadLocal<Long> PREVIOUS = new ThreadLocal<>();
@@ -22,7 +22,7 @@ public final class BusyTime {
 
     /// Returns the busy time of the current thread since its previous call, in nanoseconds.
     public static long sincePreviousCall() {
-        long total = ofThisThread();
+        long total = currentThreadTotal();
         Long previous = PREVIOUS.get();
         PREVIOUS.set(total);
         return previous == null ? total : total - previous;
@@ -30,11 +30,11 @@ public final class BusyTime {
 
     /// Returns the total busy time of the current thread. On Linux, this includes time spent
     /// waiting for a CPU.
-    private static long ofThisThread() {
+    private static long currentThreadTotal() {
         // This is the cheapest way to read a file, which matters because it is a large part of an
         // idle node's work.
-        try (var file = new FileInputStream(LINUX)) {
-            var line = new byte[LINE_BYTES_MAX];
+        try (var file = new FileInputStream(SCHEDSTAT)) {
+            var line = new byte[MAX_LINE_BYTES];
             String[] numbers =
                     new String(line, 0, Math.max(0, file.read(line)), StandardCharsets.US_ASCII)
                             .split(" ", -1);

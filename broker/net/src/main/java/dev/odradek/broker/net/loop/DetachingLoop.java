@@ -43,12 +43,12 @@ public final class DetachingLoop extends SingleThreadIoEventLoop {
     private final AtomicReference<@Nullable Object> holder = new AtomicReference<>();
 
     /// The home thread, while it waits to get the loop back.
-    private volatile @Nullable Thread returned;
+    private volatile @Nullable Thread waitingHome;
 
     // Accessed only by the owning thread.
     private final ArrayDeque<BlockingCall> calls = new ArrayDeque<>();
     private boolean isCompleting;
-    private boolean hasEnded;
+    private boolean isLoopFinished;
 
     /// @param name the name of the loop's threads
     public DetachingLoop(
@@ -98,15 +98,15 @@ public final class DetachingLoop extends SingleThreadIoEventLoop {
         holder.set(home);
         watchdog.watch(this);
         ioHandler().initialize();
-        while (!hasEnded) {
-            if (!turn()) {
+        while (!isLoopFinished) {
+            if (!runIteration()) {
                 awaitReturn(home);
             }
         }
     }
 
     private void awaitReturn(Thread home) {
-        returned = home;
+        waitingHome = home;
         post(() -> {}); // This wakes the substitute.
         while (!inEventLoop(home)) {
             LockSupport.park(this);
@@ -132,10 +132,10 @@ public final class DetachingLoop extends SingleThreadIoEventLoop {
         if (!holder.compareAndSet(overdue, Thread.currentThread())) {
             return;
         }
-        guarded(overdue::overdue);
+        runGuarded(overdue::overdue);
         boolean ownsLoop = runCalls();
-        while (ownsLoop && !hasEnded && returned == null) {
-            ownsLoop = turn();
+        while (ownsLoop && !isLoopFinished && waitingHome == null) {
+            ownsLoop = runIteration();
         }
         if (ownsLoop) {
             returnLoop();
@@ -143,13 +143,13 @@ public final class DetachingLoop extends SingleThreadIoEventLoop {
     }
 
     private void returnLoop() {
-        Thread home = returned;
+        Thread home = waitingHome;
         while (home == null) {
             // The loop has terminated while the home thread is still blocked.
             LockSupport.parkNanos(this, TASKS_NANOS);
-            home = returned;
+            home = waitingHome;
         }
-        returned = null;
+        waitingHome = null;
         holder.set(home);
         LockSupport.unpark(home);
     }
@@ -157,7 +157,7 @@ public final class DetachingLoop extends SingleThreadIoEventLoop {
     /// Runs one iteration: I/O, then tasks, then detached calls.
     ///
     /// @return false if this thread has lost the loop
-    private boolean turn() {
+    private boolean runIteration() {
         if (calls.isEmpty()) {
             runIo();
         }
@@ -168,7 +168,7 @@ public final class DetachingLoop extends SingleThreadIoEventLoop {
         if (!runCalls()) {
             return false;
         }
-        hasEnded = confirmShutdown() && calls.isEmpty();
+        isLoopFinished = confirmShutdown() && calls.isEmpty();
         return true;
     }
 
@@ -186,14 +186,14 @@ public final class DetachingLoop extends SingleThreadIoEventLoop {
 
     private boolean runCall(BlockingCall call) {
         holder.set(call);
-        guarded(watchdog::onDetached);
-        guarded(call::run);
+        runGuarded(watchdog::onDetached);
+        runGuarded(call::run);
         if (!holder.compareAndSet(call, Thread.currentThread())) {
             post(call::complete);
             return false;
         }
         isCompleting = true;
-        guarded(call::complete);
+        runGuarded(call::complete);
         isCompleting = false;
         return true;
     }
@@ -206,7 +206,7 @@ public final class DetachingLoop extends SingleThreadIoEventLoop {
         }
     }
 
-    private static void guarded(Runnable step) {
+    private static void runGuarded(Runnable step) {
         bugs.run("running a detached call of an event loop", step);
     }
 }

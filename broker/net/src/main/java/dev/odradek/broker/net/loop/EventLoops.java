@@ -37,7 +37,8 @@ import java.util.function.Consumer;
 public final class EventLoops {
     private record Group(EventLoopGroup netty, List<EventLoop> loops) {}
 
-    private record Loop(int number, TaskQueue queue, LoopChoice choice, AtomicBoolean isUsed) {}
+    private record Loop(
+            int number, TaskQueue queue, EventLoopChooser choice, AtomicBoolean isUsed) {}
 
     private final LoopWatchdog watchdog = new LoopWatchdog();
     private final boolean isNative;
@@ -48,10 +49,10 @@ public final class EventLoops {
     private final Map<EventLoop, Loop> loops = new IdentityHashMap<>();
     private final List<EventLoop> all;
 
-    /// @param nativeWanted whether to use epoll where it is available
+    /// @param preferNative whether to use epoll where it is available
     /// @param onFirstUse called once for each loop, on the thread that first calls [#use]
-    public EventLoops(LoopCounts counts, boolean nativeWanted, Consumer<EventLoop> onFirstUse) {
-        boolean epoll = nativeWanted && Epoll.isAvailable();
+    public EventLoops(LoopCounts counts, boolean preferNative, Consumer<EventLoop> onFirstUse) {
+        boolean epoll = preferNative && Epoll.isAvailable();
         this.isNative = epoll;
         this.serverChannel = epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
         this.socketChannel = epoll ? EpollSocketChannel.class : NioSocketChannel.class;
@@ -69,7 +70,7 @@ public final class EventLoops {
     }
 
     private Group open(int count, String prefix, IoHandlerFactory io) {
-        var choice = new LoopChoice(count);
+        var choice = new EventLoopChooser(count);
         EventLoopGroup netty = newGroup(count, prefix, choice, io);
         var members = new ArrayList<EventLoop>();
         for (EventExecutor executor : netty) {
@@ -82,7 +83,7 @@ public final class EventLoops {
     }
 
     private EventLoopGroup newGroup(
-            int count, String prefix, LoopChoice choice, IoHandlerFactory io) {
+            int count, String prefix, EventLoopChooser choice, IoHandlerFactory io) {
         var number = new AtomicInteger();
         return new MultiThreadIoEventLoopGroup(count, (Executor) null, choice, io) {
             @Override
@@ -94,8 +95,8 @@ public final class EventLoops {
         };
     }
 
-    /// Registers each accepted connection with the loop that [LoopChoice] selects. The connection
-    /// reports its activity through [#stay].
+    /// Registers each accepted connection with the loop that [EventLoopChooser] selects. The
+    /// connection reports its activity through [#assignment].
     public EventLoopGroup group(LoopRole role) {
         return groupOf(role).netty();
     }
@@ -128,9 +129,9 @@ public final class EventLoops {
     }
 
     /// Tracks a connection that was accepted and registered with `loop`.
-    public LoopChoice.Stay stay(EventLoop loop) {
+    public EventLoopChooser.Assignment assignment(EventLoop loop) {
         use(loop);
-        return find(loop).choice().stay(loop);
+        return find(loop).choice().assignment(loop);
     }
 
     /// Whether the native epoll transport is in use.

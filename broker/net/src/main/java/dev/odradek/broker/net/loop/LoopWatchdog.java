@@ -103,7 +103,10 @@ public final class LoopWatchdog implements AutoCloseable {
             loop.replaceThread(call);
         } catch (OutOfMemoryError e) {
             failures.error(
-                    "Failed to start a substitute thread for an event loop that is blocked in a" + " write, so its clients are stalled. Raise the process limit" + " (ulimit -u)", e);
+                    "Failed to start a substitute thread for an event loop that is blocked in a"
+                            + " write, so its clients are stalled. Raise the process limit"
+                            + " (ulimit -u)",
+                    e);
         }
     }
 

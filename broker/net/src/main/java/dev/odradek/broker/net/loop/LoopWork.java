@@ -7,5 +7,5 @@ public enum LoopWork {
     /// Time spent idle or waiting for a lock.
     IDLE_NANOS,
     /// The number of times that a connection had data to read.
-    TURNS
+    READ_CYCLES
 }

@@ -26,24 +26,24 @@ final class HostLookup implements AutoCloseable {
     /// Resolves the addresses of a host, in the order in which they should be tried.
     ///
     /// @param host a host name or a literal IP address
-    /// @param found called once, on any thread including the caller's; with an empty list if the
+    /// @param callback called once, on any thread including the caller's; with an empty list if the
     ///   host cannot be resolved
-    void find(String host, Consumer<List<InetAddress>> found) {
+    void resolve(String host, Consumer<List<InetAddress>> callback) {
         try {
-            found.accept(List.of(InetAddress.ofLiteral(host)));
+            callback.accept(List.of(InetAddress.ofLiteral(host)));
             return;
         } catch (IllegalArgumentException _) {
             // The host is a name, not a literal address.
         }
         EventExecutor thread = thread(host);
         if (thread == null) {
-            found.accept(List.of());
+            callback.accept(List.of());
             return;
         }
         try {
-            thread.execute(() -> found.accept(addresses(host)));
+            thread.execute(() -> callback.accept(addresses(host)));
         } catch (RejectedExecutionException _) {
-            found.accept(List.of());
+            callback.accept(List.of());
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.odradek.broker.net.outbound;
 
 import dev.odradek.broker.net.frame.FrameAssembler;
-import dev.odradek.broker.net.frame.FrameBuffers;
+import dev.odradek.broker.net.frame.FrameBufferAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.group.ChannelGroup;
@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class PeerInitializer extends ChannelInitializer<Channel> {
     private final SocketConnection connection;
     private final ChannelGroup channels;
-    private final @Nullable TlsServer tls;
+    private final @Nullable PeerTls tls;
 
     /// @param tls the TLS setup for the other node; null for plaintext
-    PeerInitializer(SocketConnection connection, ChannelGroup channels, @Nullable TlsServer tls) {
+    PeerInitializer(SocketConnection connection, ChannelGroup channels, @Nullable PeerTls tls) {
         this.connection = connection;
         this.channels = channels;
         this.tls = tls;
@@ -28,11 +28,13 @@ final class PeerInitializer extends ChannelInitializer<Channel> {
     @Override
     protected void initChannel(Channel channel) {
         FrameAssembler assembler = connection.assembler(channel);
-        channel.config().setRecvByteBufAllocator(new FrameBuffers(assembler, tls != null));
+        channel.config().setRecvByteBufAllocator(new FrameBufferAllocator(assembler, tls != null));
         if (tls != null) {
-            tls.meet(channel);
+            tls.install(channel);
         }
-        channel.pipeline().addLast("frames", assembler).addLast("rim", connection.rim(channel));
+        channel.pipeline()
+                .addLast("frames", assembler)
+                .addLast("rim", connection.lifecycleHandler(channel));
         channels.add(channel);
     }
 }

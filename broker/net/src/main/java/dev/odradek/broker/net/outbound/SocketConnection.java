@@ -43,7 +43,7 @@ final class SocketConnection implements PeerConnection, FrameSink {
     private static final BugLog bugs = new BugLog(log);
 
     /// The maximum response size. Buffers grow as bytes arrive, so a high limit costs nothing.
-    private static final int FRAME_BYTES_MAX = 1024 * 1024 * 1024;
+    private static final int MAX_FRAME_BYTES = 1024 * 1024 * 1024;
 
     /// ECONNREFUSED, as it appears in the messages of Netty's epoll transport.
     private static final String REFUSED_NATIVE = "(-111)";
@@ -56,12 +56,12 @@ final class SocketConnection implements PeerConnection, FrameSink {
     private final Clock clock;
 
     /// Frames that were sent before the connection was open.
-    private final ArrayDeque<ByteBuf> early = new ArrayDeque<>();
+    private final ArrayDeque<ByteBuf> pendingFrames = new ArrayDeque<>();
 
     private @Nullable Channel channel;
     private @Nullable ReadGate gate;
     private boolean open;
-    private boolean ended;
+    private boolean isClosed;
     private boolean flushScheduled;
 
     SocketConnection(PeerAddress address, TaskQueue loop, PeerEvents events, Clock clock) {
@@ -79,26 +79,26 @@ final class SocketConnection implements PeerConnection, FrameSink {
     @Override
     public void send(ByteBuf frame) {
         loop.checkOwner();
-        Channel here = channel;
-        if (ended) {
+        Channel current = channel;
+        if (isClosed) {
             frame.release();
-        } else if (open && here != null) {
-            write(here, frame);
+        } else if (open && current != null) {
+            write(current, frame);
         } else {
-            early.add(frame);
+            pendingFrames.add(frame);
         }
     }
 
     @Override
     public void close() {
         loop.checkOwner();
-        end();
+        closeSilently();
     }
 
     @Override
     public void onFrame(ByteBuf frame, long receivedNanos) {
         try {
-            if (!ended) {
+            if (!isClosed) {
                 events.onFrame(frame);
             }
         } finally {
@@ -107,34 +107,41 @@ final class SocketConnection implements PeerConnection, FrameSink {
     }
 
     @Override
-    public void onBroken(CloseReason reason, String detail) {
-        log.warn("Closing the connection to {} after an invalid response frame: {}", address, detail);
-        endItself(PeerEvents.Ending.RESET);
+    public void onFatalError(CloseReason reason, String detail) {
+        log.warn(
+                "Closing the connection to {} after an invalid response frame: {}",
+                address,
+                detail);
+        closeAndNotify(PeerEvents.DisconnectCause.RESET);
     }
 
     /// Returns the assembler that splits the bytes of `newChannel` into frames.
-    FrameAssembler assembler(Channel made) {
-        var reads = new ReadGate(made, clock, _ -> {});
+    FrameAssembler assembler(Channel newChannel) {
+        var reads = new ReadGate(newChannel, clock, _ -> {});
         gate = reads;
         // The budget is unlimited, because only requested responses arrive and the requester bounds
         // their size.
         FrameBudget.Share share =
                 new FrameBudget(Long.MAX_VALUE).share(FrameClass.Origin.CLUSTER, () -> {});
-        return new FrameAssembler(clock, share, reads, this, FRAME_BYTES_MAX, FRAME_BYTES_MAX);
+        return new FrameAssembler(clock, share, reads, this, MAX_FRAME_BYTES, MAX_FRAME_BYTES);
     }
 
     /// Returns the handler that is notified when `newChannel` closes or fails.
-    ChannelHandler rim(Channel made) {
-        return new Rim(made);
+    ChannelHandler lifecycleHandler(Channel newChannel) {
+        return new LifecycleHandler(newChannel);
     }
 
-    private void tryNext(Bootstrap bootstrap, ArrayDeque<InetAddress> left, boolean allRefused) {
-        if (ended) {
+    private void tryNext(
+            Bootstrap bootstrap, ArrayDeque<InetAddress> remaining, boolean allRefused) {
+        if (isClosed) {
             return;
         }
-        InetAddress next = left.poll();
+        InetAddress next = remaining.poll();
         if (next == null) {
-            endItself(allRefused ? PeerEvents.Ending.REFUSED : PeerEvents.Ending.UNREACHABLE);
+            closeAndNotify(
+                    allRefused
+                            ? PeerEvents.DisconnectCause.REFUSED
+                            : PeerEvents.DisconnectCause.UNREACHABLE);
             return;
         }
         var opening = bootstrap.connect(new InetSocketAddress(next, address.port()));
@@ -144,67 +151,70 @@ final class SocketConnection implements PeerConnection, FrameSink {
             if (failure == null) {
                 opened(opening.channel());
             } else {
-                log.debug("Connection to {} could not be established: {}", address, failure.toString());
-                tryNext(bootstrap, left, allRefused && isRefusal(failure));
+                log.debug(
+                        "Connection to {} could not be established: {}",
+                        address,
+                        failure.toString());
+                tryNext(bootstrap, remaining, allRefused && isConnectionRefused(failure));
             }
         });
     }
 
-    private void opened(Channel here) {
-        if (ended) {
-            var _ = here.close();
+    private void opened(Channel current) {
+        if (isClosed) {
+            var _ = current.close();
             return;
         }
         open = true;
-        for (ByteBuf frame = early.poll(); frame != null; frame = early.poll()) {
-            write(here, frame);
+        for (ByteBuf frame = pendingFrames.poll(); frame != null; frame = pendingFrames.poll()) {
+            write(current, frame);
         }
         events.onOpen();
     }
 
     /// Whether the connection was refused, as opposed to the host being unreachable or the attempt
     /// timing out.
-    private static boolean isRefusal(Throwable failure) {
+    private static boolean isConnectionRefused(Throwable failure) {
         String message = String.valueOf(failure.getMessage());
         return failure instanceof ConnectException
                 && !(failure instanceof io.netty.channel.ConnectTimeoutException)
                 && (message.contains(REFUSED_NATIVE) || !message.contains(ANY_NATIVE));
     }
 
-    private void write(Channel here, ByteBuf frame) {
+    private void write(Channel current, ByteBuf frame) {
         int length = frame.readableBytes();
         if (frame.isDirect()) {
-            ByteBuf prefix = here.alloc().directBuffer(Integer.BYTES).writeInt(length);
-            var _ = here.write(prefix, here.voidPromise());
-            var _ = here.write(frame, here.voidPromise());
+            ByteBuf prefix = current.alloc().directBuffer(Integer.BYTES).writeInt(length);
+            var _ = current.write(prefix, current.voidPromise());
+            var _ = current.write(frame, current.voidPromise());
         } else {
             // A heap buffer would be copied to direct memory anyway, so the length prefix shares
             // that copy.
-            ByteBuf whole = here.alloc().directBuffer(Integer.BYTES + length);
+            ByteBuf whole = current.alloc().directBuffer(Integer.BYTES + length);
             whole.writeInt(length).writeBytes(frame);
             frame.release();
-            var _ = here.write(whole, here.voidPromise());
+            var _ = current.write(whole, current.voidPromise());
         }
         if (!flushScheduled) {
             flushScheduled = true;
             loop.execute(() -> {
                 flushScheduled = false;
-                here.flush();
+                current.flush();
             });
         }
     }
 
-    private void endItself(PeerEvents.Ending ending) {
-        if (!ended) {
-            end();
+    private void closeAndNotify(PeerEvents.DisconnectCause ending) {
+        if (!isClosed) {
+            closeSilently();
             events.onClosed(ending);
         }
     }
 
-    private void end() {
-        ended = true;
-        early.forEach(ByteBuf::release);
-        early.clear();
+    private void closeSilently() {
+        isClosed = true;
+        pendingFrames.forEach(ByteBuf::release);
+        pendingFrames.clear();
         if (gate != null) {
             gate.hold(ReadGate.Hold.STOPPED);
         }
@@ -214,17 +224,17 @@ final class SocketConnection implements PeerConnection, FrameSink {
     }
 
     /// The last handler in the pipeline.
-    private final class Rim extends ChannelInboundHandlerAdapter {
-        private final Channel made;
+    private final class LifecycleHandler extends ChannelInboundHandlerAdapter {
+        private final Channel newChannel;
 
-        Rim(Channel made) {
-            this.made = made;
+        LifecycleHandler(Channel newChannel) {
+            this.newChannel = newChannel;
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            if (made.equals(channel)) {
-                endItself(PeerEvents.Ending.RESET);
+            if (newChannel.equals(channel)) {
+                closeAndNotify(PeerEvents.DisconnectCause.RESET);
             }
         }
 
@@ -235,7 +245,7 @@ final class SocketConnection implements PeerConnection, FrameSink {
             } else {
                 bugs.report("communicating with " + address, cause);
             }
-            endItself(PeerEvents.Ending.RESET);
+            closeAndNotify(PeerEvents.DisconnectCause.RESET);
         }
     }
 }

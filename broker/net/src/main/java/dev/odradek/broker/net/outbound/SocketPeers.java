@@ -31,7 +31,7 @@ public final class SocketPeers implements Peers, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.net.SocketPeers");
 
     /// The connect timeout, after which an address counts as unreachable.
-    private static final int CONNECT_MS = 10_000;
+    private static final int CONNECT_TIMEOUT_MS = 10_000;
 
     private final EventLoops loops;
     private final ByteBufAllocator allocator;
@@ -64,7 +64,7 @@ public final class SocketPeers implements Peers, AutoCloseable {
     }
 
     /// Returns a view that connects with TLS.
-    public Peers by(TlsEngines tls) {
+    public Peers withTls(TlsEngines tls) {
         return new Peers() {
             @Override
             public List<TaskQueue> loops() {
@@ -78,7 +78,7 @@ public final class SocketPeers implements Peers, AutoCloseable {
 
             @Override
             public PeerConnection connect(PeerAddress address, TaskQueue loop, PeerEvents events) {
-                var server = new TlsServer(tls, address, handshakes);
+                var server = new PeerTls(tls, address, handshakes);
                 return SocketPeers.this.connect(address, loop, events, server);
             }
         };
@@ -90,12 +90,12 @@ public final class SocketPeers implements Peers, AutoCloseable {
     }
 
     private PeerConnection connect(
-            PeerAddress address, TaskQueue loop, PeerEvents events, @Nullable TlsServer tls) {
+            PeerAddress address, TaskQueue loop, PeerEvents events, @Nullable PeerTls tls) {
         EventLoop eventLoop = loops.loop(loop);
         loops.use(eventLoop);
         var connection = new SocketConnection(address, loop, events, clock);
         Bootstrap bootstrap = bootstrap(eventLoop, connection, tls);
-        hosts.find(
+        hosts.resolve(
                 address.host(),
                 found -> {
                     try {
@@ -116,12 +116,12 @@ public final class SocketPeers implements Peers, AutoCloseable {
     }
 
     private Bootstrap bootstrap(
-            EventLoop loop, SocketConnection connection, @Nullable TlsServer tls) {
+            EventLoop loop, SocketConnection connection, @Nullable PeerTls tls) {
         return new Bootstrap()
                 .group(loop)
                 .channel(loops.socketChannel())
                 .disableResolver()
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MS)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
                 .option(ChannelOption.ALLOCATOR, allocator)

@@ -17,7 +17,7 @@ public final class ParkedResponses {
     /// The length and the correlation ID.
     private static final int PREFIX_BYTES = 2 * Integer.BYTES;
 
-    private static final int SHARED_BYTES_MIN = 16 * 1024;
+    private static final int MIN_SHARED_BYTES = 16 * 1024;
 
     private final long limitBytes;
     private final AtomicLong usedBytes = new AtomicLong();
@@ -51,7 +51,7 @@ public final class ParkedResponses {
     /// Copies a part of a response. The caller keeps ownership of `part`.
     Copy park(ByteBuf part) {
         int size = part.readableBytes();
-        if (size < SHARED_BYTES_MIN) {
+        if (size < MIN_SHARED_BYTES) {
             ByteBuf bytes = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(part));
             usedBytes.addAndGet(size);
             return new Copy(bytes, () -> usedBytes.addAndGet(-size));
@@ -68,7 +68,7 @@ public final class ParkedResponses {
                 bodies.merge(
                         content,
                         new Body(content, 1),
-                        (known, _) -> new Body(known.content(), known.users() + 1));
+                        (existing, _) -> new Body(existing.content(), existing.users() + 1));
         if (body.users() == 1) {
             usedBytes.addAndGet(content.capacity());
         }
@@ -76,12 +76,12 @@ public final class ParkedResponses {
     }
 
     private void release(ByteBuffer content) {
-        Body left =
+        Body remaining =
                 bodies.computeIfPresent(
                         content,
                         (_, body) ->
                                 body.users() == 1 ? null : new Body(content, body.users() - 1));
-        if (left == null) {
+        if (remaining == null) {
             usedBytes.addAndGet(-content.capacity());
         }
     }

@@ -4,18 +4,18 @@ import io.netty.channel.DefaultFileRegion;
 import java.nio.channels.FileChannel;
 
 /// A chunk of a file that is transferred from the page cache to a socket. Once it is sent or
-/// discarded, it releases its reference to the enclosing [FileStretch]. The file stays open.
+/// discarded, it releases its reference to the enclosing [FileRangeSender]. The file stays open.
 final class RecordsRegion extends DefaultFileRegion {
-    private final FileStretch stretch;
+    private final FileRangeSender range;
 
-    /// @param stretch retained by the caller for this chunk
-    RecordsRegion(FileChannel channel, FileStretch stretch, long position, int sizeBytes) {
+    /// @param range retained by the caller for this chunk
+    RecordsRegion(FileChannel channel, FileRangeSender range, long position, int sizeBytes) {
         super(channel, position, sizeBytes);
-        this.stretch = stretch;
+        this.range = range;
     }
 
     @Override
     protected void deallocate() {
-        stretch.release();
+        range.release();
     }
 }

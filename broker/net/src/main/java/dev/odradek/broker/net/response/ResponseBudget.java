@@ -23,7 +23,7 @@ public final class ResponseBudget {
     }
 
     /// Returns a budget that is sized for the direct memory and the heap of this JVM.
-    public static ResponseBudget ofThisJvm() {
+    public static ResponseBudget forThisJvm() {
         return new ResponseBudget(
                 DirectMemory.responseBytes(), Runtime.getRuntime().maxMemory() / 4);
     }
@@ -41,7 +41,7 @@ public final class ResponseBudget {
         return parked;
     }
 
-    public boolean tryTake(long bytes, boolean isFast) {
+    public boolean tryAcquire(long bytes, boolean isFast) {
         long available = isFast ? limitBytes : limitBytes / 2;
         for (long used = usedBytes.get(); used + bytes <= available; used = usedBytes.get()) {
             if (usedBytes.compareAndSet(used, used + bytes)) {

@@ -12,19 +12,19 @@ import java.util.concurrent.TimeUnit;
 /// and the batch of bytes that is in the channel. The next batch is read once the socket has
 /// accepted the previous one.
 ///
-/// A batch may always hold [#BASE_BYTES], and up to [#BATCH_BYTES_MAX] as far as [ResponseBudget]
+/// A batch may always hold [#BASE_BYTES], and up to [#MAX_BATCH_BYTES] as far as [ResponseBudget]
 /// allows. Records that are sent with `sendfile` use no memory and do not count.
 @OwnedBy("the connection's event loop")
 public final class SendWindow {
     /// Fits in a buffer of 8 KiB after encryption.
     static final int BASE_BYTES = 8000;
 
-    static final int BATCH_BYTES_MAX = 256 * 1024;
+    static final int MAX_BATCH_BYTES = 256 * 1024;
 
     /// Queued responses up to this total size are not charged.
     private static final int FREE_QUEUED_BYTES = 4 * 1024;
 
-    private static final int LEASE_BYTES_MIN = 32 * 1024;
+    private static final int MIN_LEASE_BYTES = 32 * 1024;
 
     /// A connection is fast after it has sent this much without a slow batch. Socket buffers hold
     /// less, so the client must have read it.
@@ -66,7 +66,7 @@ public final class SendWindow {
             freeQueuedBytes += footprint;
             return parts;
         }
-        if (budget.tryTake(footprint, isFast())) {
+        if (budget.tryAcquire(footprint, isFast())) {
             queuedBytes += footprint;
             return parts;
         }
@@ -74,9 +74,10 @@ public final class SendWindow {
     }
 
     private List<FramePart> park(List<FramePart> parts, long encodedBytes) {
-        if (encodedBytes > BATCH_BYTES_MAX && !isFast() && budget.parked().isFull()) {
+        if (encodedBytes > MAX_BATCH_BYTES && !isFast() && budget.parked().isFull()) {
             throw new OutOfMemoryError(
-                    "responses that clients have not read occupy %d bytes of the heap".formatted(budget.parked().usedBytes()));
+                    "responses that clients have not read occupy %d bytes of the heap"
+                            .formatted(budget.parked().usedBytes()));
         }
         if (parked.isEmpty()) {
             parked = new ArrayList<>();
@@ -119,12 +120,12 @@ public final class SendWindow {
     /// Reserves room for the next chunk of the batch.
     ///
     /// @return how many of `wantedBytes` may be written now; 0 if the batch is full
-    int room(long wantedBytes) {
-        int total = (int) Math.min(BATCH_BYTES_MAX, batchBytes + wantedBytes);
+    int reserve(long wantedBytes) {
+        int total = (int) Math.min(MAX_BATCH_BYTES, batchBytes + wantedBytes);
         int missing = total - BASE_BYTES - leasedBytes;
         if (missing > 0) {
-            int lease = Math.max(missing, LEASE_BYTES_MIN);
-            if (budget.tryTake(lease, isFast())) {
+            int lease = Math.max(missing, MIN_LEASE_BYTES);
+            if (budget.tryAcquire(lease, isFast())) {
                 leasedBytes += lease;
             }
         }

@@ -2,7 +2,7 @@ package dev.odradek.broker.net.tls;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.odradek.broker.security.tls.Credentials;
+import dev.odradek.broker.security.tls.TlsCredentials;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
@@ -17,7 +17,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /// Creates BoringSSL contexts, which the caller must release. Both methods throw an
 /// [UncheckedIOException] if BoringSSL rejects a certificate or a parameter.
-record BoringSslContexts(Credentials credentials, BoringSslProfile profile) {
+record BoringSslContexts(TlsCredentials credentials, BoringSslProfile profile) {
 
     SslContext server(X509ExtendedTrustManager trust) {
         // Without the cache, key and certificates are parsed from PEM in every handshake.
@@ -44,10 +44,11 @@ record BoringSslContexts(Credentials credentials, BoringSslProfile profile) {
     }
 
     private SslContext build(SslContextBuilder builder, X509ExtendedTrustManager trust) {
-        var restricted = new SignatureCheckingTrust(trust, profile.certificateSignatureSchemes());
+        var restricted =
+                new SignatureCheckingTrustManager(trust, profile.certificateSignatureSchemes());
         try {
             return builder.sslProvider(SslProvider.OPENSSL_REFCNT)
-                    .trustManager(new ExplainedTrust(restricted))
+                    .trustManager(new AlertMappingTrustManager(restricted))
                     .protocols(profile.protocols())
                     .ciphers(profile.cipherSuites(), IdentityCipherSuiteFilter.INSTANCE)
                     .option(OpenSslContextOption.GROUPS, profile.groups().toArray(String[]::new))

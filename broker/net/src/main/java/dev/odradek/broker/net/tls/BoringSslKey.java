@@ -52,14 +52,14 @@ enum BoringSslKey {
             return null;
         }
         return switch (leaf.getPublicKey()) {
-            case RSAPublicKey key when key.getAlgorithm().equals("RSA") && fits(key) -> RSA;
-            case ECPublicKey key when isOn(key, "secp256r1") -> P_256;
-            case ECPublicKey key when isOn(key, "secp384r1") -> P_384;
+            case RSAPublicKey key when key.getAlgorithm().equals("RSA") && isSupported(key) -> RSA;
+            case ECPublicKey key when isOnCurve(key, "secp256r1") -> P_256;
+            case ECPublicKey key when isOnCurve(key, "secp384r1") -> P_384;
             default -> null;
         };
     }
 
-    private static boolean isOn(ECPublicKey key, String curve) {
+    private static boolean isOnCurve(ECPublicKey key, String curve) {
         try {
             var parameters = AlgorithmParameters.getInstance("EC");
             parameters.init(new ECGenParameterSpec(curve));
@@ -70,7 +70,7 @@ enum BoringSslKey {
         }
     }
 
-    private static boolean fits(RSAPublicKey key) {
+    private static boolean isSupported(RSAPublicKey key) {
         int bits = key.getModulus().bitLength();
         return bits >= RSA_BITS_MIN
                 && bits <= RSA_BITS_MAX

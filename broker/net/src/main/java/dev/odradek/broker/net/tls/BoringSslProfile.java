@@ -2,7 +2,7 @@ package dev.odradek.broker.net.tls;
 
 import static java.util.Collections.disjoint;
 
-import dev.odradek.broker.security.tls.Credentials;
+import dev.odradek.broker.security.tls.TlsCredentials;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -70,11 +70,11 @@ final class BoringSslProfile {
     /// @param verifiesPeers whether peers present certificates, which is always true for a client
     /// @return null if every handshake must use the JDK
     static @Nullable BoringSslProfile of(
-            Credentials credentials, ClientHello enabled, boolean verifiesPeers) {
+            TlsCredentials credentials, ClientHello enabled, boolean verifiesPeers) {
         List<List<X509Certificate>> chains = credentials.chains();
         // The engines choose differently among several keys.
         BoringSslKey key = chains.size() == 1 ? BoringSslKey.of(chains.getFirst()) : null;
-        if (!chains.isEmpty() && (key == null || !credentials.hasPlainKeys())) {
+        if (!chains.isEmpty() && (key == null || !credentials.hasExportableKeys())) {
             return null;
         }
         var profile = new BoringSslProfile(enabled, key, verifiesPeers);

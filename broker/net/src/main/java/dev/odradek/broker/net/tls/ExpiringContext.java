@@ -54,7 +54,7 @@ final class ExpiringContext<C> {
     }
 
     /// Tracks the earliest expiry of the accepted certificates. Called on handshake worker threads.
-    private static final class ExpiryTracker extends ForwardingTrust {
+    private static final class ExpiryTracker extends ForwardingTrustManager {
         private final AtomicLong earliestExpiryMs = new AtomicLong(Long.MAX_VALUE);
         private final Clock clock;
 

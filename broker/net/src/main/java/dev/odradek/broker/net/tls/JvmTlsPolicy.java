@@ -21,7 +21,7 @@ final class JvmTlsPolicy {
 
     /// System properties whose effect is visible in a ClientHello, or that concern features that
     /// BoringSSL lacks.
-    private static final Set<String> UNDERSTOOD_PROPERTIES =
+    private static final Set<String> KNOWN_PROPERTIES =
             Set.of(
                     "jdk.tls.namedGroups",
                     "jdk.tls.client.protocols",
@@ -37,11 +37,11 @@ final class JvmTlsPolicy {
     /// Whether [#enabledBy] reflects the JVM's entire TLS configuration. It does not if other
     /// security providers take precedence, as in FIPS mode, or if other JSSE system properties are
     /// set.
-    static boolean isUnderstood() {
+    static boolean isFullyKnown() {
         return Security.getProviders()[0].getName().equals("SUN")
                 && System.getProperties().stringPropertyNames().stream()
                         .filter(name -> PROPERTY_PREFIXES.stream().anyMatch(name::startsWith))
-                        .allMatch(UNDERSTOOD_PROPERTIES::contains);
+                        .allMatch(KNOWN_PROPERTIES::contains);
     }
 
     /// Returns what an engine with these parameters enables, in order of preference.

@@ -2,8 +2,8 @@ package dev.odradek.broker.net.tls;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.security.tls.Credentials;
 import dev.odradek.broker.security.tls.JdkEngines;
+import dev.odradek.broker.security.tls.TlsCredentials;
 import dev.odradek.broker.security.tls.TlsSettings;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
@@ -26,7 +26,7 @@ final class TlsContexts {
     /// reject certificates with other signatures.
     private static final Set<String> BORING_SSL_ISSUER_KEYS = Set.of("RSA", "EC");
 
-    private final Credentials credentials;
+    private final TlsCredentials credentials;
 
     /// Null if sessions must not be resumed.
     private final @Nullable ExpiringContext<JdkEngines> jdk;
@@ -40,14 +40,14 @@ final class TlsContexts {
 
     private record BoringSsl(BoringSslProfile profile, ExpiringContext<SslContext> context) {}
 
-    TlsContexts(Credentials credentials, Role role, Clock clock) {
+    TlsContexts(TlsCredentials credentials, Role role, Clock clock) {
         this.credentials = credentials;
         boolean verifiesPeers =
                 role == Role.CLIENT
                         || credentials.settings().clientAuth() != TlsSettings.ClientAuth.NONE;
         X509ExtendedTrustManager trust = credentials.standardTrustManager();
         // A certificate may be revoked at any time, and only a full handshake detects that.
-        if (trust == null || (verifiesPeers && Credentials.isRevocationChecked())) {
+        if (trust == null || (verifiesPeers && TlsCredentials.isRevocationChecked())) {
             jdk = null;
             boringSsl = null;
             return;
@@ -62,12 +62,12 @@ final class TlsContexts {
 
     /// Whether neither the settings nor the JVM require anything that only the JDK's engine
     /// supports.
-    private static boolean allowsBoringSsl(Credentials credentials) {
+    private static boolean allowsBoringSsl(TlsCredentials credentials) {
         TlsSettings settings = credentials.settings();
         return settings.usesStandardProviders()
                 && settings.cipherSuites().isEmpty()
                 && credentials.hasStandardKeyManager()
-                && JvmTlsPolicy.isUnderstood();
+                && JvmTlsPolicy.isFullyKnown();
     }
 
     private static boolean hasBoringSslIssuers(X509ExtendedTrustManager trust) {
@@ -77,14 +77,14 @@ final class TlsContexts {
     }
 
     private static @Nullable BoringSslProfile profile(
-            Credentials credentials, Role role, boolean verifiesPeers, JdkEngines engines) {
+            TlsCredentials credentials, Role role, boolean verifiesPeers, JdkEngines engines) {
         SSLEngine engine = role == Role.SERVER ? engines.server() : engines.client("", -1);
         ClientHello enabled = JvmTlsPolicy.enabledBy(engine.getSSLParameters(), engines);
         return enabled == null ? null : BoringSslProfile.of(credentials, enabled, verifiesPeers);
     }
 
     private static @Nullable BoringSsl boringSsl(
-            Credentials credentials,
+            TlsCredentials credentials,
             Role role,
             BoringSslProfile profile,
             X509ExtendedTrustManager trust,

@@ -6,10 +6,10 @@ import dev.odradek.base.net.PeerAddress;
 import dev.odradek.base.task.QueueClosedException;
 import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
-import dev.odradek.broker.security.tls.ClientNames;
-import dev.odradek.broker.security.tls.Credentials;
-import dev.odradek.broker.security.tls.PluggedEngines;
+import dev.odradek.broker.security.tls.TlsCredentials;
+import dev.odradek.broker.security.tls.TlsEnginePlugin;
 import dev.odradek.broker.security.tls.TlsListener;
+import dev.odradek.broker.security.tls.TlsPrincipalResolver;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
@@ -36,29 +36,29 @@ import org.jspecify.annotations.Nullable;
 /// Existing connections keep the certificates that they started with.
 public final class TlsEngines {
     /// The handshake timeout. It equals the time for which a client may stall within a request.
-    private static final long HANDSHAKE_MS = 30_000;
+    private static final long HANDSHAKE_TIMEOUT_MS = 30_000;
 
     /// Bounds the wait for an event loop, which may never run the task if it is shutting down.
-    private static final long TURN_MS_MAX = 1_000;
+    private static final long LOOP_WAIT_TIMEOUT_MS = 1_000;
 
     /// The minimum interval between handshake tasks that run directly on an event loop, so that a
     /// burst of handshakes does not delay other connections.
-    private static final long QUICK_EVERY_NANOS = 1_000_000;
+    private static final long INLINE_TASK_INTERVAL_NANOS = 1_000_000;
 
     /// The amount of response data that is encrypted into one buffer. Coalescing is cheaper than a
     /// buffer, a promise and a write for each 16 KiB record. Not used with the JDK's engine, which
     /// coalesces on the heap.
-    private static final int GATHERED_BYTES = 128 * 1024;
+    private static final int WRAP_DATA_BYTES = 128 * 1024;
 
     private final @Nullable TlsListener listener;
-    private final @Nullable PluggedEngines plugged;
+    private final @Nullable TlsEnginePlugin plugin;
     private final WorkerPool workers;
     private final Clock clock;
-    private final AtomicLong quickAtNanos;
+    private final AtomicLong lastInlineTaskNanos;
     // Guarded by this, because a replaced context is released immediately.
     private @Nullable TlsContexts server;
     private @Nullable TlsContexts client;
-    private boolean isQuick;
+    private boolean hasFastHandshake;
 
     /// Nodes with which a BoringSSL handshake failed. Guarded by this.
     private final Set<PeerAddress> jdkPeers = new HashSet<>();
@@ -68,51 +68,53 @@ public final class TlsEngines {
     ///   settings
     public TlsEngines(TlsListener listener, WorkerPool workers, Clock clock) {
         this.listener = listener;
-        this.plugged = null;
+        this.plugin = null;
         this.workers = workers;
         this.clock = clock;
-        this.quickAtNanos = new AtomicLong(clock.nanoTime());
-        if (JvmTlsPolicy.isUnderstood()) {
+        this.lastInlineTaskNanos = new AtomicLong(clock.nanoTime());
+        if (JvmTlsPolicy.isFullyKnown()) {
             // Load the native library in the background while this thread determines the JVM's
             // policy.
             workers.execute(OpenSsl::isAvailable);
         }
-        listener.follow(credentials -> use(listener.use(), credentials));
+        listener.subscribe(credentials -> use(listener.use(), credentials));
     }
 
     /// Uses the engines of a custom engine factory.
     ///
     /// @param workers run the expensive parts of handshakes
-    public TlsEngines(PluggedEngines plugged, WorkerPool workers, Clock clock) {
+    public TlsEngines(TlsEnginePlugin plugin, WorkerPool workers, Clock clock) {
         this.listener = null;
-        this.plugged = plugged;
+        this.plugin = plugin;
         this.workers = workers;
         this.clock = clock;
-        this.quickAtNanos = new AtomicLong(clock.nanoTime());
+        this.lastInlineTaskNanos = new AtomicLong(clock.nanoTime());
     }
 
     /// Returns the resolver for the principals of clients.
-    public ClientNames names() {
-        return listener == null ? requireNonNull(plugged).names() : listener.names();
+    public TlsPrincipalResolver principalResolver() {
+        return listener == null
+                ? requireNonNull(plugin).principalResolver()
+                : listener.principalResolver();
     }
 
     /// Returns the first handler of an accepted connection, which selects the engine based on the
     /// ClientHello.
     public ChannelHandler acceptor(Channel channel) {
-        return plugged == null
-                ? new EngineSelector(hello -> accept(channel, hello), clock, HANDSHAKE_MS)
+        return plugin == null
+                ? new EngineSelector(hello -> accept(channel, hello), clock, HANDSHAKE_TIMEOUT_MS)
                 : accept(channel);
     }
 
     /// Returns the TLS handler for an accepted connection, using the engine that can serve any
     /// client.
     public synchronized SslHandler accept(Channel channel) {
-        if (plugged != null) {
+        if (plugin != null) {
             return channel.remoteAddress() instanceof InetSocketAddress client
                     ? handler(
-                            plugged.server(client.getAddress().getHostAddress(), client.getPort()),
+                            plugin.server(client.getAddress().getHostAddress(), client.getPort()),
                             channel)
-                    : handler(plugged.server("", -1), channel);
+                    : handler(plugin.server("", -1), channel);
         }
         return withoutRenegotiation(handler(requireNonNull(server).jdk().server(), channel));
     }
@@ -123,15 +125,17 @@ public final class TlsEngines {
             return accept(channel);
         }
         EventLoop loop = channel.eventLoop();
-        return tuned(context.newHandler(channel.alloc(), isQuick ? quickTasks(loop) : tasks(loop)));
+        return tuned(
+                context.newHandler(
+                        channel.alloc(), hasFastHandshake ? inlineTasks(loop) : tasks(loop)));
     }
 
     /// Returns the TLS handler for a connection to another node.
     public synchronized SslHandler connect(Channel channel, PeerAddress address) {
         String host = address.host();
         int port = address.port();
-        if (plugged != null) {
-            return handler(plugged.client(host, port), channel);
+        if (plugin != null) {
+            return handler(plugin.client(host, port), channel);
         }
         TlsContexts contexts = requireNonNull(client);
         SslContext context = jdkPeers.contains(address) ? null : contexts.boringSsl();
@@ -148,7 +152,7 @@ public final class TlsEngines {
     ///
     /// @return whether the next connection tries the JDK's engine instead of `failed`
     public synchronized boolean fallBack(PeerAddress address, SSLEngine failed) {
-        if (plugged == null && failed instanceof ReferenceCountedOpenSslEngine) {
+        if (plugin == null && failed instanceof ReferenceCountedOpenSslEngine) {
             jdkPeers.add(address);
             return true;
         }
@@ -158,13 +162,13 @@ public final class TlsEngines {
 
     private SslHandler handler(SSLEngine engine, Channel channel) {
         var handler = new SslHandler(engine, tasks(channel.eventLoop()));
-        handler.setHandshakeTimeoutMillis(HANDSHAKE_MS);
+        handler.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT_MS);
         return handler;
     }
 
     private static SslHandler tuned(SslHandler boringSsl) {
-        boringSsl.setWrapDataSize(GATHERED_BYTES);
-        boringSsl.setHandshakeTimeoutMillis(HANDSHAKE_MS);
+        boringSsl.setWrapDataSize(WRAP_DATA_BYTES);
+        boringSsl.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT_MS);
         return boringSsl;
     }
 
@@ -191,7 +195,7 @@ public final class TlsEngines {
             try {
                 workers.execute(() -> {
                     task.run();
-                    awaitTurn(loop);
+                    awaitLoop(loop);
                 });
             } catch (QueueClosedException e) {
                 throw new RejectedExecutionException(e);
@@ -201,24 +205,25 @@ public final class TlsEngines {
 
     /// Returns an executor that runs cheap tasks directly on the event loop, at a limited rate,
     /// because two thread handoffs would cost more than the task.
-    private Executor quickTasks(EventLoop loop) {
-        Executor others = tasks(loop);
+    private Executor inlineTasks(EventLoop loop) {
+        Executor workerTasks = tasks(loop);
         return task -> {
-            long last = quickAtNanos.get();
+            long last = lastInlineTaskNanos.get();
             long now = clock.nanoTime();
-            if (now - last >= QUICK_EVERY_NANOS && quickAtNanos.compareAndSet(last, now)) {
+            if (now - last >= INLINE_TASK_INTERVAL_NANOS
+                    && lastInlineTaskNanos.compareAndSet(last, now)) {
                 task.run();
             } else {
-                others.execute(task);
+                workerTasks.execute(task);
             }
         };
     }
 
-    private static void awaitTurn(EventLoop loop) {
+    private static void awaitLoop(EventLoop loop) {
         var reached = new CountDownLatch(1);
         try {
             loop.execute(reached::countDown);
-            var _ = reached.await(TURN_MS_MAX, TimeUnit.MILLISECONDS);
+            var _ = reached.await(LOOP_WAIT_TIMEOUT_MS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException _) {
             // The event loop has shut down and closed its connections.
         } catch (InterruptedException _) {
@@ -226,7 +231,7 @@ public final class TlsEngines {
         }
     }
 
-    private void use(Credentials.Use use, Credentials credentials) {
+    private void use(TlsCredentials.Use use, TlsCredentials credentials) {
         TlsContexts newServer =
                 use.serves() ? new TlsContexts(credentials, TlsContexts.Role.SERVER, clock) : null;
         TlsContexts newClient =
@@ -242,7 +247,7 @@ public final class TlsEngines {
             }
             server = newServer;
             client = newClient;
-            isQuick = credentials.isQuickToServe();
+            hasFastHandshake = credentials.hasFastHandshake();
             jdkPeers.clear();
         }
     }

@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
 @OwnedBy("the connection's event loop")
 public final class TlsHandshake extends ChannelInboundHandlerAdapter {
     /// Parts of the messages with which engines report input that is not TLS.
-    private static final List<String> NO_TLS =
+    private static final List<String> NOT_TLS_MESSAGES =
             List.of("WRONG_VERSION_NUMBER", "HTTP_REQUEST", "not an SSL/TLS record");
 
     private final Listener listener;
-    private State state = State.UNDER_WAY;
+    private State state = State.IN_PROGRESS;
 
     private enum State {
-        UNDER_WAY,
-        WELCOME,
-        REFUSED
+        IN_PROGRESS,
+        ACCEPTED,
+        REJECTED
     }
 
     /// Called on the event loop.
@@ -48,28 +48,28 @@ public final class TlsHandshake extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof SslHandshakeCompletionEvent end && state == State.UNDER_WAY) {
-            if (end.isSuccess()) {
-                welcome(context);
+        if (event instanceof SslHandshakeCompletionEvent completion && state == State.IN_PROGRESS) {
+            if (completion.isSuccess()) {
+                accept(context);
             } else {
-                refuse(reason(end.cause()), detail(end.cause()));
+                reject(reason(completion.cause()), detail(completion.cause()));
             }
         }
         context.fireUserEventTriggered(event);
     }
 
-    private void welcome(ChannelHandlerContext context) {
-        String refusal = listener.onSuccess();
-        if (refusal == null) {
-            state = State.WELCOME;
+    private void accept(ChannelHandlerContext context) {
+        String rejection = listener.onSuccess();
+        if (rejection == null) {
+            state = State.ACCEPTED;
         } else {
-            refuse(CloseReason.AUTHENTICATION, refusal);
+            reject(CloseReason.AUTHENTICATION, rejection);
             var _ = context.close();
         }
     }
 
-    private void refuse(CloseReason reason, String detail) {
-        state = State.REFUSED;
+    private void reject(CloseReason reason, String detail) {
+        state = State.REJECTED;
         listener.onFailure(reason, detail);
     }
 
@@ -77,7 +77,7 @@ public final class TlsHandshake extends ChannelInboundHandlerAdapter {
     /// handshake.
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        if (state == State.WELCOME) {
+        if (state == State.ACCEPTED) {
             context.fireChannelRead(message);
         } else {
             ReferenceCountUtil.release(message);
@@ -86,7 +86,7 @@ public final class TlsHandshake extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (state != State.REFUSED) {
+        if (state != State.REJECTED) {
             // The decoder wraps the exceptions of its engine.
             context.fireExceptionCaught(
                     cause.getCause() instanceof IOException broken ? broken : cause);
@@ -109,7 +109,7 @@ public final class TlsHandshake extends ChannelInboundHandlerAdapter {
             root = root.getCause();
         }
         String message = String.valueOf(root.getMessage());
-        return NO_TLS.stream().anyMatch(message::contains)
+        return NOT_TLS_MESSAGES.stream().anyMatch(message::contains)
                 ? "SSL handshake failed: the peer did not send a TLS record"
                 : "SSL handshake failed: " + message;
     }

@@ -38,7 +38,7 @@ class FrameAssemblerTest {
                     gate,
                     new Collector(),
                     MAX,
-                    FrameAssembler.PROVEN_BYTES_MAX);
+                    FrameAssembler.MAX_PREALLOCATED_BYTES);
 
     FrameAssemblerTest() {
         channel.config().setAllocator(allocator);
@@ -115,9 +115,9 @@ class FrameAssemblerTest {
     void aRequestThatStopsIsClosedAfterHalfAMinute() {
         read(new byte[] {0, 0, 1, 0});
         clock.advance(Duration.ofSeconds(29));
-        assertThat(assembler.complaint(clock.nanoTime())).isNull();
+        assertThat(assembler.stallReason(clock.nanoTime())).isNull();
         clock.advance(Duration.ofSeconds(2));
-        assertThat(assembler.complaint(clock.nanoTime())).contains("30 s");
+        assertThat(assembler.stallReason(clock.nanoTime())).contains("30 s");
     }
 
     @Test
@@ -125,7 +125,7 @@ class FrameAssemblerTest {
         read(new byte[] {0, 1, 0, 0});
         for (int second = 0; second < 1024; second++) {
             clock.advance(Duration.ofSeconds(1));
-            assertThat(assembler.complaint(clock.nanoTime())).isNull();
+            assertThat(assembler.stallReason(clock.nanoTime())).isNull();
             read(new byte[64]);
         }
         assertThat(frames).hasSize(1);
@@ -159,7 +159,7 @@ class FrameAssemblerTest {
     void aRequestThatWaitsForMemoryIsHandedOnWhenItsClientLeaves() {
         FrameBudget.Share other = budget.share(FrameClass.Origin.CLIENTS, () -> {});
         for (int i = 0; i < 200; i++) {
-            other.takeAnyway(100_000);
+            other.forceAcquire(100_000);
         }
         var stream = new ByteArrayOutputStream();
         append(stream, new byte[100_000]);
@@ -179,14 +179,14 @@ class FrameAssemblerTest {
         read(new byte[] {0, 0, 1, 0});
         gate.hold(ReadGate.Hold.MEMORY);
         clock.advance(Duration.ofHours(1));
-        assertThat(assembler.complaint(clock.nanoTime())).isNull();
+        assertThat(assembler.stallReason(clock.nanoTime())).isNull();
         gate.lift(ReadGate.Hold.MEMORY);
         channel.runPendingTasks();
 
         clock.advance(Duration.ofSeconds(29));
-        assertThat(assembler.complaint(clock.nanoTime())).isNull();
+        assertThat(assembler.stallReason(clock.nanoTime())).isNull();
         clock.advance(Duration.ofSeconds(2));
-        assertThat(assembler.complaint(clock.nanoTime())).isNotNull();
+        assertThat(assembler.stallReason(clock.nanoTime())).isNotNull();
     }
 
     @Test
@@ -202,7 +202,7 @@ class FrameAssemblerTest {
     private void read(byte[] bytes) {
         int at = 0;
         while (at < bytes.length) {
-            ByteBuf wanting = assembler.wanting();
+            ByteBuf wanting = assembler.partialBuffer();
             ByteBuf into = wanting == null ? allocator.directBuffer(65536) : wanting.retain();
             int count = Math.min(into.writableBytes(), bytes.length - at);
             into.writeBytes(bytes, at, count);
@@ -234,7 +234,7 @@ class FrameAssemblerTest {
         }
 
         @Override
-        public void onBroken(CloseReason reason, String detail) {
+        public void onFatalError(CloseReason reason, String detail) {
             broken = detail;
         }
     }

@@ -33,7 +33,7 @@ class FrameBudgetTest {
     @Test
     void servesWaitingRequestsOfAClassInOrder() {
         FrameBudget.Share holder = share("holder");
-        holder.takeAnyway(150 * MIB);
+        holder.forceAcquire(150 * MIB);
         assertThat(share("first").reserve(PRODUCE, 100 * MIB, 100 * MIB)).isNull();
         assertThat(share("second").reserve(PRODUCE, 20 * MIB, 20 * MIB)).isNull();
 
@@ -74,15 +74,15 @@ class FrameBudgetTest {
     @Test
     void aClosedConnectionGivesUpItsPlaceAndItsGrant() {
         FrameBudget.Share holder = share("holder");
-        holder.takeAnyway(LIMIT);
+        holder.forceAcquire(LIMIT);
         FrameBudget.Share early = share("early");
         FrameBudget.Share late = share("late");
         assertThat(early.reserve(PRODUCE, 100 * MIB, 100 * MIB)).isNull();
         assertThat(late.reserve(PRODUCE, 100 * MIB, 100 * MIB)).isNull();
 
-        early.end();
+        early.cancelWait();
         holder.release(LIMIT);
-        late.end();
+        late.cancelWait();
 
         assertThat(granted).containsExactly("late");
         assertThat(budget.usedBytes()).isZero();

@@ -51,8 +51,8 @@ class HttpListenerTest {
                             }
 
                             @Override
-                            public void answer(Request request, Reply reply) {
-                                HttpListenerTest.this.answer(request, reply);
+                            public void handle(Request request, Responder reply) {
+                                HttpListenerTest.this.handle(request, reply);
                             }
                         });
     }
@@ -64,14 +64,14 @@ class HttpListenerTest {
         node.close();
     }
 
-    private void answer(HttpPages.Request request, HttpPages.Reply reply) {
+    private void handle(HttpPages.Request request, HttpPages.Responder reply) {
         switch (request.path()) {
             case "/long" ->
                     workers.execute(() -> {
                         reply.stream(
                                 "text/plain",
                                 out -> {
-                                    byte[] piece = new byte[HttpBody.PIECE_BYTES];
+                                    byte[] piece = new byte[HttpResponseOutputStream.CHUNK_BYTES];
                                     try {
                                         for (int sent = 0;
                                                 sent < LONG_BYTES;
@@ -220,7 +220,7 @@ class HttpListenerTest {
         String head =
                 "POST /post HTTP/1.1\r\nHost: a\r\nContent-Length: " + BODY_BYTES_MAX + "\r\n\r\n";
         try {
-            for (int i = 0; i < HttpBodies.BYTES_MAX / BODY_BYTES_MAX; i++) {
+            for (int i = 0; i < HttpRequestBodies.MAX_TOTAL_BYTES / BODY_BYTES_MAX; i++) {
                 Socket socket = connect();
                 open.add(socket);
                 socket.getOutputStream().write((head + "x").getBytes(StandardCharsets.ISO_8859_1));
@@ -275,7 +275,7 @@ class HttpListenerTest {
     void oldConnectionsMakeRoomForNewOnes(String sent) throws Exception {
         List<Socket> open = new ArrayList<>();
         try {
-            for (int i = 0; i < HttpConnections.CONNECTIONS_MAX; i++) {
+            for (int i = 0; i < HttpConnections.MAX_CONNECTIONS; i++) {
                 Socket socket = connect();
                 open.add(socket);
                 socket.getOutputStream().write(sent.getBytes(StandardCharsets.ISO_8859_1));
@@ -330,6 +330,6 @@ class HttpListenerTest {
                 "identity|false"
             })
     void gzipIsForWhoTakesIt(String accepted, boolean takes) {
-        assertThat(HttpReply.takesGzip(List.of(accepted))).isEqualTo(takes);
+        assertThat(HttpResponder.acceptsGzip(List.of(accepted))).isEqualTo(takes);
     }
 }

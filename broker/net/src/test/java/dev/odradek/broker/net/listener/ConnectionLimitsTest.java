@@ -3,7 +3,7 @@ package dev.odradek.broker.net.listener;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.dispatch.CloseReason;
-import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.net.NetworkConfig;
 import dev.odradek.broker.net.RawClient;
 import dev.odradek.broker.net.TestNode;
@@ -45,7 +45,7 @@ class ConnectionLimitsTest {
 
     @Test
     void aConnectionThatWaitsForItsAnswerIsNotIdle() throws IOException {
-        List<Reply<MetadataResponse>> waiting = new CopyOnWriteArrayList<>();
+        List<Responder<MetadataResponse>> waiting = new CopyOnWriteArrayList<>();
         var slow = new ToyHandler<>(Apis.METADATA, (_, _, reply) -> waiting.add(reply));
         try (var node = new TestNode(idleAfter(60_000), ConnectionLimits.NONE, slow)) {
             RawClient client = node.client();

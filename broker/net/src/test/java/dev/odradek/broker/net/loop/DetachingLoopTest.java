@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.task.BlockingCall;
 import dev.odradek.base.task.LoopThread;
-import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.net.RawClient;
 import dev.odradek.broker.net.TestNode;
 import dev.odradek.broker.net.ToyHandler;
@@ -209,7 +209,8 @@ class DetachingLoopTest {
         }
     }
 
-    private static Call write(Semaphore blocked, Semaphore disk, Reply<ListOffsetsResponse> reply) {
+    private static Call write(
+            Semaphore blocked, Semaphore disk, Responder<ListOffsetsResponse> reply) {
         return new Call() {
             @Override
             public void run() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class LoopChoiceTest {
     private final EventExecutor[] loops =
             Stream.generate(DefaultEventExecutor::new).limit(3).toArray(EventExecutor[]::new);
-    private final LoopChoice choice = new LoopChoice(loops.length);
+    private final EventLoopChooser choice = new EventLoopChooser(loops.length);
     private final EventExecutorChooser chooser = choice.newChooser(loops);
 
     @AfterEach
@@ -28,7 +28,7 @@ class LoopChoiceTest {
     void aConnectionStaysWhereItCameInWhenNoLoopHasFewer() throws Exception {
         for (int time = 0; time < 5; time++) {
             assertThat(chosenOn(loops[1])).isEqualTo(loops[1]);
-            choice.stay(loops[1]).end();
+            choice.assignment(loops[1]).end();
         }
     }
 
@@ -40,15 +40,15 @@ class LoopChoiceTest {
         assertThat(second).isNotEqualTo(third).isNotEqualTo(loops[2]);
         assertThat(third).isNotEqualTo(loops[2]);
 
-        choice.stay(second).end();
+        choice.assignment(second).end();
         assertThat(chosenOn(loops[2])).isEqualTo(second);
     }
 
     @Test
     void anIdleConnectionDoesNotCauseAThreadSwitch() throws Exception {
-        LoopChoice.Stay lasting = choice.stay(chosenOn(loops[1]));
+        EventLoopChooser.Assignment lasting = choice.assignment(chosenOn(loops[1]));
         lasting.busy(false);
-        choice.stay(chosenOn(loops[1])).end();
+        choice.assignment(chosenOn(loops[1])).end();
         assertThat(chosenOn(loops[1])).isEqualTo(loops[1]);
 
         lasting.busy(true);
@@ -60,7 +60,7 @@ class LoopChoiceTest {
         var counts = new HashMap<EventExecutor, Integer>();
         for (int i = 0; i < 30; i++) {
             EventExecutor chosen = chosenOn(loops[0]);
-            choice.stay(chosen).busy(false);
+            choice.assignment(chosen).busy(false);
             counts.merge(chosen, 1, Integer::sum);
         }
         assertThat(counts.values()).hasSize(3).allMatch(count -> count >= 9 && count <= 12);

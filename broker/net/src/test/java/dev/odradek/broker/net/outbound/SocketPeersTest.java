@@ -74,7 +74,7 @@ class SocketPeersTest {
         }
 
         @Override
-        public void onClosed(Ending ending) {
+        public void onClosed(DisconnectCause ending) {
             add(ending.toString());
         }
 

@@ -3,7 +3,7 @@ package dev.odradek.broker.net.response;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.odradek.broker.dispatch.Answer;
+import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.wire.codec.FramePart;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -48,7 +48,7 @@ class SendWindowTest {
             sent += fillBatch(fast);
             fast.onDrained(0);
         }
-        assertThat(fillBatch(fast)).isEqualTo(SendWindow.BATCH_BYTES_MAX);
+        assertThat(fillBatch(fast)).isEqualTo(SendWindow.MAX_BATCH_BYTES);
 
         fast.onDrained(TimeUnit.SECONDS.toNanos(1));
 
@@ -64,7 +64,7 @@ class SendWindowTest {
 
             assertThat(encoded.refCnt()).isZero();
             assertThat(queued).containsExactly(new FramePart.Bytes(response(correlationId, 7)));
-            Answer.release(queued);
+            OutgoingResponse.release(queued);
         }
         assertThat(budget.parked().usedBytes()).isLessThanOrEqualTo(MIB);
         assertThat(windows).noneMatch(SendWindow::holdsScarceMemory);
@@ -90,7 +90,7 @@ class SendWindowTest {
 
     private static int fillBatch(SendWindow window) {
         int total = 0;
-        for (int room = window.room(MIB); room > 0; room = window.room(MIB)) {
+        for (int room = window.reserve(MIB); room > 0; room = window.reserve(MIB)) {
             window.written(room);
             total += room;
         }

@@ -28,7 +28,9 @@ class ExplainedTrustTest {
         trusted.setCertificateEntry("authority", authority.certificate());
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
         factory.init(trusted);
-        var trust = new ExplainedTrust((X509ExtendedTrustManager) factory.getTrustManagers()[0]);
+        var trust =
+                new AlertMappingTrustManager(
+                        (X509ExtendedTrustManager) factory.getTrustManagers()[0]);
         X509Certificate[] chain = {issued.certificate()};
         return catchThrowable(() -> trust.checkClientTrusted(chain, "EC"));
     }

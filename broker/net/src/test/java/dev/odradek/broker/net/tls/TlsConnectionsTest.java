@@ -19,8 +19,8 @@ import dev.odradek.broker.net.TestNode;
 import dev.odradek.broker.net.ToyHandler;
 import dev.odradek.broker.net.listener.ConnectionLimits;
 import dev.odradek.broker.net.listener.ListenerBinding;
-import dev.odradek.broker.security.tls.Credentials;
 import dev.odradek.broker.security.tls.TestAuthority;
+import dev.odradek.broker.security.tls.TlsCredentials;
 import dev.odradek.broker.security.tls.TlsListener;
 import dev.odradek.broker.security.tls.TlsSettings;
 import dev.odradek.wire.message.ApiVersionsRequest;
@@ -136,7 +136,7 @@ class TlsConnectionsTest {
         return new TlsEngines(
                 new TlsListener(
                         new TlsSettings(BrokerConfig.of(all), "SSL"),
-                        new Credentials.Use(true, true, true),
+                        new TlsCredentials.Use(true, true, true),
                         new RealDisk(),
                         Clock.system()),
                 workers,
@@ -288,7 +288,7 @@ class TlsConnectionsTest {
         }
 
         @Override
-        public void onClosed(Ending ending) {
+        public void onClosed(DisconnectCause ending) {
             events.add(ending.toString());
         }
     }

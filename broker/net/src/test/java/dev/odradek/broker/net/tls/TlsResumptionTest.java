@@ -100,7 +100,8 @@ class TlsResumptionTest {
     void consultsACustomTrustManagerForEveryConnection() throws Exception {
         var isRevoked = new AtomicBoolean();
         var trust =
-                new ForwardingTrust(TlsTestClient.trusting(List.of(authority.certificate()))) {
+                new ForwardingTrustManager(
+                        TlsTestClient.trusting(List.of(authority.certificate()))) {
                     @Override
                     void check(X509Certificate[] chain, Validation validation)
                             throws CertificateException {

@@ -41,7 +41,7 @@ final class TlsTestClient {
             throws GeneralSecurityException, IOException {
         this.offer = offer;
         var anyServer =
-                new ForwardingTrust(trusting(List.of())) {
+                new ForwardingTrustManager(trusting(List.of())) {
                     @Override
                     void check(X509Certificate[] chain, Validation validation)
                             throws CertificateException {

@@ -14,8 +14,8 @@ import dev.odradek.broker.net.TestNode;
 import dev.odradek.broker.net.ToyHandler;
 import dev.odradek.broker.net.listener.ConnectionLimits;
 import dev.odradek.broker.net.listener.ListenerBinding;
-import dev.odradek.broker.security.tls.Credentials;
 import dev.odradek.broker.security.tls.TestAuthority;
+import dev.odradek.broker.security.tls.TlsCredentials;
 import dev.odradek.broker.security.tls.TlsListener;
 import dev.odradek.broker.security.tls.TlsSettings;
 import dev.odradek.wire.message.Apis;
@@ -62,7 +62,7 @@ final class TlsTestServer implements AutoCloseable {
         listener =
                 new TlsListener(
                         new TlsSettings(BrokerConfig.of(settings), "SSL"),
-                        new Credentials.Use(true, true, false),
+                        new TlsCredentials.Use(true, true, false),
                         new RealDisk(),
                         Clock.system());
         engines = new TlsEngines(listener, workers, clock);
@@ -134,7 +134,7 @@ final class TlsTestServer implements AutoCloseable {
                     }
 
                     @Override
-                    public void onClosed(Ending ending) {
+                    public void onClosed(DisconnectCause ending) {
                         served.complete(false);
                     }
                 };

@@ -6,13 +6,13 @@ import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
 import dev.odradek.broker.plugin.Adapters;
-import dev.odradek.broker.plugin.PluggedReporters;
 import dev.odradek.broker.plugin.PluginClass;
 import dev.odradek.broker.plugin.ReportedNode;
-import dev.odradek.broker.security.acl.PluggedAuthorizer;
-import dev.odradek.broker.security.quota.PluggedQuotas;
-import dev.odradek.broker.security.sasl.PluggedSasl;
-import dev.odradek.broker.security.tls.PluggedEngines;
+import dev.odradek.broker.plugin.ReporterPlugins;
+import dev.odradek.broker.security.acl.AuthorizerPlugin;
+import dev.odradek.broker.security.quota.QuotaCallbackPlugin;
+import dev.odradek.broker.security.sasl.CustomSasl;
+import dev.odradek.broker.security.tls.TlsEnginePlugin;
 import dev.odradek.broker.security.tls.TlsSettings;
 import dev.odradek.controller.spi.ConfigPolicy;
 import dev.odradek.controller.spi.TopicPolicy;
@@ -44,51 +44,54 @@ public final class KafkaAdapters implements Adapters {
     private static final Logger log = LoggerFactory.getLogger(KafkaAdapters.class);
 
     private final List<Plugin<?>> open = new CopyOnWriteArrayList<>();
-    private final List<Runnable> others = new CopyOnWriteArrayList<>();
-    private @Nullable Metering metering;
+    private final List<Runnable> closeActions = new CopyOnWriteArrayList<>();
+    private @Nullable PluginMetricsRegistry metering;
 
     @Override
-    public TopicPolicy topicPolicy(PluginClass named, Map<String, String> settings) {
-        return Policies.forTopics(open(named, CreateTopicPolicy.class, settings));
+    public TopicPolicy topicPolicy(PluginClass pluginClass, Map<String, String> settings) {
+        return Policies.forTopics(open(pluginClass, CreateTopicPolicy.class, settings));
     }
 
     @Override
-    public ConfigPolicy configPolicy(PluginClass named, Map<String, String> settings) {
-        return Policies.forConfigs(open(named, AlterConfigPolicy.class, settings));
+    public ConfigPolicy configPolicy(PluginClass pluginClass, Map<String, String> settings) {
+        return Policies.forConfigs(open(pluginClass, AlterConfigPolicy.class, settings));
     }
 
     @Override
-    public PluggedAuthorizer authorizer(PluginClass named, BrokerConfig config, ListenerRole role) {
-        Plugin<Authorizer> plugin = open(named, Authorizer.class, config.fileValues());
+    public AuthorizerPlugin authorizer(
+            PluginClass pluginClass, BrokerConfig config, ListenerRole role) {
+        Plugin<Authorizer> plugin = open(pluginClass, Authorizer.class, config.fileValues());
         meter(plugin, role);
         return new KafkaAuthorizer(plugin, config);
     }
 
     @Override
     public PrincipalBuilder principalBuilder(
-            PluginClass named, BrokerConfig config, String listener) {
+            PluginClass pluginClass, BrokerConfig config, String listener) {
         Map<String, Object> configs =
-                Plugin.amongItsClasses(() -> ListenerConfigs.of(config, listener));
-        Plugin<KafkaPrincipalBuilder> plugin = open(named, KafkaPrincipalBuilder.class, configs);
-        KafkaPrincipals.check(named, plugin.type());
+                Plugin.withPluginClassLoader(() -> ListenerConfigs.of(config, listener));
+        Plugin<KafkaPrincipalBuilder> plugin =
+                open(pluginClass, KafkaPrincipalBuilder.class, configs);
+        KafkaPrincipals.check(pluginClass, plugin.type());
         return new KafkaPrincipals(plugin, KafkaPrincipals.protocol(config, listener));
     }
 
     @Override
-    public PluggedSasl sasl(BrokerConfig config) {
+    public CustomSasl sasl(BrokerConfig config) {
         var sasl = new KafkaSasl(config);
-        others.add(sasl::close);
+        closeActions.add(sasl::close);
         return sasl;
     }
 
     @Override
-    public PluggedQuotas quotas(PluginClass named, BrokerConfig config, String clusterId) {
+    public QuotaCallbackPlugin quotas(
+            PluginClass pluginClass, BrokerConfig config, String clusterId) {
         Plugin<ClientQuotaCallback> plugin =
-                open(named, ClientQuotaCallback.class, config.fileValues());
+                open(pluginClass, ClientQuotaCallback.class, config.fileValues());
         meter(plugin, config.isBroker() ? ListenerRole.BROKER : ListenerRole.CONTROLLER);
-        others.add(() -> {
+        closeActions.add(() -> {
             var _ =
-                    plugin.ask(callback -> {
+                    plugin.call(callback -> {
                         callback.close();
                         return true;
                     });
@@ -97,41 +100,41 @@ public final class KafkaAdapters implements Adapters {
     }
 
     @Override
-    public PluggedEngines tlsEngines(BrokerConfig config, TlsSettings settings) {
+    public TlsEnginePlugin tlsEngines(BrokerConfig config, TlsSettings settings) {
         var engines = new KafkaEngines(config, settings);
-        others.add(engines::close);
+        closeActions.add(engines::close);
         return engines;
     }
 
     @Override
-    public Assignor assignor(PluginClass named, Map<String, String> settings) {
-        return new KafkaAssignor(open(named, ConsumerGroupPartitionAssignor.class, settings));
+    public Assignor assignor(PluginClass pluginClass, Map<String, String> settings) {
+        return new KafkaAssignor(open(pluginClass, ConsumerGroupPartitionAssignor.class, settings));
     }
 
     @Override
-    public PluggedReporters reporters(ReportedNode node) {
+    public ReporterPlugins reporters(ReportedNode node) {
         var reporters = new KafkaReporters(node, metering().metrics());
-        others.add(reporters::close);
+        closeActions.add(reporters::close);
         return reporters;
     }
 
     @Override
-    public void checkReporter(PluginClass named) {
-        var _ = Plugin.find(named, MetricsReporter.class);
+    public void checkReporter(PluginClass pluginClass) {
+        var _ = Plugin.find(pluginClass, MetricsReporter.class);
     }
 
     /// Source: Kafka 4.3.1 SecurityUtils.
     @Override
-    public void addSecurityProviders(List<PluginClass> named, BrokerConfig config) {
-        for (int i = 0; i < named.size(); i++) {
-            PluginClass each = named.get(i);
+    public void addSecurityProviders(List<PluginClass> pluginClass, BrokerConfig config) {
+        for (int i = 0; i < pluginClass.size(); i++) {
+            PluginClass each = pluginClass.get(i);
             Plugin<SecurityProviderCreator> creator =
-                    Plugin.make(each, SecurityProviderCreator.class, config.fileValues());
+                    Plugin.create(each, SecurityProviderCreator.class, config.fileValues());
             try {
-                Provider provider = creator.ask(SecurityProviderCreator::getProvider);
+                Provider provider = creator.call(SecurityProviderCreator::getProvider);
                 var _ = Security.insertProviderAt(provider, i + 1);
             } catch (RuntimeException | LinkageError e) {
-                throw each.refusal("its getProvider() failed: " + Plugin.line(e));
+                throw each.invalid("its getProvider() failed: " + Plugin.describe(e));
             }
         }
     }
@@ -146,28 +149,35 @@ public final class KafkaAdapters implements Adapters {
 
     private void meter(Plugin<?> plugin, ListenerRole role) {
         if (plugin.is(Monitorable.class)) {
-            plugin.meter(metering(), role.name().toLowerCase(Locale.ROOT));
+            plugin.registerMetrics(metering(), role.name().toLowerCase(Locale.ROOT));
         }
     }
 
-    private synchronized Metering metering() {
+    private synchronized PluginMetricsRegistry metering() {
         if (metering == null) {
-            metering = new Metering();
+            metering = new PluginMetricsRegistry();
         }
         return metering;
     }
 
     @Override
-    public ValueSource valueSource(PluginClass named, Map<String, String> parameters) {
-        Plugin<ConfigProvider> provider = Plugin.make(named, ConfigProvider.class, parameters);
+    public ValueSource valueSource(PluginClass pluginClass, Map<String, String> parameters) {
+        Plugin<ConfigProvider> provider =
+                Plugin.create(pluginClass, ConfigProvider.class, parameters);
         return new ValueSource() {
             @Override
             public Map<String, String> get(String path, Set<String> keys) {
                 try {
-                    return provider.ask(asked -> new HashMap<>(asked.get(path, keys).data()));
+                    return provider.call(
+                            instance -> new HashMap<>(instance.get(path, keys).data()));
                 } catch (RuntimeException | LinkageError e) {
                     throw new InvalidSettingException(
-                            provider + " failed to resolve " + String.join(", ", keys) + (path.isEmpty() ? "" : " from " + path) + ": " + Plugin.line(e));
+                            provider
+                                    + " failed to resolve "
+                                    + String.join(", ", keys)
+                                    + (path.isEmpty() ? "" : " from " + path)
+                                    + ": "
+                                    + Plugin.describe(e));
                 }
             }
 
@@ -178,8 +188,8 @@ public final class KafkaAdapters implements Adapters {
         };
     }
 
-    private <T> Plugin<T> open(PluginClass named, Class<T> type, Map<String, ?> settings) {
-        Plugin<T> plugin = Plugin.make(named, type, settings);
+    private <T> Plugin<T> open(PluginClass pluginClass, Class<T> type, Map<String, ?> settings) {
+        Plugin<T> plugin = Plugin.create(pluginClass, type, settings);
         open.add(plugin);
         return plugin;
     }
@@ -188,14 +198,14 @@ public final class KafkaAdapters implements Adapters {
         try {
             close.run();
         } catch (RuntimeException | LinkageError e) {
-            log.warn("Failed to close a plug-in: {}", Plugin.line(e));
+            log.warn("Failed to close a plug-in: {}", Plugin.describe(e));
         }
     }
 
     @Override
     public synchronized void close() {
-        others.forEach(KafkaAdapters::closeQuietly);
-        others.clear();
+        closeActions.forEach(KafkaAdapters::closeQuietly);
+        closeActions.clear();
         open.forEach(Plugin::close);
         open.clear();
         if (metering != null) {

@@ -29,9 +29,9 @@ final class KafkaAssignor implements Assignor {
     KafkaAssignor(Plugin<ConsumerGroupPartitionAssignor> assignor) {
         this.assignor = assignor;
         try {
-            this.name = assignor.ask(ConsumerGroupPartitionAssignor::name);
+            this.name = assignor.call(ConsumerGroupPartitionAssignor::name);
         } catch (RuntimeException | LinkageError e) {
-            throw assignor.refusal("its name() failed: " + Plugin.line(e));
+            throw assignor.invalid("its name() failed: " + Plugin.describe(e));
         }
     }
 
@@ -45,12 +45,12 @@ final class KafkaAssignor implements Assignor {
         var assignments = new HashMap<String, Map<dev.odradek.wire.codec.Uuid, Set<Integer>>>();
         try {
             GroupAssignment assigned =
-                    assignor.ask(asked -> asked.assign(Group.of(group), Topics.of(group)));
+                    assignor.call(instance -> instance.assign(Group.of(group), Topics.of(group)));
             assigned.members()
                     .forEach((memberId, member) ->
-                            assignments.put(memberId, ours(member.partitions())));
+                            assignments.put(memberId, fromKafka(member.partitions())));
         } catch (RuntimeException | LinkageError e) {
-            assignor.failed(
+            assignor.logFailure(
                     "partition assignment",
                     "its members keep their current assignment until the group changes again",
                     e);
@@ -60,20 +60,21 @@ final class KafkaAssignor implements Assignor {
         return assignments;
     }
 
-    private static Map<dev.odradek.wire.codec.Uuid, Set<Integer>> ours(
+    private static Map<dev.odradek.wire.codec.Uuid, Set<Integer>> fromKafka(
             Map<Uuid, Set<Integer>> partitions) {
         return partitions.entrySet().stream()
                 .collect(
                         Collectors.toMap(
-                                each -> ours(each.getKey()), each -> Set.copyOf(each.getValue())));
+                                each -> fromKafka(each.getKey()),
+                                each -> Set.copyOf(each.getValue())));
     }
 
-    private static dev.odradek.wire.codec.Uuid ours(Uuid id) {
+    private static dev.odradek.wire.codec.Uuid fromKafka(Uuid id) {
         return new dev.odradek.wire.codec.Uuid(
                 id.getMostSignificantBits(), id.getLeastSignificantBits());
     }
 
-    private static Uuid kafkas(dev.odradek.wire.codec.Uuid id) {
+    private static Uuid toKafka(dev.odradek.wire.codec.Uuid id) {
         return new Uuid(id.mostSignificantBits(), id.leastSignificantBits());
     }
 
@@ -88,15 +89,15 @@ final class KafkaAssignor implements Assignor {
 
         @Override
         public int numPartitions(Uuid topicId) {
-            return ids.contains(ours(topicId))
-                    ? group.partitionCount().applyAsInt(ours(topicId))
+            return ids.contains(fromKafka(topicId))
+                    ? group.partitionCount().applyAsInt(fromKafka(topicId))
                     : -1;
         }
 
         @Override
         public Set<String> racksForPartition(Uuid topicId, int partition) {
-            return ids.contains(ours(topicId))
-                    ? new HashSet<>(group.racks().ofReplicas(ours(topicId), partition))
+            return ids.contains(fromKafka(topicId))
+                    ? new HashSet<>(group.racks().ofReplicas(fromKafka(topicId), partition))
                     : Set.of();
         }
     }
@@ -129,7 +130,7 @@ final class KafkaAssignor implements Assignor {
 
         @Override
         public boolean isPartitionAssigned(Uuid topicId, int partition) {
-            return assigned.getOrDefault(ours(topicId), Set.of()).contains(partition);
+            return assigned.getOrDefault(fromKafka(topicId), Set.of()).contains(partition);
         }
 
         @Override
@@ -151,7 +152,7 @@ final class KafkaAssignor implements Assignor {
             MemberSpec member = group.members().get(memberId);
             Map<Uuid, Set<Integer>> partitions = new HashMap<>();
             if (member != null) {
-                member.assigned().forEach((id, assigned) -> partitions.put(kafkas(id), assigned));
+                member.assigned().forEach((id, assigned) -> partitions.put(toKafka(id), assigned));
             }
             return () -> partitions;
         }
@@ -167,7 +168,7 @@ final class KafkaAssignor implements Assignor {
         @Override
         public Set<Uuid> subscribedTopicIds() {
             return member.topicIds().stream()
-                    .map(KafkaAssignor::kafkas)
+                    .map(KafkaAssignor::toKafka)
                     .collect(Collectors.toSet());
         }
     }

@@ -4,8 +4,8 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.Listener;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.security.acl.Action;
+import dev.odradek.broker.security.acl.AuthorizerPlugin;
 import dev.odradek.broker.security.acl.Client;
-import dev.odradek.broker.security.acl.PluggedAuthorizer;
 import dev.odradek.metadata.AclOperation;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
@@ -33,18 +33,18 @@ import org.apache.kafka.server.authorizer.Authorizer;
 
 /// Calls a custom authorizer the way Kafka's broker or controller does. If the authorizer fails,
 /// the request is rejected. Source: Kafka 4.3.1 AuthHelper, AclApis, EndpointReadyFutures.
-final class KafkaAuthorizer implements PluggedAuthorizer {
+final class KafkaAuthorizer implements AuthorizerPlugin {
     private final Plugin<Authorizer> plugin;
     private final BrokerConfig config;
-    private final Optional<StoredRules> stored;
-    private final RuleRequests rules;
-    private final AtomicLong asked = new AtomicLong();
+    private final Optional<MetadataAcls> stored;
+    private final AclRequests rules;
+    private final AtomicLong changeCounter = new AtomicLong();
 
     KafkaAuthorizer(Plugin<Authorizer> plugin, BrokerConfig config) {
         this.plugin = plugin;
         this.config = config;
-        this.stored = StoredRules.of(plugin);
-        this.rules = new RuleRequests(plugin, config);
+        this.stored = MetadataAcls.of(plugin);
+        this.rules = new AclRequests(plugin, config);
     }
 
     @Override
@@ -55,8 +55,8 @@ final class KafkaAuthorizer implements PluggedAuthorizer {
     /// Returns a new value on every call. A custom authorizer does not report changes, so each
     /// fetch must be authorized again.
     @Override
-    public long changes() {
-        return asked.incrementAndGet();
+    public long changeCount() {
+        return changeCounter.incrementAndGet();
     }
 
     @Override
@@ -69,17 +69,22 @@ final class KafkaAuthorizer implements PluggedAuthorizer {
         if (actions.isEmpty()) {
             return List.of();
         }
-        List<org.apache.kafka.server.authorizer.Action> questions =
+        List<org.apache.kafka.server.authorizer.Action> kafkaActions =
                 actions.stream().map(KafkaAuthorizer::question).toList();
-        var facts = RequestFacts.of(client, config);
+        var context = AuthorizerRequestContext.of(client, config);
         List<AuthorizationResult> results =
-                ask("authorize()", facts, authorizer -> authorizer.authorize(facts, questions));
+                call(
+                        "authorize()",
+                        context,
+                        authorizer -> authorizer.authorize(context, kafkaActions));
         if (results == null || results.size() != actions.size()) {
-            throw refusal(
+            throw failure(
                     "authorize()",
-                    facts,
+                    context,
                     new IllegalStateException(
-                            "it must return one result for each of the " + actions.size() + " actions"));
+                            "it must return one result for each of the "
+                                    + actions.size()
+                                    + " actions"));
         }
         return results.stream().map(AuthorizationResult.ALLOWED::equals).toList();
     }
@@ -88,7 +93,7 @@ final class KafkaAuthorizer implements PluggedAuthorizer {
         return new org.apache.kafka.server.authorizer.Action(
                 org.apache.kafka.common.acl.AclOperation.fromCode(action.operation().code()),
                 new ResourcePattern(type(action.resource()), action.name(), PatternType.LITERAL),
-                action.mentions(),
+                action.referenceCount(),
                 action.purpose() != Action.Purpose.DESCRIPTION,
                 action.purpose() == Action.Purpose.ACCESS);
     }
@@ -98,31 +103,33 @@ final class KafkaAuthorizer implements PluggedAuthorizer {
     }
 
     @Override
-    public boolean allowsSome(Client client, AclOperation operation, ResourceType resource) {
-        var facts = RequestFacts.of(client, config);
+    public boolean allowsAny(Client client, AclOperation operation, ResourceType resource) {
+        var context = AuthorizerRequestContext.of(client, config);
         return AuthorizationResult.ALLOWED
-                == ask(
+                == call(
                         "authorizeByResourceType()",
-                        facts,
+                        context,
                         authorizer ->
                                 authorizer.authorizeByResourceType(
-                                        facts,
+                                        context,
                                         org.apache.kafka.common.acl.AclOperation.fromCode(
                                                 operation.code()),
                                         type(resource)));
     }
 
-    private <R> R ask(String method, RequestFacts facts, Function<Authorizer, R> question) {
+    private <R> R call(
+            String method, AuthorizerRequestContext context, Function<Authorizer, R> question) {
         try {
-            return plugin.ask(question);
+            return plugin.call(question);
         } catch (RuntimeException | Error e) {
-            throw refusal(method, facts, e);
+            throw failure(method, context, e);
         }
     }
 
-    private NoAnswerException refusal(String method, RequestFacts facts, Throwable cause) {
-        plugin.failed(method, "requests such as " + facts + " are rejected", cause);
-        return new NoAnswerException(plugin + " failed");
+    private AuthorizerFailedException failure(
+            String method, AuthorizerRequestContext context, Throwable cause) {
+        plugin.logFailure(method, "requests such as " + context + " are rejected", cause);
+        return new AuthorizerFailedException(plugin + " failed");
     }
 
     @Override
@@ -131,20 +138,27 @@ final class KafkaAuthorizer implements PluggedAuthorizer {
                 node.listeners().stream().map(KafkaAuthorizer::endpoint).toList();
         Map<Endpoint, ? extends CompletionStage<Void>> ready;
         try {
-            ready = plugin.ask(authorizer -> authorizer.start(new ServerInfo(node, endpoints)));
+            ready = plugin.call(authorizer -> authorizer.start(new ServerInfo(node, endpoints)));
         } catch (RuntimeException | Error e) {
             throw new InvalidSettingException(
-                    plugin + " cannot be used: its start() failed: " + Plugin.line(e));
+                    plugin + " cannot be used: its start() failed: " + Plugin.describe(e));
         }
         if (ready == null || !endpoints.containsAll(ready.keySet())) {
             throw new InvalidSettingException(
-                    plugin + " cannot be used: its start() must return a map of the endpoints" + " that it was given, not " + ready);
+                    plugin
+                            + " cannot be used: its start() must return a map of the endpoints"
+                            + " that it was given, not "
+                            + ready);
         }
         Map<String, CompletionStage<Void>> byListener = new HashMap<>();
         ready.forEach((endpoint, stage) -> {
             if (stage == null) {
                 throw new InvalidSettingException(
-                        plugin + " cannot be used: its start() must return a future for" + " listener " + endpoint.listener() + ", not null");
+                        plugin
+                                + " cannot be used: its start() must return a future for"
+                                + " listener "
+                                + endpoint.listener()
+                                + ", not null");
             }
             byListener.put(endpoint.listener(), stage);
         });
@@ -161,12 +175,12 @@ final class KafkaAuthorizer implements PluggedAuthorizer {
 
     @Override
     public void onImage(ImageDelta delta, ClusterImage image) {
-        stored.ifPresent(kept -> kept.onImage(delta, image));
+        stored.ifPresent(aclStore -> aclStore.onImage(delta, image));
     }
 
     @Override
-    public void changeBy(Acls acls) {
-        stored.ifPresent(kept -> kept.changeBy(acls));
+    public void setAclMutator(AclMutator acls) {
+        stored.ifPresent(aclStore -> aclStore.changeBy(acls));
     }
 
     @Override

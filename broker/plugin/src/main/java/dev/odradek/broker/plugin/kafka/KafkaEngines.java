@@ -4,8 +4,8 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.SecurityProtocol;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.table.SslSettings;
-import dev.odradek.broker.security.tls.ClientNames;
-import dev.odradek.broker.security.tls.PluggedEngines;
+import dev.odradek.broker.security.tls.TlsEnginePlugin;
+import dev.odradek.broker.security.tls.TlsPrincipalResolver;
 import dev.odradek.broker.security.tls.TlsSettings;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -16,26 +16,28 @@ import org.apache.kafka.common.security.ssl.SslFactory;
 /// Creates a listener's SSL engines with a custom SslEngineFactory, through Kafka's SslFactory,
 /// which creates one factory per direction and validates new certificates. Source: Kafka 4.3.1
 /// SslChannelBuilder.
-final class KafkaEngines implements PluggedEngines, AutoCloseable {
+final class KafkaEngines implements TlsEnginePlugin, AutoCloseable {
     private final TlsSettings settings;
-    private final ClientNames names;
+    private final TlsPrincipalResolver names;
     private final SslFactory server;
     private final SslFactory client;
 
     /// @throws InvalidSettingException if the class cannot be used
     KafkaEngines(BrokerConfig config, TlsSettings settings) {
         this.settings = settings;
-        this.names = settings.clientNames();
-        boolean logsIn =
+        this.names = settings.principalResolver();
+        boolean usesSasl =
                 config.listeners().protocol(settings.listener()) == SecurityProtocol.SASL_SSL;
-        boolean asksCertificates =
+        boolean hasClientAuthSetting =
                 config.isSetForListener(settings.listener(), SslSettings.SSL_CLIENT_AUTH);
         this.server =
                 new SslFactory(
-                        ConnectionMode.SERVER, logsIn && !asksCertificates ? "none" : null, false);
+                        ConnectionMode.SERVER,
+                        usesSasl && !hasClientAuthSetting ? "none" : null,
+                        false);
         this.client = new SslFactory(ConnectionMode.CLIENT);
         var _ =
-                trying(() -> {
+                callChecked(() -> {
                     server.configure(configs(config));
                     client.configure(configs(config));
                     return true;
@@ -46,38 +48,39 @@ final class KafkaEngines implements PluggedEngines, AutoCloseable {
         return ListenerConfigs.of(config, settings.listener());
     }
 
-    private <R> R trying(Supplier<R> work) {
+    private <R> R callChecked(Supplier<R> work) {
         try {
-            return Plugin.amongItsClasses(work);
+            return Plugin.withPluginClassLoader(work);
         } catch (InvalidSettingException e) {
             throw e;
         } catch (RuntimeException | LinkageError e) {
-            throw settings.refusal(
+            throw settings.invalid(
                     SslSettings.SSL_ENGINE_FACTORY_CLASS,
-                    "fix the class or its settings, or add its jar to CLASSPATH: " + Plugin.line(e));
+                    "fix the class or its settings, or add its jar to CLASSPATH: "
+                            + Plugin.describe(e));
         }
     }
 
     @Override
     public SSLEngine server(String peerHost, int peerPort) {
-        return Plugin.amongItsClasses(() -> server.createSslEngine(peerHost, peerPort));
+        return Plugin.withPluginClassLoader(() -> server.createSslEngine(peerHost, peerPort));
     }
 
     @Override
     public SSLEngine client(String peerHost, int peerPort) {
-        return Plugin.amongItsClasses(() -> client.createSslEngine(peerHost, peerPort));
+        return Plugin.withPluginClassLoader(() -> client.createSslEngine(peerHost, peerPort));
     }
 
     @Override
-    public ClientNames names() {
+    public TlsPrincipalResolver principalResolver() {
         return names;
     }
 
     @Override
-    public void check(BrokerConfig wanted) {
+    public void check(BrokerConfig proposed) {
         var _ =
-                trying(() -> {
-                    Map<String, Object> configs = configs(wanted);
+                callChecked(() -> {
+                    Map<String, Object> configs = configs(proposed);
                     server.validateReconfiguration(configs);
                     client.validateReconfiguration(configs);
                     return true;
@@ -85,9 +88,9 @@ final class KafkaEngines implements PluggedEngines, AutoCloseable {
     }
 
     @Override
-    public void settings(BrokerConfig changed) {
+    public void reconfigure(BrokerConfig changed) {
         var _ =
-                trying(() -> {
+                callChecked(() -> {
                     Map<String, Object> configs = configs(changed);
                     server.reconfigure(configs);
                     client.reconfigure(configs);
@@ -98,7 +101,7 @@ final class KafkaEngines implements PluggedEngines, AutoCloseable {
     @Override
     public void close() {
         var _ =
-                Plugin.amongItsClasses(() -> {
+                Plugin.withPluginClassLoader(() -> {
                     server.close();
                     client.close();
                     return true;

@@ -27,24 +27,30 @@ record KafkaPrincipals(Plugin<KafkaPrincipalBuilder> plugin, SecurityProtocol pr
 
     /// Rejects a class that was written before principals were forwarded to controllers, as Kafka
     /// does.
-    static void check(PluginClass named, Class<?> type) {
+    static void check(PluginClass pluginClass, Class<?> type) {
         for (String method : new String[] {"serialize", "deserialize"}) {
-            boolean isThere =
+            boolean isImplemented =
                     Arrays.stream(type.getMethods())
                             .anyMatch(each ->
                                     each.getName().equals(method)
                                             && !Modifier.isAbstract(each.getModifiers()));
-            if (!isThere) {
-                throw named.refusal(
-                        "must implement" + " org.apache.kafka.common.security.auth.KafkaPrincipalSerde," + " but has no " + method + "() method, which brokers need to forward principals to" + " controllers");
+            if (!isImplemented) {
+                throw pluginClass.invalid(
+                        "must implement"
+                                + " org.apache.kafka.common.security.auth.KafkaPrincipalSerde,"
+                                + " but has no "
+                                + method
+                                + "() method, which brokers need to forward principals to"
+                                + " controllers");
             }
         }
     }
 
     /// Returns the principal to pass to plug-ins: the one from the custom principal builder if
     /// there is one, otherwise the built-in one.
-    static KafkaPrincipal of(PrincipalBuilder.@Nullable Built built, Principal principal) {
-        return built != null && built.own() instanceof KafkaPrincipal own
+    static KafkaPrincipal of(
+            PrincipalBuilder.@Nullable CustomPrincipal built, Principal principal) {
+        return built != null && built.pluginPrincipal() instanceof KafkaPrincipal own
                 ? own
                 : new KafkaPrincipal(principal.type(), principal.name(), principal.isByToken());
     }
@@ -54,7 +60,7 @@ record KafkaPrincipals(Plugin<KafkaPrincipalBuilder> plugin, SecurityProtocol pr
     }
 
     @Override
-    public Built build(ConnectionState connection) {
+    public CustomPrincipal build(ConnectionState connection) {
         SSLSession session = connection.tls();
         return build(
                 connection.toString(),
@@ -67,15 +73,15 @@ record KafkaPrincipals(Plugin<KafkaPrincipalBuilder> plugin, SecurityProtocol pr
     }
 
     @Override
-    public Built build(
+    public CustomPrincipal build(
             ConnectionState connection,
             String mechanism,
-            @Nullable SaslServer login,
+            @Nullable SaslServer saslServer,
             Principal principal) {
         return build(
                 connection.toString(),
                 new SaslAuthenticationContext(
-                        SaslServers.of(mechanism, login, principal),
+                        SaslServers.of(mechanism, saslServer, principal),
                         protocol,
                         connection.clientAddress(),
                         connection.listener(),
@@ -85,8 +91,8 @@ record KafkaPrincipals(Plugin<KafkaPrincipalBuilder> plugin, SecurityProtocol pr
 
     /// @param isByToken whether the client authenticated with a delegation token, which a plug-in
     ///   cannot determine
-    private Built build(String client, AuthenticationContext context, boolean isByToken) {
-        return ask(
+    private CustomPrincipal build(String client, AuthenticationContext context, boolean isByToken) {
+        return call(
                 "build()",
                 client,
                 builder -> {
@@ -99,18 +105,19 @@ record KafkaPrincipals(Plugin<KafkaPrincipalBuilder> plugin, SecurityProtocol pr
     }
 
     @Override
-    public Built read(byte[] forwarded) {
-        return ask(
+    public CustomPrincipal deserialize(byte[] forwarded) {
+        return call(
                 "deserialize()",
                 "a forwarded request",
                 builder -> built(builder, builder.deserialize(forwarded)));
     }
 
-    private static Built built(KafkaPrincipalBuilder builder, @Nullable KafkaPrincipal principal) {
+    private static CustomPrincipal built(
+            KafkaPrincipalBuilder builder, @Nullable KafkaPrincipal principal) {
         if (principal == null) {
             throw new IllegalStateException("it returned null");
         }
-        return new Built(
+        return new CustomPrincipal(
                 new Principal(
                         principal.getPrincipalType(),
                         principal.getName(),
@@ -119,13 +126,16 @@ record KafkaPrincipals(Plugin<KafkaPrincipalBuilder> plugin, SecurityProtocol pr
                 builder.serialize(principal));
     }
 
-    private Built ask(
-            String method, String client, Function<KafkaPrincipalBuilder, Built> question) {
+    private CustomPrincipal call(
+            String method,
+            String client,
+            Function<KafkaPrincipalBuilder, CustomPrincipal> invocation) {
         try {
-            return plugin.ask(question);
+            return plugin.call(invocation);
         } catch (RuntimeException | Error e) {
-            plugin.failed(method, client + " is rejected", e);
-            throw new RefusedException(plugin + " failed to build the client's principal");
+            plugin.logFailure(method, client + " is rejected", e);
+            throw new PrincipalRejectedException(
+                    plugin + " failed to build the client's principal");
         }
     }
 }

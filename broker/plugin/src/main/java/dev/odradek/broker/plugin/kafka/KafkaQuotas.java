@@ -2,7 +2,7 @@ package dev.odradek.broker.plugin.kafka;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
-import dev.odradek.broker.security.quota.PluggedQuotas;
+import dev.odradek.broker.security.quota.QuotaCallbackPlugin;
 import dev.odradek.broker.security.quota.QuotaKind;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Queries a custom ClientQuotaCallback, and gives it the same notifications as Kafka does. Source:
 /// Kafka 4.3.1 ClientQuotaManager, DynamicTopicClusterQuotaPublisher.
-final class KafkaQuotas implements PluggedQuotas {
+final class KafkaQuotas implements QuotaCallbackPlugin {
     private final Plugin<ClientQuotaCallback> plugin;
     private final String clusterId;
     private final String listener;
@@ -46,16 +46,19 @@ final class KafkaQuotas implements PluggedQuotas {
 
     @Override
     public @Nullable Map<QuotaKind, Limit> limits(
-            Principal principal, PrincipalBuilder.@Nullable Built built, String clientId) {
+            Principal principal,
+            PrincipalBuilder.@Nullable CustomPrincipal built,
+            String clientId) {
         KafkaPrincipal known = KafkaPrincipals.of(built, principal);
         Map<QuotaKind, Limit> limits = new EnumMap<>(QuotaKind.class);
         try {
             for (QuotaKind kind : QuotaKind.values()) {
-                plugin.ask(callback -> limit(callback, type(kind), known, clientId))
+                plugin.call(callback -> limit(callback, type(kind), known, clientId))
                         .ifPresent(limit -> limits.put(kind, limit));
             }
         } catch (RuntimeException | Error e) {
-            plugin.failed("the quota lookup for " + known, "the previous quotas stay in effect", e);
+            plugin.logFailure(
+                    "the quota lookup for " + known, "the previous quotas stay in effect", e);
             return null;
         }
         return limits;
@@ -77,12 +80,12 @@ final class KafkaQuotas implements PluggedQuotas {
     public void onImage(ImageDelta delta, ClusterImage image) {
         try {
             var _ =
-                    plugin.ask(callback -> {
+                    plugin.call(callback -> {
                         delta.clientQuotas()
                                 .forEach((entity, now) -> {
                                     Map<String, Double> before =
                                             delta.before().clientQuotas().get(entity);
-                                    tell(
+                                    notifyQuotaChanges(
                                             callback,
                                             entity,
                                             before == null ? Map.of() : before,
@@ -96,11 +99,11 @@ final class KafkaQuotas implements PluggedQuotas {
                         return true;
                     });
         } catch (RuntimeException | LinkageError e) {
-            plugin.failed("a metadata update", "it keeps using outdated metadata", e);
+            plugin.logFailure("a metadata update", "it keeps using outdated metadata", e);
         }
     }
 
-    private static void tell(
+    private static void notifyQuotaChanges(
             ClientQuotaCallback callback,
             QuotaEntity entity,
             Map<String, Double> before,
@@ -108,13 +111,13 @@ final class KafkaQuotas implements PluggedQuotas {
         if (entity.has(QuotaEntity.IP)) {
             return;
         }
-        var named = new Entity(entity.parts().stream().<ConfigEntity>map(Part::new).toList());
+        var quotaEntity = new Entity(entity.parts().stream().<ConfigEntity>map(Part::new).toList());
         for (QuotaKind kind : QuotaKind.values()) {
             Double value = now.get(kind.key());
             if (value != null && !value.equals(before.get(kind.key()))) {
-                callback.updateQuota(type(kind), named, value);
+                callback.updateQuota(type(kind), quotaEntity, value);
             } else if (value == null && before.containsKey(kind.key())) {
-                callback.removeQuota(type(kind), named);
+                callback.removeQuota(type(kind), quotaEntity);
             }
         }
     }

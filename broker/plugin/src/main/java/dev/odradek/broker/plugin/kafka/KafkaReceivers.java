@@ -2,8 +2,8 @@ package dev.odradek.broker.plugin.kafka;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.security.acl.Client;
-import dev.odradek.broker.telemetry.PluggedReceivers;
 import dev.odradek.broker.telemetry.Push;
+import dev.odradek.broker.telemetry.ReceiverPlugins;
 import dev.odradek.wire.ApiKey;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Passes client metrics to the metrics reporters that receive them, starting with those that
 /// implement the older interface. Source: Kafka 4.3.1 ClientTelemetryExporterPlugin.
-final class KafkaReceivers implements PluggedReceivers {
+final class KafkaReceivers implements ReceiverPlugins {
     private final BrokerConfig config;
     private final List<Receiver> receivers;
 
@@ -48,23 +48,27 @@ final class KafkaReceivers implements PluggedReceivers {
     }
 
     @Override
-    public boolean take(Push push) {
+    public boolean export(Push push) {
         var context =
                 new Context(
                         push.intervalMs(),
-                        RequestFacts.of(Client.of(push.request(), ApiKey.PUSH_TELEMETRY), config));
+                        AuthorizerRequestContext.of(
+                                Client.of(push.request(), ApiKey.PUSH_TELEMETRY), config));
         var payload = new Payload(push);
         for (Receiver each : receivers) {
             try {
                 var _ =
                         each.plugin()
-                                .ask(_ -> {
+                                .call(_ -> {
                                     each.exporter().exportMetrics(context, payload);
                                     return true;
                                 });
             } catch (RuntimeException | Error e) {
                 each.plugin()
-                        .failed("the export of client metrics", "that client stops pushing metrics", e);
+                        .logFailure(
+                                "the export of client metrics",
+                                "that client stops pushing metrics",
+                                e);
                 return false;
             }
         }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /// Threads: one at a time; values may be read by any thread.
 final class KafkaRegistries {
     /// Marks the metrics that this class has added to the Kafka client registry.
-    static final MetricConfig SHOWN = new MetricConfig();
+    static final MetricConfig EXPOSED = new MetricConfig();
 
     /// Matches the group and name of metrics that are statistics in Kafka, and therefore always a
     /// `Double`.
@@ -47,10 +47,10 @@ final class KafkaRegistries {
 
     private final dev.odradek.base.measure.Metrics node;
     private final Metrics attributes;
-    private final MetricsRegistry named = KafkaYammerMetrics.defaultRegistry();
+    private final MetricsRegistry yammerRegistry = KafkaYammerMetrics.defaultRegistry();
 
     /// The exposed metrics, by metric name and key values.
-    private final Map<MetricName, Map<List<String>, Shown>> shown = new HashMap<>();
+    private final Map<MetricName, Map<List<String>, ExposedMetric>> exposed = new HashMap<>();
 
     private long round;
 
@@ -61,12 +61,12 @@ final class KafkaRegistries {
     }
 
     /// An exposed metric of the node. The node may supply a new instance on each refresh.
-    private static final class Shown implements Views.Source {
+    private static final class ExposedMetric implements Views.Source {
         private volatile Metric latest;
         private Runnable removal = () -> {};
         private long seenInRound;
 
-        Shown(Metric latest) {
+        ExposedMetric(Metric latest) {
             this.latest = latest;
         }
 
@@ -90,32 +90,36 @@ final class KafkaRegistries {
     void refresh() {
         round++;
         node.forEach((kind, sources) -> {
-            if (!isMadeByHand(kind)) {
-                Map<List<String>, Shown> known = shown.computeIfAbsent(kind, _ -> new HashMap<>());
+            if (!isPlainMBean(kind)) {
+                Map<List<String>, ExposedMetric> known =
+                        exposed.computeIfAbsent(kind, _ -> new HashMap<>());
                 sources.forEach(source ->
-                        source.forEach(
-                                (metric, values) -> see(kind, known, metric, List.of(values))));
+                        source.forEach((metric, values) ->
+                                markSeen(kind, known, metric, List.of(values))));
             }
         });
-        shown.values().forEach(this::forgetUnseen);
+        exposed.values().forEach(this::removeUnseen);
     }
 
     /// Removes all metrics, because the Yammer registry outlives the node.
     void clear() {
         round++;
-        shown.values().forEach(this::forgetUnseen);
+        exposed.values().forEach(this::removeUnseen);
     }
 
     /// Whether Kafka registers this MBean directly, without a metric.
-    private static boolean isMadeByHand(MetricName kind) {
+    private static boolean isPlainMBean(MetricName kind) {
         return kind.type().equals("app-info") && kind.keys().contains("id");
     }
 
-    private void see(
-            MetricName kind, Map<List<String>, Shown> known, Metric metric, List<String> values) {
-        Shown found = known.get(values);
+    private void markSeen(
+            MetricName kind,
+            Map<List<String>, ExposedMetric> known,
+            Metric metric,
+            List<String> values) {
+        ExposedMetric found = known.get(values);
         if (found == null) {
-            found = new Shown(metric);
+            found = new ExposedMetric(metric);
             known.put(values, found);
             found.removal = add(kind, values, found);
         }
@@ -123,10 +127,10 @@ final class KafkaRegistries {
         found.seenInRound = round;
     }
 
-    private void forgetUnseen(Map<List<String>, Shown> known) {
-        Iterator<Shown> all = known.values().iterator();
+    private void removeUnseen(Map<List<String>, ExposedMetric> known) {
+        Iterator<ExposedMetric> all = known.values().iterator();
         while (all.hasNext()) {
-            Shown each = all.next();
+            ExposedMetric each = all.next();
             if (each.seenInRound != round) {
                 all.remove();
                 each.removal.run();
@@ -135,7 +139,7 @@ final class KafkaRegistries {
     }
 
     /// @return a task that removes the metric
-    private Runnable add(MetricName kind, List<String> values, Shown metric) {
+    private Runnable add(MetricName kind, List<String> values, ExposedMetric metric) {
         Map<String, String> tags = new LinkedHashMap<>();
         for (int i = 0; i < values.size(); i++) {
             tags.put(kind.keys().get(i), values.get(i));
@@ -148,19 +152,19 @@ final class KafkaRegistries {
                         metric);
     }
 
-    private Runnable addAttributes(String group, Map<String, String> tags, Shown metric) {
+    private Runnable addAttributes(String group, Map<String, String> tags, ExposedMetric metric) {
         List<org.apache.kafka.common.MetricName> names =
                 metric.latest.attributes().stream()
                         .map(attribute -> attributes.metricName(attribute, group, tags))
                         .toList();
         for (org.apache.kafka.common.MetricName name : names) {
-            var _ = attributes.addMetricIfAbsent(name, SHOWN, value(name, metric));
+            var _ = attributes.addMetricIfAbsent(name, EXPOSED, value(name, metric));
         }
         return () -> names.forEach(attributes::removeMetric);
     }
 
     private static MetricValueProvider<?> value(
-            org.apache.kafka.common.MetricName name, Shown metric) {
+            org.apache.kafka.common.MetricName name, ExposedMetric metric) {
         if (MEASURED.matcher(name.group() + " " + name.name()).matches()) {
             Measurable number = (_, _) -> ((Number) metric.read(name.name())).doubleValue();
             return number;
@@ -169,7 +173,7 @@ final class KafkaRegistries {
         return value;
     }
 
-    private Runnable addNamed(com.yammer.metrics.core.MetricName name, Shown metric) {
+    private Runnable addNamed(com.yammer.metrics.core.MetricName name, ExposedMetric metric) {
         var view =
                 switch (metric.latest) {
                     case Meter _ -> Views.meter(metric);
@@ -177,20 +181,23 @@ final class KafkaRegistries {
                     case Timer _ -> Views.timer(metric);
                     case Metric.Gauge _, Metric.Group _ -> Views.gauge(metric);
                 };
-        tellListeners(() -> Views.add(named, name, view));
-        return () -> tellListeners(() -> named.removeMetric(name));
+        changeRegistry(() -> Views.add(yammerRegistry, name, view));
+        return () -> changeRegistry(() -> yammerRegistry.removeMetric(name));
     }
 
     /// Applies a change to the Yammer registry, whose listeners are notified synchronously and may
     /// throw.
-    private static void tellListeners(Runnable change) {
+    private static void changeRegistry(Runnable change) {
         try {
             change.run();
         } catch (RuntimeException | LinkageError e) {
-            String begin = "A custom listener of KafkaYammerMetrics failed";
+            String prefix = "A custom listener of KafkaYammerMetrics failed";
             failures.error(
-                    RateLimitedLog.failureKey(begin, e),
-                    () -> begin + ", so it may miss a metric. Fix the listener: " + Plugin.line(e));
+                    RateLimitedLog.failureKey(prefix, e),
+                    () ->
+                            prefix
+                                    + ", so it may miss a metric. Fix the listener: "
+                                    + Plugin.describe(e));
         }
     }
 }

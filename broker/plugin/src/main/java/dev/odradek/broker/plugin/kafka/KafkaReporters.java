@@ -4,10 +4,10 @@ import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.config.table.MetricSettings;
-import dev.odradek.broker.plugin.PluggedReporters;
 import dev.odradek.broker.plugin.PluginClass;
 import dev.odradek.broker.plugin.ReportedNode;
-import dev.odradek.broker.telemetry.PluggedReceivers;
+import dev.odradek.broker.plugin.ReporterPlugins;
+import dev.odradek.broker.telemetry.ReceiverPlugins;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,16 +28,16 @@ import org.slf4j.LoggerFactory;
 /// Runs the plug-ins of `metric.reporters` and `kafka.metrics.reporters`.
 ///
 /// Threads: a dedicated worker, so that a plug-in may block.
-final class KafkaReporters implements PluggedReporters, AutoCloseable {
+final class KafkaReporters implements ReporterPlugins, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(KafkaReporters.class);
     private static final String CONTEXT_PREFIX = "metrics.context.";
 
     /// The delay after a scan for new metrics is this multiple of the scan's duration, within
     /// bounds.
-    private static final int PAUSE_FACTOR = 50;
+    private static final int DELAY_FACTOR = 50;
 
-    private static final long PAUSE_MS_MIN = 1_000;
-    private static final long PAUSE_MS_MAX = 60_000;
+    private static final long DELAY_MS_MIN = 1_000;
+    private static final long DELAY_MS_MAX = 60_000;
 
     private final ReportedNode node;
     private final Metrics registry;
@@ -61,21 +61,21 @@ final class KafkaReporters implements PluggedReporters, AutoCloseable {
 
     @Override
     public void start(BrokerConfig config) {
-        show();
+        exposeMetrics();
         PluginClass.all(MetricSettings.KAFKA_METRICS_REPORTERS, config)
-                .forEach(named -> startOlder(named, config));
-        PluginClass.reporters(config).forEach(named -> add(named, config));
+                .forEach(pluginClass -> startLegacy(pluginClass, config));
+        PluginClass.reporters(config).forEach(pluginClass -> add(pluginClass, config));
     }
 
     /// Exposes the current metrics, and starts the periodic scan for added and removed ones.
-    private void show() {
+    private void exposeMetrics() {
         isStarted = true;
         registries.refresh();
-        refreshIn(PAUSE_MS_MIN);
+        refreshIn(DELAY_MS_MIN);
     }
 
-    private void refreshIn(long pauseMs) {
-        var _ = node.timer().schedule(pauseMs, () -> worker.execute(this::refresh));
+    private void refreshIn(long delayMs) {
+        var _ = node.timer().schedule(delayMs, () -> worker.execute(this::refresh));
     }
 
     private void refresh() {
@@ -84,36 +84,37 @@ final class KafkaReporters implements PluggedReporters, AutoCloseable {
             registries.refresh();
         } finally {
             long tookMs = TimeUnit.NANOSECONDS.toMillis(node.clock().nanoTime() - fromNanos);
-            refreshIn(Math.clamp(PAUSE_FACTOR * tookMs, PAUSE_MS_MIN, PAUSE_MS_MAX));
+            refreshIn(Math.clamp(DELAY_FACTOR * tookMs, DELAY_MS_MIN, DELAY_MS_MAX));
         }
     }
 
     /// Starts a legacy reporter, which reads the Yammer registry itself. Source: Kafka 4.3.1
     /// KafkaMetricsReporter.
-    private static void startOlder(PluginClass named, BrokerConfig config) {
+    private static void startLegacy(PluginClass pluginClass, BrokerConfig config) {
         var settings = new Properties();
         settings.put(
                 MetricSettings.KAFKA_METRICS_POLLING_INTERVAL_SECS.name(),
                 config.get(MetricSettings.KAFKA_METRICS_POLLING_INTERVAL_SECS).toString());
         settings.putAll(config.effective());
         Plugin<KafkaMetricsReporter> plugin =
-                Plugin.make(named, KafkaMetricsReporter.class, config.effective());
+                Plugin.create(pluginClass, KafkaMetricsReporter.class, config.effective());
         try {
             var _ =
-                    plugin.ask(reporter -> {
+                    plugin.call(reporter -> {
                         reporter.init(new VerifiableProperties(settings));
                         return reporter instanceof KafkaMetricsReporterMBean bean
                                 && Utils.registerMBean(reporter, bean.getMBeanName());
                     });
         } catch (RuntimeException | LinkageError e) {
-            throw plugin.refusal("its init() failed: " + Plugin.line(e));
+            throw plugin.invalid("its init() failed: " + Plugin.describe(e));
         }
     }
 
-    private void add(PluginClass named, BrokerConfig config) {
-        var reporter = new Reporter(named, config.effective(), context(config), node.clusterId());
+    private void add(PluginClass pluginClass, BrokerConfig config) {
+        var reporter =
+                new Reporter(pluginClass, config.effective(), context(config), node.clusterId());
         registry.addReporter(reporter);
-        reporters.put(named.name(), reporter);
+        reporters.put(pluginClass.name(), reporter);
         receivers = KafkaReceivers.of(reporters.values(), config);
     }
 
@@ -131,45 +132,48 @@ final class KafkaReporters implements PluggedReporters, AutoCloseable {
     }
 
     @Override
-    public void settings(BrokerConfig changed) {
+    public void reconfigure(BrokerConfig changed) {
         latest = changed;
-        worker.execute(this::follow);
+        worker.execute(this::applyLatestConfig);
     }
 
-    private void follow() {
+    private void applyLatestConfig() {
         BrokerConfig config = latest;
         if (config == null) {
             return;
         }
         if (!isStarted) {
-            show();
+            exposeMetrics();
         }
-        List<PluginClass> wanted = PluginClass.reporters(config);
-        List<String> names = wanted.stream().map(PluginClass::name).toList();
-        for (String gone : List.copyOf(reporters.keySet())) {
-            if (!names.contains(gone)) {
-                registry.removeReporter(reporters.remove(gone));
+        List<PluginClass> configured = PluginClass.reporters(config);
+        List<String> names = configured.stream().map(PluginClass::name).toList();
+        for (String name : List.copyOf(reporters.keySet())) {
+            if (!names.contains(name)) {
+                registry.removeReporter(reporters.remove(name));
             }
         }
         reporters.values().forEach(each -> each.plugin().reconfigure(config.effective()));
-        for (PluginClass each : wanted) {
+        for (PluginClass each : configured) {
             if (!reporters.containsKey(each.name())) {
-                addLate(each, config);
+                addDynamically(each, config);
             }
         }
         receivers = KafkaReceivers.of(reporters.values(), config);
     }
 
-    private void addLate(PluginClass named, BrokerConfig config) {
+    private void addDynamically(PluginClass pluginClass, BrokerConfig config) {
         try {
-            add(named, config);
+            add(pluginClass, config);
         } catch (InvalidSettingException e) {
-            log.error("Failed to start a dynamically added metrics reporter, which will receive" + " no metrics: {}", e.line());
+            log.error(
+                    "Failed to start a dynamically added metrics reporter, which will receive"
+                            + " no metrics: {}",
+                    e.line());
         }
     }
 
     @Override
-    public @Nullable PluggedReceivers receivers() {
+    public @Nullable ReceiverPlugins receivers() {
         return receivers;
     }
 
@@ -180,7 +184,7 @@ final class KafkaReporters implements PluggedReporters, AutoCloseable {
             registries.clear();
             reporters.values().forEach(registry::removeReporter);
         });
-        worker.close(WorkerPool.OTHERS_MS_MAX);
-        reporters.values().forEach(Reporter::leave);
+        worker.close(WorkerPool.CLOSE_TIMEOUT_MS);
+        reporters.values().forEach(Reporter::abandon);
     }
 }

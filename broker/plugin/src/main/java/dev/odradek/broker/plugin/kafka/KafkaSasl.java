@@ -2,8 +2,8 @@ package dev.odradek.broker.plugin.kafka;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.Listener;
-import dev.odradek.broker.peer.PeerLogin;
-import dev.odradek.broker.security.sasl.PluggedSasl;
+import dev.odradek.broker.peer.PeerAuthenticator;
+import dev.odradek.broker.security.sasl.CustomSasl;
 import dev.odradek.broker.security.sasl.kerberos.HostNames;
 import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
@@ -27,33 +27,34 @@ import org.slf4j.LoggerFactory;
 
 /// Implements SASL with custom callback handlers, logins and mechanisms, using Kafka's own classes.
 /// Source: Kafka 4.3.1 SaslServerAuthenticator, SaslClientAuthenticator.
-final class KafkaSasl implements PluggedSasl, AutoCloseable {
+final class KafkaSasl implements CustomSasl, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(KafkaSasl.class);
     private static final String PROTOCOL = "kafka";
     private static final byte[] NOTHING = {};
 
     private final BrokerConfig config;
-    private final List<SaslParts> open = new CopyOnWriteArrayList<>();
+    private final List<SaslComponents> open = new CopyOnWriteArrayList<>();
 
     KafkaSasl(BrokerConfig config) {
         this.config = config;
     }
 
-    private SaslParts parts(String listener, String mechanism, SaslParts.Role role) {
-        SaslParts parts =
-                Plugin.amongItsClasses(() -> SaslParts.of(config, listener, mechanism, role));
+    private SaslComponents parts(String listener, String mechanism, SaslComponents.Role role) {
+        SaslComponents parts =
+                Plugin.withPluginClassLoader(
+                        () -> SaslComponents.of(config, listener, mechanism, role));
         open.add(parts);
         return parts;
     }
 
     @Override
     public ServerMechanism server(String listener, String mechanism) {
-        SaslParts parts = parts(listener, mechanism, SaslParts.Role.SERVER);
+        SaslComponents parts = parts(listener, mechanism, SaslComponents.Role.SERVER);
         String host = host(listener);
         return new ServerMechanism() {
             @Override
             public ServerExchange begin() {
-                return new Login(parts, host);
+                return new CustomServerExchange(parts, host);
             }
 
             @Override
@@ -74,32 +75,32 @@ final class KafkaSasl implements PluggedSasl, AutoCloseable {
     }
 
     /// The server side of one client's authentication.
-    private static final class Login implements ServerExchange {
-        private final SaslParts parts;
+    private static final class CustomServerExchange implements ServerExchange {
+        private final SaslComponents parts;
         private final String host;
         private @Nullable SaslServer server;
         private @Nullable String pendingFailure;
 
-        Login(SaslParts parts, String host) {
+        CustomServerExchange(SaslComponents parts, String host) {
             this.parts = parts;
             this.host = host;
         }
 
         @Override
-        public @Nullable SaslServer login() {
+        public @Nullable SaslServer saslServer() {
             return server;
         }
 
         @Override
-        public Verdict next(byte[] token) {
-            return Plugin.amongItsClasses(() -> {
+        public Outcome next(byte[] token) {
+            return Plugin.withPluginClassLoader(() -> {
                 try {
-                    return parts.asNode(() -> answer(token));
+                    return parts.callAsSubject(() -> evaluate(token));
                 } catch (AuthenticationException e) {
                     // The message of this exception is meant for the client.
-                    return new Refused(e.getMessage(), Plugin.line(e));
+                    return new Rejected(e.getMessage(), Plugin.describe(e));
                 } catch (Exception | LinkageError e) {
-                    return new Refused(null, Plugin.line(e));
+                    return new Rejected(null, Plugin.describe(e));
                 }
             });
         }
@@ -109,11 +110,11 @@ final class KafkaSasl implements PluggedSasl, AutoCloseable {
             return pendingFailure;
         }
 
-        private Verdict answer(byte[] token) throws SaslException {
-            SaslServer now = server == null ? create() : server;
-            server = now;
-            byte[] next = now.evaluateResponse(token);
-            if (!now.isComplete()) {
+        private Outcome evaluate(byte[] token) throws SaslException {
+            SaslServer current = server == null ? create() : server;
+            server = current;
+            byte[] next = current.evaluateResponse(token);
+            if (!current.isComplete()) {
                 // The only OAUTHBEARER challenge is the error response. Source: RFC 7628 section
                 // 3.2.2.
                 if (next != null && parts.mechanism().equals("OAUTHBEARER")) {
@@ -121,14 +122,14 @@ final class KafkaSasl implements PluggedSasl, AutoCloseable {
                 }
                 return new Challenge(next == null ? NOTHING : next);
             }
-            Object ends =
-                    now.getNegotiatedProperty(
+            Object expiresAt =
+                    current.getNegotiatedProperty(
                             SaslInternalConfigs
                                     .CREDENTIAL_LIFETIME_MS_SASL_NEGOTIATED_PROPERTY_KEY);
             return new Accepted(
                     next,
-                    new Principal("User", now.getAuthorizationID(), isByToken(now)),
-                    ends instanceof Long ms ? ms : Accepted.NEVER);
+                    new Principal("User", current.getAuthorizationID(), isByToken(current)),
+                    expiresAt instanceof Long ms ? ms : Accepted.NEVER);
         }
 
         private SaslServer create() throws SaslException {
@@ -145,7 +146,8 @@ final class KafkaSasl implements PluggedSasl, AutoCloseable {
                             parts.mechanism(), service, name, parts.configs(), parts.handler());
             if (created == null) {
                 throw new SaslException(
-                        "no security provider supports the mechanism; add one to" + " security.providers");
+                        "no security provider supports the mechanism; add one to"
+                                + " security.providers");
             }
             return created;
         }
@@ -162,12 +164,14 @@ final class KafkaSasl implements PluggedSasl, AutoCloseable {
             SaslServer last = server;
             if (last != null) {
                 var _ =
-                        Plugin.amongItsClasses(() -> {
+                        Plugin.withPluginClassLoader(() -> {
                             try {
                                 last.dispose();
                             } catch (SaslException | RuntimeException | LinkageError e) {
                                 log.warn(
-                                        "Failed to dispose of the {} SASL server: {}", parts.mechanism(), Plugin.line(e));
+                                        "Failed to dispose of the {} SASL server: {}",
+                                        parts.mechanism(),
+                                        Plugin.describe(e));
                             }
                             return true;
                         });
@@ -177,41 +181,41 @@ final class KafkaSasl implements PluggedSasl, AutoCloseable {
 
     @Override
     public ClientMechanism client(String listener, String mechanism) {
-        SaslParts parts = parts(listener, mechanism, SaslParts.Role.CLIENT);
-        return host -> new OwnLogin(parts, host);
+        SaslComponents parts = parts(listener, mechanism, SaslComponents.Role.CLIENT);
+        return host -> new CustomClientExchange(parts, host);
     }
 
     @Override
-    public void login(String listener, String mechanism) {
-        var _ = parts(listener, mechanism, SaslParts.Role.LOGIN_ONLY);
+    public void saslServer(String listener, String mechanism) {
+        var _ = parts(listener, mechanism, SaslComponents.Role.LOGIN_ONLY);
     }
 
     /// The client side of one authentication of this node to another.
-    private static final class OwnLogin implements ClientMechanism.Exchange {
-        private final SaslParts parts;
+    private static final class CustomClientExchange implements ClientMechanism.Exchange {
+        private final SaslComponents parts;
         private final String host;
         private @Nullable SaslClient client;
 
-        OwnLogin(SaslParts parts, String host) {
+        CustomClientExchange(SaslComponents parts, String host) {
             this.parts = parts;
             this.host = host;
         }
 
         @Override
-        public PeerLogin.Step next(byte[] challenge) {
-            return Plugin.amongItsClasses(() -> {
+        public PeerAuthenticator.Step next(byte[] challenge) {
+            return Plugin.withPluginClassLoader(() -> {
                 try {
-                    return parts.asNode(() -> answer(challenge));
+                    return parts.callAsSubject(() -> evaluate(challenge));
                 } catch (Exception | LinkageError e) {
-                    return new PeerLogin.Step.GiveUp(Plugin.line(e));
+                    return new PeerAuthenticator.Step.Fail(Plugin.describe(e));
                 }
             });
         }
 
-        private PeerLogin.Step answer(byte[] challenge) throws SaslException {
-            SaslClient now = client;
-            if (now == null) {
-                now =
+        private PeerAuthenticator.Step evaluate(byte[] challenge) throws SaslException {
+            SaslClient current = client;
+            if (current == null) {
+                current =
                         Sasl.createSaslClient(
                                 new String[] {parts.mechanism()},
                                 parts.isKerberos() ? parts.principal() : null,
@@ -219,29 +223,32 @@ final class KafkaSasl implements PluggedSasl, AutoCloseable {
                                 HostNames.of(host),
                                 parts.configs(),
                                 parts.handler());
-                if (now == null) {
+                if (current == null) {
                     throw new SaslException(
-                            "no security provider supports the mechanism " + parts.mechanism() + "; add one to security.providers");
+                            "no security provider supports the mechanism "
+                                    + parts.mechanism()
+                                    + "; add one to security.providers");
                 }
-                client = now;
-                byte[] first = now.hasInitialResponse() ? now.evaluateChallenge(NOTHING) : null;
-                return new PeerLogin.Step.Send(first == null ? NOTHING : first);
+                client = current;
+                byte[] first =
+                        current.hasInitialResponse() ? current.evaluateChallenge(NOTHING) : null;
+                return new PeerAuthenticator.Step.Send(first == null ? NOTHING : first);
             }
-            if (now.isComplete()) {
-                return new PeerLogin.Step.Done();
+            if (current.isComplete()) {
+                return new PeerAuthenticator.Step.Done();
             }
-            byte[] next = now.evaluateChallenge(challenge);
-            return next == null || (now.isComplete() && next.length == 0)
-                    ? new PeerLogin.Step.Done()
-                    : new PeerLogin.Step.Send(next);
+            byte[] next = current.evaluateChallenge(challenge);
+            return next == null || (current.isComplete() && next.length == 0)
+                    ? new PeerAuthenticator.Step.Done()
+                    : new PeerAuthenticator.Step.Send(next);
         }
     }
 
     @Override
     public void close() {
         var _ =
-                Plugin.amongItsClasses(() -> {
-                    open.forEach(SaslParts::close);
+                Plugin.withPluginClassLoader(() -> {
+                    open.forEach(SaslComponents::close);
                     return true;
                 });
     }

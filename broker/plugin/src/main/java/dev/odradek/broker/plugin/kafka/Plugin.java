@@ -23,48 +23,49 @@ final class Plugin<T> implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Plugin.class);
     private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
 
-    private final PluginClass named;
-    private final T object;
-    private Runnable forgetMetrics = () -> {};
+    private final PluginClass pluginClass;
+    private final T instance;
+    private Runnable removeMetrics = () -> {};
 
     /// The settings last passed to the instance.
     private Map<String, ?> settings;
 
-    private Plugin(PluginClass named, T object, Map<String, ?> settings) {
-        this.named = named;
-        this.object = object;
+    private Plugin(PluginClass pluginClass, T instance, Map<String, ?> settings) {
+        this.pluginClass = pluginClass;
+        this.instance = instance;
         this.settings = settings;
     }
 
     /// Creates an instance, and configures it if it is `Configurable`.
     ///
     /// @throws InvalidSettingException if the class is missing, has the wrong type, or fails
-    static <T> Plugin<T> make(PluginClass named, Class<T> type, Map<String, ?> settings) {
-        return amongItsClasses(() -> {
-            var plugin = new Plugin<>(named, type.cast(create(named, type)), settings);
-            if (plugin.object instanceof Configurable configurable) {
+    static <T> Plugin<T> create(PluginClass pluginClass, Class<T> type, Map<String, ?> settings) {
+        return withPluginClassLoader(() -> {
+            var plugin =
+                    new Plugin<>(pluginClass, type.cast(instantiate(pluginClass, type)), settings);
+            if (plugin.instance instanceof Configurable configurable) {
                 try {
                     configurable.configure(new HashMap<>(settings));
                 } catch (RuntimeException | LinkageError e) {
                     plugin.close();
-                    throw named.refusal("its configure() failed: " + line(e));
+                    throw pluginClass.invalid("its configure() failed: " + describe(e));
                 }
             }
             return plugin;
         });
     }
 
-    private static Object create(PluginClass named, Class<?> type) {
-        Class<?> found = find(named, type);
+    private static Object instantiate(PluginClass pluginClass, Class<?> type) {
+        Class<?> found = find(pluginClass, type);
         try {
             return found.getConstructor().newInstance();
         } catch (InvocationTargetException e) {
-            throw named.refusal("its constructor failed: " + line(e));
+            throw pluginClass.invalid("its constructor failed: " + describe(e));
         } catch (ReflectiveOperationException _) {
-            throw named.refusal(
+            throw pluginClass.invalid(
                     "must be public and not abstract, with a public no-argument constructor");
         } catch (LinkageError e) {
-            throw unloadable(named, e);
+            throw unloadable(pluginClass, e);
         }
     }
 
@@ -72,33 +73,34 @@ final class Plugin<T> implements AutoCloseable {
     ///
     /// @throws InvalidSettingException if the class is missing, has the wrong type, or cannot be
     ///   loaded
-    static Class<?> find(PluginClass named, Class<?> type) {
+    static Class<?> find(PluginClass pluginClass, Class<?> type) {
         try {
-            Class<?> found = Class.forName(named.name(), false, Plugin.class.getClassLoader());
+            Class<?> found =
+                    Class.forName(pluginClass.name(), false, Plugin.class.getClassLoader());
             if (!type.isAssignableFrom(found)) {
-                throw named.refusal("must implement " + type.getName());
+                throw pluginClass.invalid("must implement " + type.getName());
             }
             return found;
         } catch (ClassNotFoundException _) {
-            throw named.refusal("the class was not found; add its jar to CLASSPATH");
+            throw pluginClass.invalid("the class was not found; add its jar to CLASSPATH");
         } catch (LinkageError e) {
-            throw unloadable(named, e);
+            throw unloadable(pluginClass, e);
         }
     }
 
-    private static InvalidSettingException unloadable(PluginClass named, LinkageError cause) {
-        return named.refusal(
-                "cannot be loaded; a dependency may be missing from CLASSPATH: " + line(cause));
+    private static InvalidSettingException unloadable(PluginClass pluginClass, LinkageError cause) {
+        return pluginClass.invalid(
+                "cannot be loaded; a dependency may be missing from CLASSPATH: " + describe(cause));
     }
 
     /// Describes a throwable and where it was thrown, on one line.
-    static String line(Throwable thrown) {
+    static String describe(Throwable thrown) {
         Throwable cause = thrown.getCause();
         boolean wraps =
                 thrown instanceof InvocationTargetException
                         || thrown instanceof ExceptionInInitializerError;
         if (wraps && cause != null) {
-            return line(cause);
+            return describe(cause);
         }
         StackTraceElement[] trace = thrown.getStackTrace();
         return thrown.toString().replaceAll("\\s*\\R\\s*", " ")
@@ -106,32 +108,32 @@ final class Plugin<T> implements AutoCloseable {
     }
 
     /// Returns the exception for a problem with this plug-in that prevents startup.
-    InvalidSettingException refusal(String problem) {
-        return named.refusal(problem);
+    InvalidSettingException invalid(String problem) {
+        return pluginClass.invalid(problem);
     }
 
     /// Calls the instance with the plug-in class loader as the context class loader.
-    <R> R ask(Function<T, R> question) {
-        return amongItsClasses(() -> question.apply(object));
+    <R> R call(Function<T, R> invocation) {
+        return withPluginClassLoader(() -> invocation.apply(instance));
     }
 
     Class<?> type() {
-        return object.getClass();
+        return instance.getClass();
     }
 
     /// Whether the instance also implements `type`.
     boolean is(Class<?> type) {
-        return type.isInstance(object);
+        return type.isInstance(instance);
     }
 
     /// Lets the instance register its metrics. Called at most once.
-    void meter(Metering metering, String role) {
-        forgetMetrics =
-                ask(asked -> {
+    void registerMetrics(PluginMetricsRegistry metering, String role) {
+        removeMetrics =
+                call(target -> {
                     try {
-                        return metering.offer(named, asked, role);
+                        return metering.register(pluginClass, target, role);
                     } catch (RuntimeException | LinkageError e) {
-                        throw named.refusal("its withPluginMetrics() failed: " + line(e));
+                        throw pluginClass.invalid("its withPluginMetrics() failed: " + describe(e));
                     }
                 });
     }
@@ -139,18 +141,18 @@ final class Plugin<T> implements AutoCloseable {
     /// Passes a dynamic config update to the instance, if it is `Reconfigurable` and one of its
     /// settings changed. Called by one thread at a time.
     void reconfigure(Map<String, String> changed) {
-        if (!(object instanceof Reconfigurable reconfigurable)) {
+        if (!(instance instanceof Reconfigurable reconfigurable)) {
             return;
         }
         try {
             var _ =
-                    ask(_ -> {
-                        boolean isNews =
+                    call(_ -> {
+                        boolean hasChanged =
                                 reconfigurable.reconfigurableConfigs().stream()
                                         .anyMatch(name ->
                                                 !Objects.equals(
                                                         changed.get(name), settings.get(name)));
-                        if (isNews) {
+                        if (hasChanged) {
                             reconfigurable.validateReconfiguration(new HashMap<>(changed));
                             reconfigurable.reconfigure(new HashMap<>(changed));
                             settings = changed;
@@ -158,24 +160,24 @@ final class Plugin<T> implements AutoCloseable {
                         return true;
                     });
         } catch (RuntimeException | LinkageError e) {
-            failed("reconfiguration", "it keeps its previous settings", e);
+            logFailure("reconfiguration", "it keeps its previous settings", e);
         }
     }
 
     /// Logs a failure of the plug-in and its consequence on one line. Repeated failures are
     /// rate-limited.
     ///
-    /// @param what the operation that failed; completes "failed during"
+    /// @param operation the operation that failed; completes "failed during"
     /// @param effect the consequence; completes "so"
-    void failed(String what, String effect, Throwable thrown) {
-        String begin = named + " failed during " + what;
+    void logFailure(String operation, String effect, Throwable thrown) {
+        String prefix = pluginClass + " failed during " + operation;
         failures.error(
-                RateLimitedLog.failureKey(begin, thrown),
-                () -> begin + ", so " + effect + ". Fix the plug-in: " + line(thrown));
+                RateLimitedLog.failureKey(prefix, thrown),
+                () -> prefix + ", so " + effect + ". Fix the plug-in: " + describe(thrown));
     }
 
     /// Runs `work` with the plug-in class loader as the thread's context class loader.
-    static <R> R amongItsClasses(Supplier<R> work) {
+    static <R> R withPluginClassLoader(Supplier<R> work) {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         thread.setContextClassLoader(Plugin.class.getClassLoader());
@@ -188,14 +190,14 @@ final class Plugin<T> implements AutoCloseable {
 
     @Override
     public void close() {
-        forgetMetrics.run();
-        if (object instanceof AutoCloseable closeable) {
+        removeMetrics.run();
+        if (instance instanceof AutoCloseable closeable) {
             var _ =
-                    ask(_ -> {
+                    call(_ -> {
                         try {
                             closeable.close();
                         } catch (Exception | LinkageError e) {
-                            log.warn("Failed to close {}: {}", named, line(e));
+                            log.warn("Failed to close {}: {}", pluginClass, describe(e));
                         }
                         return true;
                     });
@@ -204,6 +206,6 @@ final class Plugin<T> implements AutoCloseable {
 
     @Override
     public String toString() {
-        return named.toString();
+        return pluginClass.toString();
     }
 }

@@ -24,7 +24,7 @@ final class Policies {
     private Policies() {}
 
     static TopicPolicy forTopics(Plugin<CreateTopicPolicy> policy) {
-        return topic -> answer(policy, asked -> asked.validate(metadata(topic)));
+        return topic -> evaluate(policy, instance -> instance.validate(metadata(topic)));
     }
 
     /// As in Kafka, the policy gets either the replica assignments or the partition count and
@@ -47,11 +47,11 @@ final class Policies {
             var metadata =
                     new AlterConfigPolicy.RequestMetadata(
                             new ConfigResource(type, resource.name()), values);
-            return answer(
+            return evaluate(
                     policy,
-                    asked -> {
+                    instance -> {
                         try {
-                            asked.validate(metadata);
+                            instance.validate(metadata);
                         } catch (ConfigException e) {
                             throw new org.apache.kafka.common.errors.InvalidConfigurationException(
                                     e.getMessage());
@@ -62,11 +62,11 @@ final class Policies {
 
     /// Returns the policy's own error message. If the policy fails unexpectedly, the cause is only
     /// logged.
-    private static <T> ApiError answer(Plugin<T> policy, Consumer<T> question) {
+    private static <T> ApiError evaluate(Plugin<T> policy, Consumer<T> validation) {
         try {
             var _ =
-                    policy.ask(asked -> {
-                        question.accept(asked);
+                    policy.call(instance -> {
+                        validation.accept(instance);
                         return true;
                     });
             return ApiError.NONE;

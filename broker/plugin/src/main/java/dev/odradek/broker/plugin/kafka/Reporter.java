@@ -23,12 +23,16 @@ final class Reporter implements MetricsReporter {
     private final MetricsContext context;
     private final String clusterId;
     private @Nullable ClientTelemetryExporter exporter;
-    private volatile boolean isLeft;
+    private volatile boolean isAbandoned;
 
     /// @throws dev.odradek.broker.config.setting.InvalidSettingException if the class cannot be
     ///   used
-    Reporter(PluginClass named, Map<String, ?> settings, MetricsContext context, String clusterId) {
-        this.plugin = Plugin.make(named, MetricsReporter.class, settings);
+    Reporter(
+            PluginClass pluginClass,
+            Map<String, ?> settings,
+            MetricsContext context,
+            String clusterId) {
+        this.plugin = Plugin.create(pluginClass, MetricsReporter.class, settings);
         this.context = context;
         this.clusterId = clusterId;
     }
@@ -49,7 +53,7 @@ final class Reporter implements MetricsReporter {
     @Override
     public void init(List<KafkaMetric> metrics) {
         try {
-            tell(reporter -> {
+            call(reporter -> {
                 reporter.contextChange(context);
                 reporter.init(metrics);
                 exporter = exporterOf(reporter);
@@ -59,7 +63,7 @@ final class Reporter implements MetricsReporter {
             });
         } catch (RuntimeException | LinkageError e) {
             plugin.close();
-            throw plugin.refusal("cannot be started: " + Plugin.line(e));
+            throw plugin.invalid("cannot be started: " + Plugin.describe(e));
         }
     }
 
@@ -78,25 +82,25 @@ final class Reporter implements MetricsReporter {
     @Override
     public void metricChange(KafkaMetric metric) {
         try {
-            tell(reporter -> reporter.metricChange(metric));
+            call(reporter -> reporter.metricChange(metric));
         } catch (RuntimeException | LinkageError e) {
-            plugin.failed("metricChange()", "it may miss a metric", e);
+            plugin.logFailure("metricChange()", "it may miss a metric", e);
         }
     }
 
     @Override
     public void metricRemoval(KafkaMetric metric) {
         try {
-            tell(reporter -> reporter.metricRemoval(metric));
+            call(reporter -> reporter.metricRemoval(metric));
         } catch (RuntimeException | LinkageError e) {
-            plugin.failed("metricRemoval()", "it may still report a removed metric", e);
+            plugin.logFailure("metricRemoval()", "it may still report a removed metric", e);
         }
     }
 
-    private void tell(Consumer<MetricsReporter> what) {
+    private void call(Consumer<MetricsReporter> action) {
         var _ =
-                plugin.ask(reporter -> {
-                    what.accept(reporter);
+                plugin.call(reporter -> {
+                    action.accept(reporter);
                     return true;
                 });
     }
@@ -106,13 +110,13 @@ final class Reporter implements MetricsReporter {
     public void configure(Map<String, ?> settings) {}
 
     /// Abandons the plug-in during shutdown, so that closing no longer waits for it.
-    void leave() {
-        isLeft = true;
+    void abandon() {
+        isAbandoned = true;
     }
 
     @Override
     public void close() {
-        if (!isLeft) {
+        if (!isAbandoned) {
             plugin.close();
         }
     }

@@ -1,6 +1,6 @@
 package dev.odradek.broker.plugin.kafka;
 
-import dev.odradek.broker.security.acl.PluggedAuthorizer;
+import dev.odradek.broker.security.acl.AuthorizerPlugin;
 import java.util.Collection;
 import java.util.List;
 import org.apache.kafka.common.ClusterResource;
@@ -9,7 +9,7 @@ import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
 
 /// The server information passed to a custom authorizer. As in Kafka, the first endpoint serves as
 /// the inter-broker endpoint.
-record ServerInfo(PluggedAuthorizer.Node node, List<Endpoint> all) implements AuthorizerServerInfo {
+record ServerInfo(AuthorizerPlugin.Node node, List<Endpoint> all) implements AuthorizerServerInfo {
     @Override
     public ClusterResource clusterResource() {
         return new ClusterResource(node.clusterId());

@@ -22,23 +22,23 @@ import org.jspecify.annotations.Nullable;
 /// because the caller has already checked them, and they may have been changed at run time.
 final class Log4jLog implements ConfiguredLog {
     /// The SLF4J class whose caller is the logging call site, for patterns that show the location.
-    private static final String CALLED = "org.slf4j.helpers.LegacyAbstractLogger";
+    private static final String LOGGER_CLASS = "org.slf4j.helpers.LegacyAbstractLogger";
 
     private static final long CLOSE_MS_MAX = 2_000;
 
     private final LoggerContext context;
-    private final List<String> troubles;
+    private final List<String> statusErrors;
 
     /// The configured logger that applies to each logger name.
-    private final Map<String, LoggerConfig> found = new ConcurrentHashMap<>();
+    private final Map<String, LoggerConfig> loggerConfigs = new ConcurrentHashMap<>();
 
-    /// @param troubles the errors that log4j reported for the configuration
-    Log4jLog(LoggerContext context, List<String> troubles, Runnable changed) {
+    /// @param statusErrors the errors that log4j reported for the configuration
+    Log4jLog(LoggerContext context, List<String> statusErrors, Runnable changed) {
         this.context = context;
-        this.troubles = troubles;
+        this.statusErrors = statusErrors;
         context.addPropertyChangeListener(event -> {
             if (LoggerContext.PROPERTY_CONFIG.equals(event.getPropertyName())) {
-                found.clear();
+                loggerConfigs.clear();
                 changed.run();
             }
         });
@@ -46,14 +46,15 @@ final class Log4jLog implements ConfiguredLog {
 
     @Override
     public Map<String, String> levels() {
-        Map<String, LoggerConfig> named = context.getConfiguration().getLoggers();
+        Map<String, LoggerConfig> configured = context.getConfiguration().getLoggers();
         var levels = new TreeMap<String, String>();
-        named.forEach((name, logger) -> levels.put(name, standard(logger.getLevel())));
-        for (String ours : KafkaLoggers.ours()) {
-            String nearest = KafkaLoggers.nearest(ours, named::containsKey);
+        configured.forEach((name, logger) -> levels.put(name, standard(logger.getLevel())));
+        for (String odradekName : KafkaLoggers.mappedLoggers()) {
+            String nearest = KafkaLoggers.nearestConfigured(odradekName, configured::containsKey);
             if (!nearest.equals(
-                    KafkaLoggers.nearest(KafkaLoggers.above(ours), named::containsKey))) {
-                levels.put(ours, standard(find(ours).getLevel()));
+                    KafkaLoggers.nearestConfigured(
+                            KafkaLoggers.parentOf(odradekName), configured::containsKey))) {
+                levels.put(odradekName, standard(find(odradekName).getLevel()));
             }
         }
         return levels;
@@ -65,24 +66,25 @@ final class Log4jLog implements ConfiguredLog {
 
     private LoggerConfig find(String logger) {
         Configuration configuration = context.getConfiguration();
-        Map<String, LoggerConfig> named = configuration.getLoggers();
-        String nearest = KafkaLoggers.nearest(logger, named::containsKey);
-        LoggerConfig config = named.get(nearest);
+        Map<String, LoggerConfig> configured = configuration.getLoggers();
+        String nearest = KafkaLoggers.nearestConfigured(logger, configured::containsKey);
+        LoggerConfig config = configured.get(nearest);
         return config == null ? configuration.getRootLogger() : config;
     }
 
     @Override
     public List<String> ignored() {
-        List<String> lines = new ArrayList<>(troubles);
+        List<String> lines = new ArrayList<>(statusErrors);
         List<String> unknown =
                 context.getConfiguration().getLoggers().keySet().stream()
                         .filter(name ->
                                 name.startsWith("kafka.") || name.startsWith("org.apache.kafka."))
-                        .filter(name -> KafkaLoggers.oursFor(name).isEmpty())
+                        .filter(name -> KafkaLoggers.equivalentsOf(name).isEmpty())
                         .sorted()
                         .toList();
         if (!unknown.isEmpty()) {
-            lines.add("these loggers have no counterpart in Odradek: " + String.join(", ", unknown));
+            lines.add(
+                    "these loggers have no counterpart in Odradek: " + String.join(", ", unknown));
         }
         return lines;
     }
@@ -99,14 +101,14 @@ final class Log4jLog implements ConfiguredLog {
                         .setTimeMillis(time.toEpochMilli())
                         .setLevel(Level.valueOf(level))
                         .setLoggerName(logger)
-                        .setLoggerFqcn(CALLED)
+                        .setLoggerFqcn(LOGGER_CLASS)
                         .setIncludeLocation(true)
                         .setThreadName(Thread.currentThread().getName())
                         .setMessage(new SimpleMessage(message))
                         .setThrown(thrown)
                         .build();
         if (!context.getConfiguration().isFiltered(event)) {
-            found.computeIfAbsent(logger, this::find).log(event);
+            loggerConfigs.computeIfAbsent(logger, this::find).log(event);
         }
     }
 

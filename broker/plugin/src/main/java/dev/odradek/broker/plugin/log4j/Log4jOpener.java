@@ -8,7 +8,7 @@ import org.apache.logging.log4j.status.StatusLogger;
 
 /// Lets log4j find and load the configuration by its usual rules, as in Kafka.
 public final class Log4jOpener implements ConfiguredLog.Opener {
-    private static final String LOG4JS_OWN_APPENDER = "DefaultConsole-";
+    private static final String DEFAULT_APPENDER_PREFIX = "DefaultConsole-";
 
     /// Called reflectively by the plug-in loader.
     public Log4jOpener() {}
@@ -19,24 +19,24 @@ public final class Log4jOpener implements ConfiguredLog.Opener {
         setDefault("log4j2.shutdownHookEnabled", "false");
         // Enables log4j 1 files. Kafka's scripts set this through an environment variable.
         setDefault("log4j1.compatibility", "true");
-        var troubles = new Troubles();
-        StatusLogger.getLogger().registerListener(troubles);
+        var statusErrors = new Log4jStatusErrors();
+        StatusLogger.getLogger().registerListener(statusErrors);
         var context = new LoggerContext("odradek");
         try {
             context.start();
-            if (saysNothing(context.getConfiguration())) {
+            if (isFallback(context.getConfiguration())) {
                 context.stop();
                 throw new UnusableConfigurationException(
-                        troubles.firstOr("it defines no usable appenders"));
+                        statusErrors.firstOr("it defines no usable appenders"));
             }
-            return new Log4jLog(context, troubles.lines(), changed);
+            return new Log4jLog(context, statusErrors.lines(), changed);
         } catch (RuntimeException e) {
             // Log4j throws for some malformed configurations.
             context.stop();
-            throw new UnusableConfigurationException(troubles.firstOr(e.toString()));
+            throw new UnusableConfigurationException(statusErrors.firstOr(e.toString()));
         } finally {
             // Later errors go to standard error.
-            StatusLogger.getLogger().removeListener(troubles);
+            StatusLogger.getLogger().removeListener(statusErrors);
         }
     }
 
@@ -48,9 +48,9 @@ public final class Log4jOpener implements ConfiguredLog.Opener {
 
     /// Whether log4j fell back to its default configuration, which writes only errors, to standard
     /// output.
-    private static boolean saysNothing(Configuration configuration) {
+    private static boolean isFallback(Configuration configuration) {
         return configuration.getLoggers().values().stream()
                 .flatMap(logger -> logger.getAppenders().keySet().stream())
-                .allMatch(appender -> appender.startsWith(LOG4JS_OWN_APPENDER));
+                .allMatch(appender -> appender.startsWith(DEFAULT_APPENDER_PREFIX));
     }
 }

@@ -69,7 +69,7 @@ class KafkaQuotasTest {
 
     private final KafkaQuotas quotas =
             new KafkaQuotas(
-                    Plugin.make(
+                    Plugin.create(
                             new PluginClass("client.quota.callback.class", ByClass.class.getName()),
                             ClientQuotaCallback.class,
                             Map.of()),
@@ -78,7 +78,7 @@ class KafkaQuotasTest {
 
     @Test
     void theCallbackSeesThePrincipalThatTheBuilderMade() {
-        var built = new PrincipalBuilder.Built(ALICE, new Resident(), new byte[0]);
+        var built = new PrincipalBuilder.CustomPrincipal(ALICE, new Resident(), new byte[0]);
         var limits = quotas.limits(ALICE, built, "app");
 
         assertThat(limits).containsOnlyKeys(QuotaKind.PRODUCE);

@@ -11,10 +11,10 @@ import dev.odradek.broker.config.setting.InvalidSettingException;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
-import dev.odradek.broker.plugin.PluggedReporters;
 import dev.odradek.broker.plugin.ReportedNode;
-import dev.odradek.broker.telemetry.PluggedReceivers;
+import dev.odradek.broker.plugin.ReporterPlugins;
 import dev.odradek.broker.telemetry.Push;
+import dev.odradek.broker.telemetry.ReceiverPlugins;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.codec.Uuid;
@@ -146,13 +146,13 @@ class KafkaReceiversTest {
         HEARD.clear();
     }
 
-    private @Nullable PluggedReceivers receivers(Class<?>... reporters) {
+    private @Nullable ReceiverPlugins receivers(Class<?>... reporters) {
         Map<String, String> settings =
                 new HashMap<>(QuickStart.properties(Path.of("data"), List.of()));
         settings.put(
                 "metric.reporters",
                 Stream.of(reporters).map(Class::getName).collect(Collectors.joining(",")));
-        PluggedReporters started =
+        ReporterPlugins started =
                 adapters.reporters(
                         new ReportedNode(
                                 "c1", new Metrics(), clock, tasks.queue("timer", 1), tasks));
@@ -178,7 +178,7 @@ class KafkaReceiversTest {
 
     @Test
     void reportersAreStartedAndCalledAsInKafka() {
-        PluggedReceivers receivers = requireNonNull(receivers(Newer.class, Older.class));
+        ReceiverPlugins receivers = requireNonNull(receivers(Newer.class, Older.class));
         assertThat(HEARD)
                 .containsExactly(
                         "Newer configured for 1",
@@ -190,7 +190,7 @@ class KafkaReceiversTest {
                         "Older init");
 
         HEARD.clear();
-        assertThat(receivers.take(push("app"))).isTrue();
+        assertThat(receivers.export(push("app"))).isTrue();
         String what = " OTLP metrics of AAAAAAAAAAAAAAAAAAAAAQ, the last";
         assertThat(HEARD)
                 .containsExactly("Older" + what, "Newer" + what, "Newer every 700 ms by app");
@@ -202,10 +202,10 @@ class KafkaReceiversTest {
 
     @Test
     void oneThatFailsEndsTheRound() {
-        PluggedReceivers receivers = requireNonNull(receivers(Newer.class, Older.class));
+        ReceiverPlugins receivers = requireNonNull(receivers(Newer.class, Older.class));
         HEARD.clear();
 
-        assertThat(receivers.take(push("bug"))).isFalse();
+        assertThat(receivers.export(push("bug"))).isFalse();
         assertThat(HEARD).hasSize(1);
     }
 

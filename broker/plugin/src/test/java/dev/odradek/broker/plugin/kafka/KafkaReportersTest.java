@@ -16,9 +16,9 @@ import dev.odradek.base.task.WorkerPool;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.file.QuickStart;
 import dev.odradek.broker.config.setting.InvalidSettingException;
-import dev.odradek.broker.plugin.PluggedReporters;
 import dev.odradek.broker.plugin.PluginClass;
 import dev.odradek.broker.plugin.ReportedNode;
+import dev.odradek.broker.plugin.ReporterPlugins;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import java.lang.management.ManagementFactory;
@@ -58,7 +58,7 @@ class KafkaReportersTest {
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
     private final KafkaAdapters adapters = new KafkaAdapters();
     private final Metrics metrics = new Metrics();
-    private final PluggedReporters reporters =
+    private final ReporterPlugins reporters =
             adapters.reporters(
                     new ReportedNode("c1", metrics, clock, tasks.queue("timer", 10), tasks));
 
@@ -323,13 +323,13 @@ class KafkaReportersTest {
 
     @Test
     void reportersAreNamedAndToldAtRunTime() {
-        reporters.settings(reporters(Attentive.class));
+        reporters.reconfigure(reporters(Attentive.class));
         tasks.runForMs(1);
         assertThat(HEARD).containsExactly("Attentive begins");
 
         HEARD.clear();
         addTopics();
-        reporters.settings(
+        reporters.reconfigure(
                 config(
                         REPORTERS,
                         Attentive.class.getName()
@@ -342,7 +342,7 @@ class KafkaReportersTest {
         assertThat(known(Another.class)).isEqualTo(known(Attentive.class)).hasSize(1);
 
         HEARD.clear();
-        reporters.settings(reporters(Another.class));
+        reporters.reconfigure(reporters(Another.class));
         tasks.runForMs(1);
         assertThat(HEARD).contains("Attentive ends").doesNotContain("Another ends");
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.broker.config.setting.InvalidSettingException;
-import dev.odradek.broker.peer.PeerLogin;
+import dev.odradek.broker.peer.PeerAuthenticator;
 import dev.odradek.broker.security.sasl.SaslNode;
 import dev.odradek.broker.security.sasl.mechanism.CompletedSaslServer;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
@@ -42,9 +42,9 @@ class KafkaSaslTest {
             ServerExchange server = sasl.server("CLIENTS", "SCRAM-SHA-256").begin();
             var client = sasl.client("CLIENTS", "SCRAM-SHA-256").begin("localhost");
 
-            var first = (PeerLogin.Step.Send) client.next(new byte[0]);
+            var first = (PeerAuthenticator.Step.Send) client.next(new byte[0]);
             var challenge = (ServerExchange.Challenge) server.next(first.token());
-            var proof = (PeerLogin.Step.Send) client.next(challenge.token());
+            var proof = (PeerAuthenticator.Step.Send) client.next(challenge.token());
             var accepted = (ServerExchange.Accepted) server.next(proof.token());
 
             assertThat(accepted.principal()).isEqualTo(new Principal("User", "ann"));
@@ -90,10 +90,10 @@ class KafkaSaslTest {
 
     private static String firstMessage(KafkaSasl sasl) {
         var step = sasl.client("CLIENTS", "OAUTHBEARER").begin("localhost").next(new byte[0]);
-        return new String(((PeerLogin.Step.Send) step).token(), StandardCharsets.UTF_8);
+        return new String(((PeerAuthenticator.Step.Send) step).token(), StandardCharsets.UTF_8);
     }
 
-    private static ServerExchange.Verdict present(KafkaSasl sasl, String message) {
+    private static ServerExchange.Outcome present(KafkaSasl sasl, String message) {
         return sasl.server("CLIENTS", "OAUTHBEARER")
                 .begin()
                 .next(message.getBytes(StandardCharsets.UTF_8));
@@ -140,7 +140,7 @@ class KafkaSaslTest {
         String missing = SaslNode.OAUTH_PACKAGE + "Missing";
         try (KafkaSasl sasl =
                 oauth("", Map.of(SaslNode.OAUTH_PREFIX + "sasl.login.class", missing))) {
-            assertThatThrownBy(() -> sasl.login("CLIENTS", "OAUTHBEARER"))
+            assertThatThrownBy(() -> sasl.saslServer("CLIENTS", "OAUTHBEARER"))
                     .isInstanceOf(InvalidSettingException.class)
                     .hasMessageContaining(missing);
         }

@@ -21,19 +21,18 @@ final class CleanerGauges {
         LogCleaner cleaner = logs.cleaner();
         metrics.gauge(
                 CLEANER + "max-buffer-utilization-percent",
-                () -> cleaner.figures().bufferUtilizationPercentMax());
-        metrics.gauge(CLEANER + "cleaner-recopy-percent", () -> cleaner.figures().recopyPercent());
-        metrics.gauge(CLEANER + "max-clean-time-secs", () -> cleaner.figures().cleanSecondsMax());
+                () -> cleaner.status().bufferUtilizationPercentMax());
+        metrics.gauge(CLEANER + "cleaner-recopy-percent", () -> cleaner.status().recopyPercent());
+        metrics.gauge(CLEANER + "max-clean-time-secs", () -> cleaner.status().cleanSecondsMax());
         metrics.gauge(
                 CLEANER + "max-compaction-delay-secs",
-                () -> (int) (cleaner.figures().overdueMsMax() / 1_000));
+                () -> (int) (cleaner.status().overdueMsMax() / 1_000));
         // Always 0, because cleaner threads survive any failure in a log.
         metrics.gauge(CLEANER + "DeadThreadCount", () -> 0);
         metrics.gauge(
                 MANAGER + "max-dirty-percent",
-                () -> (int) (100 * cleaner.figures().dirtyRatioMax()));
-        metrics.gauge(
-                MANAGER + "time-since-last-run-ms", () -> cleaner.figures().msSinceLastChoice());
+                () -> (int) (100 * cleaner.status().dirtyRatioMax()));
+        metrics.gauge(MANAGER + "time-since-last-run-ms", () -> cleaner.status().msSinceLastRun());
         perDirectory(
                 metrics,
                 MANAGER + "uncleanable-partitions-count",
@@ -48,7 +47,7 @@ final class CleanerGauges {
     }
 
     private static Stream<PartitionLog> uncleanable(LogDirectories logs, Path directory) {
-        return logs.cleaner().figures().uncleanable().stream()
+        return logs.cleaner().status().uncleanable().stream()
                 .map(each -> logs.get(each.partition()))
                 .filter(Objects::nonNull)
                 .filter(each -> directory.equals(each.directory().getParent()));

@@ -45,20 +45,20 @@ public final class PartitionGauges {
             Clock clock,
             LongSupplier transactionMsMax) {
         var gauges = new PartitionGauges(metrics, partitions);
-        gauges.addEach();
+        gauges.addPartitionGauges();
         gauges.addCounts(offlineReplicas, clock, transactionMsMax);
         metrics.add(REPLICAS + "IsrExpandsPerSec", meters.isrExpands());
         metrics.add(REPLICAS + "IsrShrinksPerSec", meters.isrShrinks());
         metrics.add(REPLICAS + "FailedIsrUpdatesPerSec", meters.failedIsrUpdates());
     }
 
-    private void addEach() {
-        ofLeader("UnderReplicated", (leading, _) -> isUnderReplicated(leading) ? 1 : 0);
-        ofLeader("InSyncReplicasCount", (leading, _) -> leading.isr().size());
-        ofLeader("UnderMinIsr", (leading, log) -> spareReplicas(leading, log) < 0 ? 1 : 0);
-        ofLeader("AtMinIsr", (leading, log) -> spareReplicas(leading, log) == 0 ? 1 : 0);
-        ofLeader("ReplicasCount", (leading, _) -> leading.replicas().size());
-        each(
+    private void addPartitionGauges() {
+        addLeaderGauge("UnderReplicated", (leading, _) -> isUnderReplicated(leading) ? 1 : 0);
+        addLeaderGauge("InSyncReplicasCount", (leading, _) -> leading.isr().size());
+        addLeaderGauge("UnderMinIsr", (leading, log) -> spareReplicas(leading, log) < 0 ? 1 : 0);
+        addLeaderGauge("AtMinIsr", (leading, log) -> spareReplicas(leading, log) == 0 ? 1 : 0);
+        addLeaderGauge("ReplicasCount", (leading, _) -> leading.replicas().size());
+        addPartitionGauge(
                 "LastStableOffsetLag",
                 partition -> {
                     PartitionLog log = partition.log();
@@ -67,8 +67,8 @@ public final class PartitionGauges {
     }
 
     /// @param value the value on the leader; followers report 0
-    private void ofLeader(String name, BiFunction<Leading, PartitionLog, Integer> value) {
-        each(
+    private void addLeaderGauge(String name, BiFunction<Leading, PartitionLog, Integer> value) {
+        addPartitionGauge(
                 name,
                 partition ->
                         partition.leadership() instanceof Leading leading
@@ -76,7 +76,7 @@ public final class PartitionGauges {
                                 : 0);
     }
 
-    private void each(String name, Function<Partition, Number> value) {
+    private void addPartitionGauge(String name, Function<Partition, Number> value) {
         metrics.addAll(PARTITION.formatted(name), sources.source(value));
     }
 
@@ -92,9 +92,9 @@ public final class PartitionGauges {
                         partitions.all().stream()
                                 .mapToInt(partition -> partition.log().producerCount())
                                 .sum());
-        led("LeaderCount", _ -> true);
-        led("ReassigningPartitions", Partition::isReassigning);
-        led(
+        addLeaderCount("LeaderCount", _ -> true);
+        addLeaderCount("ReassigningPartitions", Partition::isReassigning);
+        addLeaderCount(
                 "PartitionsWithLateTransactionsCount",
                 partition -> {
                     long lastMs = partition.log().oldestTransactionMs();
@@ -102,19 +102,23 @@ public final class PartitionGauges {
                             && clock.wallMs() - lastMs
                                     > transactionMsMax.getAsLong() + LATE_AFTER_MS;
                 });
-        ledWith("UnderReplicatedPartitions", (leading, _) -> isUnderReplicated(leading));
-        ledWith("UnderMinIsrPartitionCount", (leading, log) -> spareReplicas(leading, log) < 0);
-        ledWith("AtMinIsrPartitionCount", (leading, log) -> spareReplicas(leading, log) == 0);
+        addLeaderStateCount(
+                "UnderReplicatedPartitions", (leading, _) -> isUnderReplicated(leading));
+        addLeaderStateCount(
+                "UnderMinIsrPartitionCount", (leading, log) -> spareReplicas(leading, log) < 0);
+        addLeaderStateCount(
+                "AtMinIsrPartitionCount", (leading, log) -> spareReplicas(leading, log) == 0);
     }
 
     /// Registers a gauge that counts the partitions led by this broker that satisfy the predicate.
-    private void led(String name, Predicate<Partition> counts) {
+    private void addLeaderCount(String name, Predicate<Partition> predicate) {
         metrics.gauge(
                 REPLICAS + name,
                 () -> {
                     int found = 0;
                     for (Partition partition : partitions.all()) {
-                        if (partition.leadership() instanceof Leading && counts.test(partition)) {
+                        if (partition.leadership() instanceof Leading
+                                && predicate.test(partition)) {
                             found++;
                         }
                     }
@@ -122,12 +126,13 @@ public final class PartitionGauges {
                 });
     }
 
-    private void ledWith(String name, BiFunction<Leading, PartitionLog, Boolean> counts) {
-        led(
+    private void addLeaderStateCount(
+            String name, BiFunction<Leading, PartitionLog, Boolean> predicate) {
+        addLeaderCount(
                 name,
                 partition ->
                         partition.leadership() instanceof Leading leading
-                                && counts.apply(leading, partition.log()));
+                                && predicate.apply(leading, partition.log()));
     }
 
     private static boolean isUnderReplicated(Leading leading) {

@@ -66,7 +66,7 @@ public final class PartitionSources<T> {
             this.column = column;
         }
 
-        public PartitionSources<T> among() {
+        public PartitionSources<T> owner() {
             return PartitionSources.this;
         }
 

@@ -25,7 +25,8 @@ public final class TrafficMetrics {
         for (Traffic kind : Traffic.values()) {
             metrics.add(NAMES + kind.metric(), meters.traffic(kind));
             if (kind.scope() != Traffic.Scope.BROKER) {
-                metrics.addAll(NAMES + kind.metric() + ",topic=*", new OfTopics(meters, kind));
+                metrics.addAll(
+                        NAMES + kind.metric() + ",topic=*", new PerTopicSource(meters, kind));
             }
         }
     }
@@ -44,7 +45,7 @@ public final class TrafficMetrics {
     }
 
     /// The meters of the topics that have had this kind of traffic.
-    private record OfTopics(BrokerMeters meters, Traffic kind) implements MetricSource {
+    private record PerTopicSource(BrokerMeters meters, Traffic kind) implements MetricSource {
         @Override
         public void forEach(Visitor visitor) {
             meters.topics()

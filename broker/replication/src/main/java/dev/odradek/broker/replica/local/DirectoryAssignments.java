@@ -29,7 +29,7 @@ public final class DirectoryAssignments {
             LoggerFactory.getLogger("dev.odradek.broker.metadata.DirectoryAssignments");
     private static final long RETRY_MS = 500;
     private static final long RETRY_MS_MAX = 5_000;
-    private static final long UNREGISTERED_MS = 20;
+    private static final long UNREGISTERED_BACKOFF_MS = 20;
 
     /// Kafka's AssignmentsManager.MAX_ASSIGNMENTS_PER_REQUEST.
     private static final int ASSIGNMENTS_MAX = 2_250;
@@ -39,17 +39,17 @@ public final class DirectoryAssignments {
     private final BiConsumer<AssignReplicasToDirsRequest, Consumer<AssignReplicasToDirsResponse>>
             controller;
     private final LongSupplier brokerEpoch;
-    private final Map<Replica, Uuid> waiting = new LinkedHashMap<>();
+    private final Map<Replica, Uuid> pending = new LinkedHashMap<>();
     // The callbacks of the pending assignments. Sets, because some callers repeat an assignment
     // until it is acknowledged.
     private final Map<Replica, Set<Runnable>> listeners = new HashMap<>();
     // The pending assignments that are sent a second time after the controller has responded.
     private final Set<Replica> repeated = new HashSet<>();
-    private final ExponentialBackoff refused = new ExponentialBackoff(RETRY_MS, RETRY_MS_MAX);
+    private final ExponentialBackoff backoff = new ExponentialBackoff(RETRY_MS, RETRY_MS_MAX);
     // Used to log a repeated error only once.
     private ErrorCode lastError = ErrorCode.NONE;
-    private boolean asking;
-    private volatile int waitingCount;
+    private boolean isInFlight;
+    private volatile int pendingCount;
 
     /// A replica of this broker.
     private record Replica(Uuid topicId, int partition) {}
@@ -90,36 +90,37 @@ public final class DirectoryAssignments {
             } else {
                 repeated.remove(replica);
             }
-            waiting.put(replica, directory);
-            waitingCount = waiting.size();
+            pending.put(replica, directory);
+            pendingCount = pending.size();
             listeners.computeIfAbsent(replica, _ -> new LinkedHashSet<>()).add(done);
-            ask();
+            sendPending();
         });
     }
 
     /// The number of assignments that the controller has not acknowledged yet. May be called on any
     /// thread.
-    public int waiting() {
-        return waitingCount;
+    public int pending() {
+        return pendingCount;
     }
 
-    private void ask() {
-        if (asking || waiting.isEmpty()) {
+    private void sendPending() {
+        if (isInFlight || pending.isEmpty()) {
             return;
         }
-        asking = true;
+        isInFlight = true;
         if (brokerEpoch.getAsLong() < 0) {
-            askAgain(UNREGISTERED_MS);
+            retryAfter(UNREGISTERED_BACKOFF_MS);
             return;
         }
         Map<Replica, Uuid> sent = new LinkedHashMap<>();
-        for (Map.Entry<Replica, Uuid> entry : waiting.entrySet()) {
+        for (Map.Entry<Replica, Uuid> entry : pending.entrySet()) {
             if (sent.size() == ASSIGNMENTS_MAX) {
                 break;
             }
             sent.put(entry.getKey(), entry.getValue());
         }
-        controller.accept(request(sent), response -> queue.execute(() -> onAnswer(sent, response)));
+        controller.accept(
+                request(sent), response -> queue.execute(() -> onResponse(sent, response)));
     }
 
     private AssignReplicasToDirsRequest request(Map<Replica, Uuid> assignments) {
@@ -151,38 +152,41 @@ public final class DirectoryAssignments {
         return request;
     }
 
-    private void askAgain(long ms) {
+    private void retryAfter(long ms) {
         queue.schedule(
                 ms,
                 () -> {
-                    asking = false;
-                    ask();
+                    isInFlight = false;
+                    sendPending();
                 });
     }
 
-    private void onAnswer(Map<Replica, Uuid> sent, AssignReplicasToDirsResponse response) {
+    private void onResponse(Map<Replica, Uuid> sent, AssignReplicasToDirsResponse response) {
         ErrorCode error = ErrorCode.of(response.errorCode());
         if (error != ErrorCode.NONE && error != ErrorCode.UNSUPPORTED_VERSION) {
             if (error != lastError) {
                 lastError = error;
                 log.warn(
-                        "Failed to report the log directories of {} replicas to the controller," + " retrying: {}", sent.size(), error);
+                        "Failed to report the log directories of {} replicas to the controller,"
+                                + " retrying: {}",
+                        sent.size(),
+                        error);
             }
-            askAgain(refused.onFailure());
+            retryAfter(backoff.onFailure());
             return;
         }
         lastError = ErrorCode.NONE;
-        refused.onSuccess();
-        asking = false;
+        backoff.onSuccess();
+        isInFlight = false;
         // Do not retry: an older cluster does not store assignments, and a rejected replica is no
         // longer on this broker.
         sent.forEach((replica, directory) -> {
-            if (directory.equals(waiting.get(replica)) && !repeated.remove(replica)) {
-                waiting.remove(replica);
+            if (directory.equals(pending.get(replica)) && !repeated.remove(replica)) {
+                pending.remove(replica);
                 Objects.requireNonNull(listeners.remove(replica)).forEach(Runnable::run);
             }
         });
-        waitingCount = waiting.size();
-        ask();
+        pendingCount = pending.size();
+        sendPending();
     }
 }

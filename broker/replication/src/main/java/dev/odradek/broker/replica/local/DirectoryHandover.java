@@ -42,12 +42,12 @@ import org.slf4j.LoggerFactory;
 /// without this broker. A stall of shared storage therefore never takes the last replica offline.
 @OwnedBy("the metadata queue")
 public final class DirectoryHandover implements Replicator {
-    /// The interval at which [#review] must be called.
-    public static final long REVIEW_MS = 1_000;
+    /// The interval at which [#check] must be called.
+    public static final long CHECK_INTERVAL_MS = 1_000;
 
     private static final Logger log =
             LoggerFactory.getLogger("dev.odradek.broker.metadata.DirectoryHandover");
-    private static final int FOLLOWERS_AFTER_REVIEWS = 2;
+    private static final int FOLLOWER_DELAY_CHECKS = 2;
 
     private final int brokerId;
     private final LogDirectories logs;
@@ -57,7 +57,7 @@ public final class DirectoryHandover implements Replicator {
     private final Set<TopicPartition> withdrawn = new HashSet<>();
     private final StallPolicy stalls;
     // The number of consecutive checks that have found an unusable directory.
-    private int reviews;
+    private int unusableChecks;
 
     /// @param timeoutMs how long a directory must be stalled before it is handed over
     /// @param metadataDirectory never handed over by this class, because its stall also blocks
@@ -83,16 +83,16 @@ public final class DirectoryHandover implements Replicator {
     @Override
     public void follow(Partition partition) {
         if (withdrawn.contains(partition.topicPartition())) {
-            fetchers.leave(partition.topicPartition());
+            fetchers.remove(partition.topicPartition());
         } else {
             fetchers.follow(partition);
         }
     }
 
     @Override
-    public void leave(TopicPartition id) {
+    public void remove(TopicPartition id) {
         withdrawn.remove(id);
-        fetchers.leave(id);
+        fetchers.remove(id);
     }
 
     @Override
@@ -103,14 +103,14 @@ public final class DirectoryHandover implements Replicator {
     /// Checks the directories, and withdraws or restores their replicas. Called between two images.
     ///
     /// @param image the latest applied image
-    public void review(ClusterImage image) {
+    public void check(ClusterImage image) {
         Set<Path> stalled = logs.stalledFor(stalls.timeoutMs());
         stalled.remove(stalls.metadataDirectory());
         Set<Path> unusable = new TreeSet<>(logs.lackingSpace());
         if (image.features().metadataVersionOrMinimum().isDirectoryAssignmentSupported()) {
             unusable.addAll(stalled);
         }
-        reviews = unusable.isEmpty() ? 0 : reviews + 1;
+        unusableChecks = unusable.isEmpty() ? 0 : unusableChecks + 1;
         if (unusable.isEmpty() && withdrawn.isEmpty()) {
             return;
         }
@@ -118,19 +118,24 @@ public final class DirectoryHandover implements Replicator {
         Map<Path, Boolean> isDispensable = new TreeMap<>();
         for (Partition partition : partitions.all()) {
             TopicPartition id = partition.topicPartition();
-            PartitionRegistration known = image.topics().partition(id.topic(), id.partition());
+            PartitionRegistration registration =
+                    image.topics().partition(id.topic(), id.partition());
             Path directory = partition.log().directory().getParent();
-            if (known != null && directory != null) {
-                review(partition, known, unusable.contains(directory));
+            if (registration != null && directory != null) {
+                check(partition, registration, unusable.contains(directory));
                 if (stalled.contains(directory) && unusable.contains(directory)) {
-                    isDispensable.merge(directory, isReplaced(known), Boolean::logicalAnd);
+                    isDispensable.merge(directory, isReplaced(registration), Boolean::logicalAnd);
                 }
             }
         }
         fetchers.apply();
         if (withdrawn.size() != before) {
             log.warn(
-                    "Replicas withdrawn from service on this broker: {} (previously {}). Full" + " or stalled log directories: {}", withdrawn.size(), before, unusable);
+                    "Replicas withdrawn from service on this broker: {} (previously {}). Full"
+                            + " or stalled log directories: {}",
+                    withdrawn.size(),
+                    before,
+                    unusable);
         }
         isDispensable.forEach((directory, dispensable) -> {
             if (dispensable) {
@@ -139,34 +144,36 @@ public final class DirectoryHandover implements Replicator {
         });
     }
 
-    private boolean isReplaced(PartitionRegistration known) {
-        return known.hasLeader() && !known.isr().contains(brokerId);
+    private boolean isReplaced(PartitionRegistration registration) {
+        return registration.hasLeader() && !registration.isr().contains(brokerId);
     }
 
-    private void review(Partition partition, PartitionRegistration known, boolean isUnusable) {
+    private void check(
+            Partition partition, PartitionRegistration registration, boolean isUnusable) {
         TopicPartition id = partition.topicPartition();
-        boolean isLed = known.leader() != PartitionRegistration.NO_LEADER;
+        boolean hasLeader = registration.leader() != PartitionRegistration.NO_LEADER;
         if (withdrawn.contains(id)) {
-            if (!isUnusable || !isLed) {
+            if (!isUnusable || !hasLeader) {
                 withdrawn.remove(id);
                 assign(partition, logs.directoryIdOf(partition.log()));
                 fetchers.follow(partition);
             }
-        } else if (isUnusable && mayWithdraw(partition, known)) {
+        } else if (isUnusable && mayWithdraw(partition, registration)) {
             withdrawn.add(id);
             assign(partition, DirectoryId.LOST);
-            fetchers.leave(id);
-        } else if (!isLed && DirectoryId.LOST.equals(known.directory(brokerId))) {
+            fetchers.remove(id);
+        } else if (!hasLeader && DirectoryId.LOST.equals(registration.directory(brokerId))) {
             assign(partition, logs.directoryIdOf(partition.log()));
         }
     }
 
-    private boolean mayWithdraw(Partition partition, PartitionRegistration known) {
-        boolean othersAreInSync = known.isr().contains(brokerId) && known.isr().size() > 1;
+    private boolean mayWithdraw(Partition partition, PartitionRegistration registration) {
+        boolean othersAreInSync =
+                registration.isr().contains(brokerId) && registration.isr().size() > 1;
         boolean leads = partition.leadership() instanceof Leadership.Leading;
         return othersAreInSync
-                && known.leader() != PartitionRegistration.NO_LEADER
-                && (leads || reviews > FOLLOWERS_AFTER_REVIEWS);
+                && registration.leader() != PartitionRegistration.NO_LEADER
+                && (leads || unusableChecks > FOLLOWER_DELAY_CHECKS);
     }
 
     private void assign(Partition partition, @Nullable Uuid directory) {
@@ -179,7 +186,10 @@ public final class DirectoryHandover implements Replicator {
                     assignments.restore(partition.topicId(), index, directory);
                 }
             } catch (QueueClosedException e) {
-                log.debug("Not reporting the directory of {} because the broker is shutting down;" + " the next startup will report it", partition.log());
+                log.debug(
+                        "Not reporting the directory of {} because the broker is shutting down;"
+                                + " the next startup will report it",
+                        partition.log());
             }
         }
     }

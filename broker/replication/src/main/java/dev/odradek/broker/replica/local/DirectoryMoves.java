@@ -32,13 +32,16 @@ public final class DirectoryMoves implements ReplicaMoveHandler {
             assignments.assign(
                     moved.topicId(), moved.topicPartition().partition(), directoryId, done);
         } catch (QueueClosedException e) {
-            log.debug("Not reporting the directory of {} because the broker is shutting down; the" + " next startup will report it", moved);
+            log.debug(
+                    "Not reporting the directory of {} because the broker is shutting down; the"
+                            + " next startup will report it",
+                    moved);
         }
     }
 
     @Override
     public boolean exchange(TopicPartition partition, Supplier<@Nullable PartitionLog> swap) {
         Partition hosted = partitions.get(partition);
-        return hosted != null && hosted.exchange(swap);
+        return hosted != null && hosted.replaceLog(swap);
     }
 }

@@ -29,18 +29,18 @@ public final class HostedPartitions implements PartitionLookup {
         TopicsImage topics = cluster.image().topics();
         TopicImage known = byTopicId ? topics.topic(topicId) : topics.topic(topic);
         if (known == null) {
-            return new NotHere(
+            return new NotHosted(
                     byTopicId ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
         }
         PartitionRegistration registration = known.partition(partition);
         if (registration == null) {
-            return new NotHere(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+            return new NotHosted(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
         }
         Partition hosted = partitions.get(new TopicPartition(known.name(), partition));
         if (hosted != null && hosted.topicId().equals(known.id())) {
             return new Found(hosted);
         }
-        return new NotHere(
+        return new NotHosted(
                 registration.replicas().contains(brokerId)
                         ? ErrorCode.KAFKA_STORAGE_ERROR
                         : ErrorCode.NOT_LEADER_OR_FOLLOWER);

@@ -28,7 +28,7 @@ public final class LogDirFailureHandler implements DirectoryListener {
         if (path.equals(node.config().metadataLogDir().toAbsolutePath())) {
             node.onStorageLost().accept(StorageLostException.ofMetadata(path, reason));
         } else if (isLast) {
-            node.onStorageLost().accept(StorageLostException.ofLast(path, reason));
+            node.onStorageLost().accept(StorageLostException.ofLastLogDirectory(path, reason));
         }
     }
 
@@ -44,6 +44,7 @@ public final class LogDirFailureHandler implements DirectoryListener {
     }
 
     private void onUnreported(OfflineDirectory directory, long timeoutMs) {
-        node.onStorageLost().accept(StorageLostException.untold(directory.path(), timeoutMs));
+        node.onStorageLost()
+                .accept(StorageLostException.ofUnreportedFailure(directory.path(), timeoutMs));
     }
 }

@@ -34,8 +34,8 @@ final class LogSetup {
             Map<Path, String> unusable) {
         BrokerConfig config = live.current();
         var producers = ProducerSettings.defaults();
-        change(producers, config);
-        live.onChange(changed -> change(producers, changed));
+        configureProducers(producers, config);
+        live.onChange(changed -> configureProducers(producers, changed));
         LogDirectories logs =
                 LogDirectories.load(
                         environment.clock(),
@@ -54,8 +54,8 @@ final class LogSetup {
     }
 
     /// Starts retention and compaction. Called once the configs of all topics are known.
-    static void keepHouse(LogDirectories logs, LiveConfig live) {
-        logs.keepHouse();
+    static void startCleanup(LogDirectories logs, LiveConfig live) {
+        logs.startMaintenance();
         logs.cleaner().start(cleanerLimits(live.current()));
         live.onChange(changed -> logs.cleaner().start(cleanerLimits(changed)));
     }
@@ -90,7 +90,7 @@ final class LogSetup {
                 : FlushWindow.adaptive(lengthMs);
     }
 
-    private static void change(ProducerSettings producers, BrokerConfig config) {
+    private static void configureProducers(ProducerSettings producers, BrokerConfig config) {
         producers.change(
                 config.get(LogSettings.PRODUCER_ID_EXPIRATION_MS),
                 config.get(TransactionSettings.TRANSACTION_PARTITION_VERIFICATION_ENABLE));

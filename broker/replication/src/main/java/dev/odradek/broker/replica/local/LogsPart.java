@@ -31,7 +31,7 @@ public final class LogsPart implements NodePart {
 
     /// Starts retention and compaction. Must be called once the configs of all topics are applied.
     public void startCleanup() {
-        LogSetup.keepHouse(directories, live);
+        LogSetup.startCleanup(directories, live);
     }
 
     @Override

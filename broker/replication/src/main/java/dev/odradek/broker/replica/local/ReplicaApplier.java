@@ -1,7 +1,7 @@
 package dev.odradek.broker.replica.local;
 
 import dev.odradek.base.check.OwnedBy;
-import dev.odradek.base.disk.DiskTrouble;
+import dev.odradek.base.disk.DiskFailureKind;
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.broker.partition.Partition;
@@ -64,8 +64,8 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     private final Map<TopicPartition, Uuid> lost = new HashMap<>();
     // Partitions whose logs cannot be created yet. They wait for disk space, file descriptors, a
     // stalled disk or a leader.
-    private final Set<TopicPartition> unmade = new HashSet<>();
-    private final GoneLogs goneLogs;
+    private final Set<TopicPartition> pendingCreation = new HashSet<>();
+    private final MissingLogs missingLogs;
     // Partitions that are not served because their logs are unavailable. Counted by other threads.
     private final Set<TopicPartition> offline = ConcurrentHashMap.newKeySet();
 
@@ -88,7 +88,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         this.replicator = replicator;
         this.brokerId = context.brokerId();
         this.logs = logs;
-        this.goneLogs = new GoneLogs(brokerId, logs);
+        this.missingLogs = new MissingLogs(brokerId, logs);
         this.partitions = partitions;
         this.configs = configs;
         this.assignments = assignments;
@@ -101,18 +101,18 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         Function<String, LogConfig> settings = settings(image);
         changes.deleted().forEach(this::close);
         logs.changes().delete(changes.deleted());
-        topics(changes.deleted()).forEach(topic -> forgetTraffic(topic, image));
-        boolean mayLead = !isOfEarlierLife(image);
+        topics(changes.deleted()).forEach(topic -> removeMetersIfUnhosted(topic, image));
+        boolean mayLead = !predatesRegistration(image);
         changes.leaders().forEach((id, replica) -> apply(id, replica, image, settings, mayLead));
         changes.followers().forEach((id, replica) -> apply(id, replica, image, settings, true));
         topics(changes.followers().keySet())
                 .forEach(topic -> {
-                    if (hosted(topic, image).noneMatch(Partition::isLed)) {
-                        context.meters().leadNone(topic);
+                    if (hosted(topic, image).noneMatch(Partition::isLeader)) {
+                        context.meters().onNoLeadership(topic);
                     }
                 });
         replicator.apply();
-        tellWhoWaits(image);
+        logMissingLogs(image);
         if (started && !recordsDirectories(delta.before()) && recordsDirectories(image)) {
             reportDirectories();
         }
@@ -144,9 +144,9 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
 
     /// Removes the meters of a deleted topic. Must run before the partitions of a new topic with
     /// the same name are created.
-    private void forgetTraffic(String topic, ClusterImage image) {
+    private void removeMetersIfUnhosted(String topic, ClusterImage image) {
         if (hosted(topic, image).findAny().isEmpty()) {
-            context.meters().forget(topic);
+            context.meters().removeTopic(topic);
         }
     }
 
@@ -173,69 +173,69 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     ///
     /// @param image the latest applied image
     /// @return the partitions that are now served
-    public Collection<TopicPartition> makeMissing(ClusterImage image) {
-        if (unmade.isEmpty()) {
+    public Collection<TopicPartition> createMissingLogs(ClusterImage image) {
+        if (pendingCreation.isEmpty()) {
             return List.of();
         }
-        List<TopicPartition> made = new ArrayList<>();
+        List<TopicPartition> created = new ArrayList<>();
         Function<String, LogConfig> settings = settings(image);
-        for (TopicPartition id : List.copyOf(unmade)) {
+        for (TopicPartition id : List.copyOf(pendingCreation)) {
             TopicImage topic = image.topics().topic(id.topic());
             PartitionRegistration registration =
                     topic == null ? null : topic.partition(id.partition());
             if (topic == null
                     || registration == null
                     || !registration.replicas().contains(brokerId)) {
-                forgetUnmade(id);
+                cancelPendingCreation(id);
                 continue;
             }
             var replica = new LocalReplica(topic.id(), registration, true, true);
             boolean leads = registration.leader() == brokerId;
-            apply(id, replica, image, settings, !leads || !isOfEarlierLife(image));
-            if (!unmade.contains(id)) {
-                made.add(id);
+            apply(id, replica, image, settings, !leads || !predatesRegistration(image));
+            if (!pendingCreation.contains(id)) {
+                created.add(id);
             }
         }
         replicator.apply();
-        tellWhoWaits(image);
-        return made;
+        logMissingLogs(image);
+        return created;
     }
 
     /// Whether the replica's log must not be created until another replica is the leader.
-    private boolean waits(
+    private boolean mustWaitForLeader(
             TopicPartition id,
             LocalReplica replica,
             ClusterImage image,
             Function<String, LogConfig> settings) {
-        boolean waits =
+        boolean mustWaitForLeader =
                 partitions.get(id) == null
                         && logs.get(id) == null
-                        && goneLogs.mustWait(
+                        && missingLogs.mustWait(
                                 id,
                                 replica.partition(),
                                 isNew(id, replica),
                                 image,
-                                !isOfEarlierLife(image),
+                                !predatesRegistration(image),
                                 () ->
                                         settings.apply(id.topic())
                                                 .replicas()
                                                 .uncleanLeaderElection());
-        if (waits) {
-            unmade.add(id);
+        if (mustWaitForLeader) {
+            pendingCreation.add(id);
         }
-        return waits;
+        return mustWaitForLeader;
     }
 
-    private void tellWhoWaits(ClusterImage image) {
-        if (!isOfEarlierLife(image)) {
-            goneLogs.tell();
+    private void logMissingLogs(ClusterImage image) {
+        if (!predatesRegistration(image)) {
+            missingLogs.logIfChanged();
         }
     }
 
     /// Whether the image predates this broker's current registration. The broker must not assume
     /// the leaderships in such an image, because the controller revoked them with the registration,
     /// and its logs may be ahead of that image.
-    private boolean isOfEarlierLife(ClusterImage image) {
+    private boolean predatesRegistration(ClusterImage image) {
         BrokerRegistration registration = image.broker(brokerId);
         return registration != null && registration.epoch() != brokerEpoch.getAsLong();
     }
@@ -250,16 +250,18 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
                     && (logs.get(id) == null
                             || directory.path().equals(hosted.log().directory().getParent()))) {
                 lost.put(id, hosted.topicId());
-                drop(id);
+                takeOffline(id);
             }
         }
         log.warn(
-                "Took {} partitions offline because log directory {} failed", directory.partitions().size(), directory.path());
+                "Took {} partitions offline because log directory {} failed",
+                directory.partitions().size(),
+                directory.path());
     }
 
-    private void forgetUnmade(TopicPartition id) {
-        unmade.remove(id);
-        goneLogs.forget(id);
+    private void cancelPendingCreation(TopicPartition id) {
+        pendingCreation.remove(id);
+        missingLogs.remove(id);
     }
 
     /// The number of this node's replicas that are not served because their logs are unavailable.
@@ -269,12 +271,12 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     }
 
     private void close(TopicPartition id) {
-        forgetUnmade(id);
+        cancelPendingCreation(id);
         offline.remove(id);
-        replicator.leave(id);
-        Partition gone = partitions.remove(id);
-        if (gone != null) {
-            gone.close(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        replicator.remove(id);
+        Partition removed = partitions.remove(id);
+        if (removed != null) {
+            removed.close(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
         }
     }
 
@@ -283,45 +285,50 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
             LocalReplica replica,
             ClusterImage image,
             Function<String, LogConfig> settings,
-            boolean isOfThisLife) {
-        if (waits(id, replica, image, settings)) {
+            boolean isCurrent) {
+        if (mustWaitForLeader(id, replica, image, settings)) {
             return;
         }
         try {
             Partition partition = hosted(id, replica, settings);
             if (partition == null) {
-                unmade.add(id);
+                pendingCreation.add(id);
                 if (logs.changes().isStalled(id)) {
-                    letOthersServe(id, replica);
+                    reportAsLost(id, replica);
                 }
                 return;
             }
-            if (isOfThisLife) {
+            if (isCurrent) {
                 partition.apply(replica.partition());
             }
             replicator.follow(partition);
-            unmade.remove(id);
+            pendingCreation.remove(id);
             offline.remove(id);
         } catch (LogFailureException e) {
-            if (unmade.contains(id)) {
+            if (pendingCreation.contains(id)) {
                 log.debug("The log of partition {} is still unavailable", id, e);
             } else {
-                log.error("Failed to open or create the log of partition {}; the replica is" + " offline: {}", id, e.getMessage());
+                log.error(
+                        "Failed to open or create the log of partition {}; the replica is"
+                                + " offline: {}",
+                        id,
+                        e.getMessage());
             }
-            drop(id);
-            if (e.getCause() instanceof IOException cause && DiskTrouble.of(cause).passes()) {
-                unmade.add(id);
-                letOthersServe(id, replica);
+            takeOffline(id);
+            if (e.getCause() instanceof IOException cause
+                    && DiskFailureKind.of(cause).isTransient()) {
+                pendingCreation.add(id);
+                reportAsLost(id, replica);
             }
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             bugs.report("applying metadata to partition " + id, bug);
-            drop(id);
+            takeOffline(id);
         }
     }
 
     /// Reports the replica as lost until it has a log, so that another replica becomes leader and
     /// commits do not wait for this one.
-    private void letOthersServe(TopicPartition id, LocalReplica replica) {
+    private void reportAsLost(TopicPartition id, LocalReplica replica) {
         PartitionRegistration registration = replica.partition();
         if (registration.isr().contains(brokerId) && registration.isr().size() > 1) {
             assignments.assign(replica.topicId(), id.partition(), DirectoryId.LOST, () -> {});
@@ -329,9 +336,9 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     }
 
     /// Stops hosting the partition. Requests for it get KAFKA_STORAGE_ERROR.
-    private void drop(TopicPartition id) {
+    private void takeOffline(TopicPartition id) {
         offline.add(id);
-        replicator.leave(id);
+        replicator.remove(id);
         Partition broken = partitions.remove(id);
         if (broken != null) {
             broken.close(ErrorCode.KAFKA_STORAGE_ERROR);
@@ -352,16 +359,17 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         PartitionLog found = logs.get(id);
         if (found != null
                 && !found.topicId().equals(replica.topicId())
-                && !changes.run(id, () -> adoptOrSetAside(found, replica.topicId()))) {
+                && !changes.run(id, () -> adoptOrMarkStray(found, replica.topicId()))) {
             return null;
         }
         PartitionLog existing = logs.get(id);
         LogConfig config = settings.apply(id.topic());
         Uuid assigned = replica.partition().directory(brokerId);
         if (existing == null) {
-            boolean placeless =
+            boolean isUnassigned =
                     assigned != null && DirectoryId.isReserved(assigned) && isNew(id, replica);
-            existing = changes.create(id, replica.topicId(), config, placeless ? null : assigned);
+            existing =
+                    changes.create(id, replica.topicId(), config, isUnassigned ? null : assigned);
             if (existing == null) {
                 return null;
             }
@@ -369,7 +377,7 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
             existing.reconfigure(config);
         }
         Uuid directory = logs.directoryIdOf(existing);
-        if (directory != null && unmade.contains(id)) {
+        if (directory != null && pendingCreation.contains(id)) {
             // A log created late may have been reported as lost, even if the image does not show
             // that yet.
             assignments.restore(replica.topicId(), id.partition(), directory);
@@ -389,10 +397,10 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     ///
     /// Any other log belongs to a topic that was deleted and recreated while the node was down, or
     /// never got its ID. As in Kafka, it is marked as stray and not deleted.
-    private void adoptOrSetAside(PartitionLog found, Uuid topicId) {
+    private void adoptOrMarkStray(PartitionLog found, Uuid topicId) {
         boolean isBlank = found.topicId().equals(Uuid.ZERO) && found.logEndOffset() == 0;
         if (!isBlank || !found.assignTopicId(topicId)) {
-            logs.setAside(found.topicPartition());
+            logs.markStray(found.topicPartition());
         }
     }
 
@@ -404,17 +412,17 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     /// Marks as stray the logs of partitions that are no longer assigned to this node, such as
     /// topics deleted while it was down, or a directory from another cluster. As in Kafka, their
     /// files are kept. Called once, after the first image has been applied.
-    public void setStraysAside(ClusterImage image) {
+    public void markStrayLogs(ClusterImage image) {
         List<TopicPartition> strays =
                 logs.all().stream()
                         .map(PartitionLog::topicPartition)
-                        .filter(id -> partitions.get(id) == null && !unmade.contains(id))
-                        .filter(id -> !isOurs(image, id))
+                        .filter(id -> partitions.get(id) == null && !pendingCreation.contains(id))
+                        .filter(id -> !isAssignedHere(image, id))
                         .toList();
-        logs.changes().setAside(strays);
+        logs.changes().markStray(strays);
     }
 
-    private boolean isOurs(ClusterImage image, TopicPartition id) {
+    private boolean isAssignedHere(ClusterImage image, TopicPartition id) {
         var registration = image.topics().partition(id.topic(), id.partition());
         return registration != null && registration.replicas().contains(brokerId);
     }

@@ -81,12 +81,12 @@ public final class SelfFencing {
         if (image.features().metadataVersionOrMinimum().isDirectoryAssignmentSupported()) {
             return false;
         }
-        List<Partition> there =
+        List<Partition> inDirectory =
                 partitions.all().stream()
                         .filter(each ->
                                 directory.directory().equals(each.log().directory().getParent()))
                         .toList();
-        return inSync(image, there).stream().anyMatch(each -> each.isr().size() > 1);
+        return inSync(image, inDirectory).stream().anyMatch(each -> each.isr().size() > 1);
     }
 
     /// Returns the registrations of the partitions whose ISR contains this broker.
@@ -104,7 +104,12 @@ public final class SelfFencing {
         lifecycle.wantFence(true);
         node.listeners().suspend(ListenerRole.BROKER);
         log.error(
-                "Broker {} is fencing itself and disconnecting its clients because {} has been" + " stalled for {} ms (log.dir.failure.timeout.ms). Other brokers will" + " take over; it will rejoin when the disk responds", brokerId, cause, timeoutMs);
+                "Broker {} is fencing itself and disconnecting its clients because {} has been"
+                        + " stalled for {} ms (log.dir.failure.timeout.ms). Other brokers will"
+                        + " take over; it will rejoin when the disk responds",
+                brokerId,
+                cause,
+                timeoutMs);
     }
 
     private void rejoinOnceCaughtUp() {
@@ -112,7 +117,7 @@ public final class SelfFencing {
         var _ =
                 node.metadata()
                         .publisher()
-                        .shows(this::isFenced)
+                        .whenImageMatches(this::isFenced)
                         .thenRunAsync(() -> rejoin(fencing), node.stalls().queue()::execute);
     }
 
@@ -125,7 +130,9 @@ public final class SelfFencing {
         if (fencing == fencings) {
             node.listeners().serve(ListenerRole.BROKER);
             lifecycle.wantFence(false);
-            log.info("Broker {} has caught up after the disk stall and is rejoining the cluster", brokerId);
+            log.info(
+                    "Broker {} has caught up after the disk stall and is rejoining the cluster",
+                    brokerId);
         }
     }
 }

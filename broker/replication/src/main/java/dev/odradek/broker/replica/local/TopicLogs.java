@@ -73,7 +73,8 @@ public final class TopicLogs {
             case "zstd" ->
                     new Codec(Compression.ZSTD, topic.get(TopicSettings.COMPRESSION_ZSTD_LEVEL));
             case "snappy" -> Codec.of(Compression.SNAPPY);
-            case String other -> throw new IllegalArgumentException("Unknown compression.type " + other);
+            case String other ->
+                    throw new IllegalArgumentException("Unknown compression.type " + other);
         };
     }
 }

@@ -122,7 +122,7 @@ final class TrafficMetricsTest {
     void whoLeadsNothingOfATopicAnyMoreDoesNotTellOfWhatCameIn() {
         produce(batch("a"));
 
-        partition.meters().broker().leadNone("orders");
+        partition.meters().broker().onNoLeadership("orders");
 
         assertThat(reader.count(ALL + "MessagesInPerSec,topic=orders")).isNull();
         assertThat(reader.count(ALL + "MessagesInPerSec")).isEqualTo(1L);

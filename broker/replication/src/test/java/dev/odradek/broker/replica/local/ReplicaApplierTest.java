@@ -73,7 +73,7 @@ class ReplicaApplierTest {
         logs = new TestLogs(path);
         applier =
                 new ReplicaApplier(
-                        ReplicaContext.alone(BROKER, logs.clock()),
+                        ReplicaContext.standalone(BROKER, logs.clock()),
                         Replicator.NONE,
                         logs.logs,
                         partitions,
@@ -151,7 +151,7 @@ class ReplicaApplierTest {
         tasks.runDue();
         assertThat(assigned).isEmpty();
 
-        assertThat(applier.makeMissing(image)).hasSize(1);
+        assertThat(applier.createMissingLogs(image)).hasSize(1);
         tasks.runDue();
 
         assertThat(assigned)
@@ -164,7 +164,7 @@ class ReplicaApplierTest {
         ClusterImage first = image;
         createLate();
 
-        applier.setStraysAside(first);
+        applier.markStrayLogs(first);
 
         assertThat(path.resolve("a-0")).isDirectory();
     }
@@ -213,7 +213,7 @@ class ReplicaApplierTest {
     void theTrafficOfATopicIsToldAsLongAsItsPartitionsAreHere() {
         apply(topic("a", FIRST), partition(FIRST, 0, BROKER, 0), partition(FIRST, 1, BROKER, 0));
         TopicMeters meters = hosted("a", 0).meters();
-        meters.taken(1, 1, 0);
+        meters.recordAppend(1, 1, 0);
         meters.markNow(Traffic.BYTES_OUT, 1);
 
         apply(partition(FIRST, 0, BROKER + 1, 1));
@@ -261,11 +261,11 @@ class ReplicaApplierTest {
                         .fenced(false)
                         .logDirs(List.of(new Uuid(700, 700)));
         apply(broker(EPOCH), withANewDisk, topic("a", FIRST), replicated(-1, 0));
-        assertThat(applier.makeMissing(image)).isEmpty();
+        assertThat(applier.createMissingLogs(image)).isEmpty();
 
         config = config.with(new ReplicaConfig(1, true));
 
-        assertThat(applier.makeMissing(image)).containsExactly(new TopicPartition("a", 0));
+        assertThat(applier.createMissingLogs(image)).containsExactly(new TopicPartition("a", 0));
         assertThat(hosted("a", 0)).isNotNull();
     }
 
@@ -355,7 +355,7 @@ class ReplicaApplierTest {
         topicWithABug = "a";
         apply(topic("a", FIRST), partition(FIRST, 0, BROKER, 0));
 
-        applier.setStraysAside(image);
+        applier.markStrayLogs(image);
 
         assertThat(logs.logs.get(new TopicPartition("gone", 0))).isNull();
         assertThat(logs.logs.get(new TopicPartition("a", 0))).isNotNull();

@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.cluster;
 
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.request.AuthorizedOperations;
 import dev.odradek.metadata.BrokerRegistration;
 import dev.odradek.metadata.ClusterImage;
@@ -56,25 +56,25 @@ public final class DescribeClusterHandler
     public void handle(
             RequestContext context,
             DescribeClusterRequest request,
-            Reply<DescribeClusterResponse> reply) {
+            Responder<DescribeClusterResponse> reply) {
         boolean isController = context.role() == ListenerRole.CONTROLLER;
         var now = image.get();
         if (isController
                 && !now.features().metadataVersionOrMinimum().isControllerRegistrationSupported()) {
             reply.send(
-                    refusal(
+                    errorResponse(
                             ErrorCode.UNSUPPORTED_VERSION,
                             "Direct-to-controller communication is not supported with the current"
                                     + " MetadataVersion."));
             return;
         }
-        byte wanted = request.endpointType();
-        byte own = isController ? CONTROLLERS : BROKERS;
-        if (wanted != own) {
-            reply.send(mismatch(context.apiVersion(), wanted, own));
+        byte requestedType = request.endpointType();
+        byte actualType = isController ? CONTROLLERS : BROKERS;
+        if (requestedType != actualType) {
+            reply.send(mismatch(context.apiVersion(), requestedType, actualType));
             return;
         }
-        var response = new DescribeClusterResponse().clusterId(clusterId).endpointType(own);
+        var response = new DescribeClusterResponse().clusterId(clusterId).endpointType(actualType);
         if (isController) {
             addControllers(response, now, context.listener());
         } else {
@@ -83,7 +83,10 @@ public final class DescribeClusterHandler
         int leader = isController ? quorumLeader.getAsInt() : anyBroker(now);
         boolean isListed = response.brokers().stream().anyMatch(node -> node.brokerId() == leader);
         if (isController && !isListed) {
-            reply.send(refusal(ErrorCode.LEADER_NOT_AVAILABLE, "There is currently no active controller."));
+            reply.send(
+                    errorResponse(
+                            ErrorCode.LEADER_NOT_AVAILABLE,
+                            "There is currently no active controller."));
             return;
         }
         response.controllerId(isListed ? leader : -1);
@@ -93,24 +96,25 @@ public final class DescribeClusterHandler
         reply.send(response);
     }
 
-    private static DescribeClusterResponse refusal(ErrorCode code, String message) {
+    private static DescribeClusterResponse errorResponse(ErrorCode code, String message) {
         return new DescribeClusterResponse().errorCode(code.code()).errorMessage(message);
     }
 
-    private static DescribeClusterResponse mismatch(short version, byte wanted, byte own) {
-        boolean isUnknown = wanted != BROKERS && wanted != CONTROLLERS;
+    private static DescribeClusterResponse mismatch(
+            short version, byte requestedType, byte actualType) {
+        boolean isUnknown = requestedType != BROKERS && requestedType != CONTROLLERS;
         ErrorCode code =
                 isUnknown
                         ? ErrorCode.UNSUPPORTED_ENDPOINT_TYPE
                         : ErrorCode.MISMATCHED_ENDPOINT_TYPE;
-        return refusal(
+        return errorResponse(
                 version == 0 ? ErrorCode.INVALID_REQUEST : code,
                 isUnknown
-                        ? "Unsupported endpoint type " + wanted
+                        ? "Unsupported endpoint type " + requestedType
                         : "The request was sent to an endpoint of type "
-                                + typeName(own)
+                                + typeName(actualType)
                                 + ", but we wanted an endpoint of type "
-                                + typeName(wanted));
+                                + typeName(requestedType));
     }
 
     private static String typeName(byte type) {

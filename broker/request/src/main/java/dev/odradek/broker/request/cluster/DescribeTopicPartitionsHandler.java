@@ -2,9 +2,9 @@ package dev.odradek.broker.request.cluster;
 
 import dev.odradek.broker.coordinator.cluster.TopicAutoCreation;
 import dev.odradek.broker.dispatch.LargeResponses;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.metadata.MetadataCache;
 import dev.odradek.broker.request.AuthorizedOperations;
 import dev.odradek.metadata.BrokerRegistration;
@@ -32,15 +32,15 @@ public final class DescribeTopicPartitionsHandler
         implements RequestHandler<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse> {
     private final MetadataCache cluster;
     private final TopicAutoCreation names;
-    private final int partitionsMax;
+    private final int maxPartitions;
 
-    /// @param partitionsMax the maximum number of partitions per response
+    /// @param maxPartitions the maximum number of partitions per response
     ///   (`max.request.partition.size.limit`)
     public DescribeTopicPartitionsHandler(
-            MetadataCache cluster, TopicAutoCreation names, int partitionsMax) {
+            MetadataCache cluster, TopicAutoCreation names, int maxPartitions) {
         this.cluster = cluster;
         this.names = names;
-        this.partitionsMax = partitionsMax;
+        this.maxPartitions = maxPartitions;
     }
 
     @Override
@@ -52,7 +52,7 @@ public final class DescribeTopicPartitionsHandler
     public void handle(
             RequestContext context,
             DescribeTopicPartitionsRequest request,
-            Reply<DescribeTopicPartitionsResponse> reply) {
+            Responder<DescribeTopicPartitionsResponse> reply) {
         ClusterImage image = context.imageOr(cluster.image());
         reply.build(entries(image, request), () -> respond(image, context, request, reply));
     }
@@ -71,21 +71,21 @@ public final class DescribeTopicPartitionsHandler
             ClusterImage image,
             RequestContext context,
             DescribeTopicPartitionsRequest request,
-            Reply<DescribeTopicPartitionsResponse> reply) {
+            Responder<DescribeTopicPartitionsResponse> reply) {
         String firstTopic = request.cursor() == null ? "" : request.cursor().topicName();
         int firstPartition = request.cursor() == null ? 0 : request.cursor().partitionIndex();
         var response = new DescribeTopicPartitionsResponse();
-        SortedSet<String> asked = asked(image, request);
-        boolean strangeCursor =
+        SortedSet<String> requestedTopics = requestedTopics(image, request);
+        boolean isCursorInvalid =
                 request.cursor() != null
                         && !request.topics().isEmpty()
-                        && !asked.contains(firstTopic);
-        if (firstPartition < 0 || strangeCursor) {
+                        && !requestedTopics.contains(firstTopic);
+        if (firstPartition < 0 || isCursorInvalid) {
             reply.send(api().errorReply(request, context.apiVersion(), ErrorCode.INVALID_REQUEST));
             return;
         }
-        int left = Math.clamp(request.responsePartitionLimit(), 1, partitionsMax);
-        for (String name : asked.tailSet(firstTopic)) {
+        int left = Math.clamp(request.responsePartitionLimit(), 1, maxPartitions);
+        for (String name : requestedTopics.tailSet(firstTopic)) {
             if (left == 0) {
                 next(response, name, 0);
                 break;
@@ -100,13 +100,13 @@ public final class DescribeTopicPartitionsHandler
                                         .errorCode(names.errorFor(name).code()));
                 continue;
             }
-            var answer =
+            var topicResponse =
                     new DescribeTopicPartitionsResponseTopic()
                             .name(name)
                             .topicId(topic.id())
                             .isInternal(InternalTopics.isInternal(name))
                             .topicAuthorizedOperations(AuthorizedOperations.TOPIC);
-            response.topics().add(answer);
+            response.topics().add(topicResponse);
             int from = name.equals(firstTopic) ? firstPartition : 0;
             for (Map.Entry<Integer, PartitionRegistration> partition :
                     topic.partitions().entrySet()) {
@@ -118,7 +118,8 @@ public final class DescribeTopicPartitionsHandler
                     reply.send(response);
                     return;
                 }
-                answer.partitions()
+                topicResponse
+                        .partitions()
                         .add(
                                 describe(
                                         image,
@@ -131,7 +132,7 @@ public final class DescribeTopicPartitionsHandler
         reply.send(response);
     }
 
-    private static SortedSet<String> asked(
+    private static SortedSet<String> requestedTopics(
             ClusterImage image, DescribeTopicPartitionsRequest request) {
         if (request.topics().isEmpty()) {
             return new TreeSet<>(image.topics().byName().keySet());

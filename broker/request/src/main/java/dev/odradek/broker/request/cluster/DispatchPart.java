@@ -29,9 +29,11 @@ public final class DispatchPart implements NodePart {
 
     /// Adds a forwarding handler for each controller API that no part serves, and the ApiVersions
     /// handler, which advertises the resulting set.
-    public List<RequestHandler<?, ?>> complete(List<RequestHandler<?, ?>> ofParts) {
-        List<RequestHandler<?, ?>> handlers = new ArrayList<>(ofParts);
-        handlers.addAll(ControllerHandlers.of(ofParts, controller.settled(), controller.active()));
+    public List<RequestHandler<?, ?>> complete(List<RequestHandler<?, ?>> partHandlers) {
+        List<RequestHandler<?, ?>> handlers = new ArrayList<>(partHandlers);
+        handlers.addAll(
+                ControllerHandlers.of(
+                        partHandlers, controller.awaitingApplied(), controller.active()));
         handlers.add(new ApiVersionsHandler(handlers, this::features));
         return handlers;
     }

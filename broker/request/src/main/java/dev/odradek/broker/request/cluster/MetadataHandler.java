@@ -2,9 +2,9 @@ package dev.odradek.broker.request.cluster;
 
 import dev.odradek.broker.coordinator.cluster.TopicAutoCreation;
 import dev.odradek.broker.dispatch.LargeResponses;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.metadata.MetadataCache;
 import dev.odradek.broker.request.AuthorizedOperations;
 import dev.odradek.metadata.BrokerRegistration;
@@ -55,9 +55,9 @@ public final class MetadataHandler implements RequestHandler<MetadataRequest, Me
 
     @Override
     public void handle(
-            RequestContext context, MetadataRequest request, Reply<MetadataResponse> reply) {
-        if (namesByIdTooEarly(request, context.apiVersion())) {
-            reply.send(refused(request));
+            RequestContext context, MetadataRequest request, Responder<MetadataResponse> reply) {
+        if (usesUnsupportedTopicIds(request, context.apiVersion())) {
+            reply.send(invalidRequestResponse(request));
             return;
         }
         ClusterImage image = context.imageOr(cluster.image());
@@ -75,8 +75,8 @@ public final class MetadataHandler implements RequestHandler<MetadataRequest, Me
             return topics.size();
         }
         long entries = 0;
-        for (MetadataRequestTopic asked : topics) {
-            entries += PartitionCounts.of(find(image, asked));
+        for (MetadataRequestTopic requested : topics) {
+            entries += PartitionCounts.of(find(image, requested));
         }
         return entries;
     }
@@ -89,8 +89,8 @@ public final class MetadataHandler implements RequestHandler<MetadataRequest, Me
             response.clusterAuthorizedOperations(AuthorizedOperations.CLUSTER);
         }
         Set<String> missing = new LinkedHashSet<>();
-        for (MetadataRequestTopic asked : asked(image, request, context.apiVersion())) {
-            MetadataResponseTopic topic = describe(image, context, asked);
+        for (MetadataRequestTopic requested : requested(image, request, context.apiVersion())) {
+            MetadataResponseTopic topic = describe(image, context, requested);
             if (context.apiVersion() >= 8
                     && request.includeTopicAuthorizedOperations()
                     && topic.name() != null) {
@@ -98,8 +98,8 @@ public final class MetadataHandler implements RequestHandler<MetadataRequest, Me
             }
             response.topics().add(topic);
             if (topic.errorCode() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code()
-                    && asked.name() != null) {
-                missing.add(asked.name());
+                    && requested.name() != null) {
+                missing.add(requested.name());
             }
         }
         boolean clientAllows = context.apiVersion() < 4 || request.allowAutoTopicCreation();
@@ -136,7 +136,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequest, Me
 
     /// Returns whether the request uses topic IDs before version 12. Versions 10 and 11 have the
     /// field but do not support it (KIP-516).
-    private static boolean namesByIdTooEarly(MetadataRequest request, short version) {
+    private static boolean usesUnsupportedTopicIds(MetadataRequest request, short version) {
         List<MetadataRequestTopic> topics = request.topics();
         if (topics == null || version >= FIRST_VERSION_BY_ID) {
             return false;
@@ -149,7 +149,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequest, Me
         return false;
     }
 
-    private static MetadataResponse refused(MetadataRequest request) {
+    private static MetadataResponse invalidRequestResponse(MetadataRequest request) {
         var response = new MetadataResponse();
         List<MetadataRequestTopic> topics = request.topics();
         if (topics != null) {
@@ -174,37 +174,37 @@ public final class MetadataHandler implements RequestHandler<MetadataRequest, Me
     }
 
     /// Returns the topics to describe, without duplicates.
-    private static Collection<MetadataRequestTopic> asked(
+    private static Collection<MetadataRequestTopic> requested(
             ClusterImage image, MetadataRequest request, short version) {
         List<MetadataRequestTopic> topics = named(request, version);
         if (topics != null) {
             return topics.size() <= 1 ? topics : new LinkedHashSet<>(topics);
         }
-        List<MetadataRequestTopic> every = new ArrayList<>(image.topics().size());
+        List<MetadataRequestTopic> allTopics = new ArrayList<>(image.topics().size());
         for (TopicImage topic : image.topics().byName().values()) {
-            every.add(new MetadataRequestTopic().name(topic.name()));
+            allTopics.add(new MetadataRequestTopic().name(topic.name()));
         }
-        return every;
+        return allTopics;
     }
 
-    private static @Nullable TopicImage find(ClusterImage image, MetadataRequestTopic asked) {
-        String name = asked.name();
-        return name == null || !asked.topicId().equals(Uuid.ZERO)
-                ? image.topics().topic(asked.topicId())
+    private static @Nullable TopicImage find(ClusterImage image, MetadataRequestTopic requested) {
+        String name = requested.name();
+        return name == null || !requested.topicId().equals(Uuid.ZERO)
+                ? image.topics().topic(requested.topicId())
                 : image.topics().topic(name);
     }
 
     private MetadataResponseTopic describe(
-            ClusterImage image, RequestContext context, MetadataRequestTopic asked) {
-        TopicImage topic = find(image, asked);
+            ClusterImage image, RequestContext context, MetadataRequestTopic requested) {
+        TopicImage topic = find(image, requested);
         if (topic != null) {
             return describe(image, context, topic);
         }
-        String name = asked.name();
-        if (name == null || !asked.topicId().equals(Uuid.ZERO)) {
+        String name = requested.name();
+        if (name == null || !requested.topicId().equals(Uuid.ZERO)) {
             return new MetadataResponseTopic()
                     .name(null)
-                    .topicId(asked.topicId())
+                    .topicId(requested.topicId())
                     .errorCode(ErrorCode.UNKNOWN_TOPIC_ID.code());
         }
         return new MetadataResponseTopic()
@@ -215,15 +215,15 @@ public final class MetadataHandler implements RequestHandler<MetadataRequest, Me
 
     private static MetadataResponseTopic describe(
             ClusterImage image, RequestContext context, TopicImage topic) {
-        var answer =
+        var topicResponse =
                 new MetadataResponseTopic()
                         .name(topic.name())
                         .topicId(topic.id())
                         .isInternal(InternalTopics.isInternal(topic.name()));
         topic.partitions()
                 .forEach((index, partition) ->
-                        answer.partitions().add(describe(image, context, index, partition)));
-        return answer;
+                        topicResponse.partitions().add(describe(image, context, index, partition)));
+        return topicResponse;
     }
 
     private static MetadataResponsePartition describe(

@@ -14,9 +14,9 @@ public record TopicHandlers(NodeContext node, TopicCreation creation) implements
     @Override
     public List<RequestHandler<?, ?>> handlers() {
         MetadataCache cluster = node.metadata().cluster();
-        int pageMax = node.config().get(NetworkSettings.MAX_REQUEST_PARTITION_SIZE_LIMIT);
+        int maxPartitions = node.config().get(NetworkSettings.MAX_REQUEST_PARTITION_SIZE_LIMIT);
         return List.of(
                 new MetadataHandler(cluster, node.clusterId(), creation),
-                new DescribeTopicPartitionsHandler(cluster, creation, pageMax));
+                new DescribeTopicPartitionsHandler(cluster, creation, maxPartitions));
     }
 }

@@ -2,11 +2,11 @@ package dev.odradek.broker.request.config;
 
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.forward.ControllerChannel;
-import dev.odradek.broker.request.config.ConfigRequestChecks.Asked;
+import dev.odradek.broker.request.config.ConfigRequestChecks.RequestedChange;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
@@ -60,7 +60,7 @@ public final class AlterConfigsHandler
     public void handle(
             RequestContext context,
             AlterConfigsRequest request,
-            Reply<AlterConfigsResponse> reply) {
+            Responder<AlterConfigsResponse> reply) {
         if (context.role() == ListenerRole.CONTROLLER) {
             controller.forward(api(), context, request, reply::send);
             return;
@@ -69,24 +69,27 @@ public final class AlterConfigsHandler
         for (AlterConfigsResource resource : request.resources()) {
             counts.merge(key(resource), 1, Integer::sum);
         }
-        List<ApiError> refused = new ArrayList<>();
+        List<ApiError> localErrors = new ArrayList<>();
         var rest = new AlterConfigsRequest().validateOnly(request.validateOnly());
         for (AlterConfigsResource resource : request.resources()) {
             ApiError error =
                     counts.getOrDefault(key(resource), 0) > 1
-                            ? ConfigRequestChecks.twice()
+                            ? ConfigRequestChecks.duplicateResource()
                             : check(resource);
-            refused.add(error);
+            localErrors.add(error);
             if (!error.isFailure()) {
                 rest.resources().add(resource);
             }
         }
         if (rest.resources().isEmpty()) {
-            reply.send(merge(request, refused, new AlterConfigsResponse()));
+            reply.send(merge(request, localErrors, new AlterConfigsResponse()));
             return;
         }
         controller.forward(
-                api(), context, rest, answer -> reply.send(merge(request, refused, answer)));
+                api(),
+                context,
+                rest,
+                response -> reply.send(merge(request, localErrors, response)));
     }
 
     private static ConfigResource key(AlterConfigsResource resource) {
@@ -95,21 +98,23 @@ public final class AlterConfigsHandler
     }
 
     private ApiError check(AlterConfigsResource resource) {
-        List<Asked> asked = new ArrayList<>();
+        List<RequestedChange> changes = new ArrayList<>();
         for (var config : resource.configs()) {
-            asked.add(new Asked(config.name(), (byte) 0, config.value()));
+            changes.add(new RequestedChange(config.name(), (byte) 0, config.value()));
         }
-        return checks.check(resource.resourceType(), resource.resourceName(), asked, true);
+        return checks.check(resource.resourceType(), resource.resourceName(), changes, true);
     }
 
     /// Merges the local errors with the controller's results, which are in request order.
     private static AlterConfigsResponse merge(
-            AlterConfigsRequest request, List<ApiError> refused, AlterConfigsResponse answer) {
-        var answered = new ArrayDeque<>(answer.responses());
+            AlterConfigsRequest request,
+            List<ApiError> localErrors,
+            AlterConfigsResponse response) {
+        var forwardedResults = new ArrayDeque<>(response.responses());
         List<AlterConfigsResourceResponse> all = new ArrayList<>();
-        for (int i = 0; i < refused.size(); i++) {
+        for (int i = 0; i < localErrors.size(); i++) {
             AlterConfigsResource resource = request.resources().get(i);
-            ApiError error = refused.get(i);
+            ApiError error = localErrors.get(i);
             if (error.isFailure()) {
                 all.add(
                         new AlterConfigsResourceResponse()
@@ -117,10 +122,10 @@ public final class AlterConfigsHandler
                                 .resourceName(resource.resourceName())
                                 .errorCode(error.code().code())
                                 .errorMessage(error.message()));
-            } else if (!answered.isEmpty()) {
-                all.add(answered.remove());
+            } else if (!forwardedResults.isEmpty()) {
+                all.add(forwardedResults.remove());
             }
         }
-        return answer.responses(all);
+        return response.responses(all);
     }
 }

@@ -23,7 +23,7 @@ public final class ConfigHandlers implements NodePart {
 
     public ConfigHandlers(NodeContext node, ControllerChannels controller, LoggerLevels loggers) {
         this.node = node;
-        this.controller = controller.settled();
+        this.controller = controller.awaitingApplied();
         this.loggers = loggers;
         this.validation = node.tasks().pool("config-validation", 1);
     }
@@ -49,6 +49,6 @@ public final class ConfigHandlers implements NodePart {
 
     @Override
     public void close(Shutdown shutdown) {
-        validation.close(WorkerPool.OTHERS_MS_MAX);
+        validation.close(WorkerPool.CLOSE_TIMEOUT_MS);
     }
 }

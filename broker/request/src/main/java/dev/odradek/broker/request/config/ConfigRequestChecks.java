@@ -32,9 +32,9 @@ final class ConfigRequestChecks {
     /// A requested change to one key.
     ///
     /// @param operation the operation's protocol code; SET for AlterConfigs
-    record Asked(String name, byte operation, @Nullable String value) {}
+    record RequestedChange(String name, byte operation, @Nullable String value) {}
 
-    static ApiError twice() {
+    static ApiError duplicateResource() {
         return invalid("Each resource must appear at most once.");
     }
 
@@ -43,10 +43,10 @@ final class ConfigRequestChecks {
     }
 
     /// @param replaces whether all other configs of the resource are deleted
-    ApiError check(byte type, String name, List<Asked> asked, boolean replaces) {
+    ApiError check(byte type, String name, List<RequestedChange> requested, boolean replaces) {
         var names = new HashSet<String>();
         var withoutValue = new ArrayList<String>();
-        for (Asked change : asked) {
+        for (RequestedChange change : requested) {
             if (!names.add(change.name())) {
                 return invalid("Error due to duplicate config keys");
             }
@@ -61,7 +61,7 @@ final class ConfigRequestChecks {
         }
         return switch (ConfigResource.Type.of(type)) {
             case TOPIC, GROUP, CLIENT_METRICS -> ApiError.NONE;
-            case BROKER -> checkBroker(name, asked, replaces);
+            case BROKER -> checkBroker(name, requested, replaces);
             case BROKER_LOGGER -> replaces ? unknown(type) : ApiError.NONE;
             case UNKNOWN -> unknown(type);
         };
@@ -71,20 +71,20 @@ final class ConfigRequestChecks {
         return invalid("Unknown resource type " + type);
     }
 
-    private ApiError checkBroker(String name, List<Asked> asked, boolean replaces) {
+    private ApiError checkBroker(String name, List<RequestedChange> requested, boolean replaces) {
         var changes = new ConfigChanges(node.get());
         Map<String, String> existing =
                 image.get().configs().of(new ConfigResource(ConfigResource.Type.BROKER, name));
         ChangeOutcome outcome;
         if (replaces) {
-            var wanted = new TreeMap<String, String>();
-            for (Asked change : asked) {
-                wanted.put(change.name(), String.valueOf(change.value()));
+            var newConfigs = new TreeMap<String, String>();
+            for (RequestedChange change : requested) {
+                newConfigs.put(change.name(), String.valueOf(change.value()));
             }
-            outcome = changes.replace(Scope.BROKER, name, existing, wanted);
+            outcome = changes.replace(Scope.BROKER, name, existing, newConfigs);
         } else {
             var list = new ArrayList<ConfigChange>();
-            for (Asked change : asked) {
+            for (RequestedChange change : requested) {
                 var operation = ConfigChange.Operation.of(change.operation());
                 if (operation == null) {
                     return invalid("Unknown operations type " + change.operation());
@@ -95,7 +95,7 @@ final class ConfigRequestChecks {
         }
         return switch (outcome) {
             case ChangeOutcome.Accepted _ -> ApiError.NONE;
-            case ChangeOutcome.Refused refused ->
+            case ChangeOutcome.Rejected refused ->
                     new ApiError(ErrorCode.of(refused.errorCode()), refused.message());
         };
     }

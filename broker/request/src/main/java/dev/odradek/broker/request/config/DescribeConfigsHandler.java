@@ -5,9 +5,9 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.admin.ConfigEntries;
 import dev.odradek.broker.config.admin.ConfigEntry;
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
@@ -59,7 +59,7 @@ public final class DescribeConfigsHandler
     public void handle(
             RequestContext context,
             DescribeConfigsRequest request,
-            Reply<DescribeConfigsResponse> reply) {
+            Responder<DescribeConfigsResponse> reply) {
         reply.build(
                 (long) request.resources().size() * SETTINGS_PER_RESOURCE,
                 () -> reply.send(describeAll(request)));
@@ -86,7 +86,7 @@ public final class DescribeConfigsHandler
         List<String> keys = resource.configurationKeys();
         for (ConfigEntry entry : entries(resource)) {
             if (keys == null || keys.isEmpty() || keys.contains(entry.name())) {
-                result.configs().add(line(entry, request));
+                result.configs().add(entryResult(entry, request));
             }
         }
         return result;
@@ -100,9 +100,9 @@ public final class DescribeConfigsHandler
         String name = resource.resourceName();
         return switch (ConfigResource.Type.of(resource.resourceType())) {
             case TOPIC -> {
-                Optional<String> fault = TopicNames.fault(name);
-                if (fault.isPresent()) {
-                    yield new ApiError(ErrorCode.INVALID_TOPIC_EXCEPTION, fault.get());
+                Optional<String> violation = TopicNames.validationError(name);
+                if (violation.isPresent()) {
+                    yield new ApiError(ErrorCode.INVALID_TOPIC_EXCEPTION, violation.get());
                 }
                 yield image.get().topics().topic(name) == null
                         ? new ApiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "")
@@ -121,13 +121,13 @@ public final class DescribeConfigsHandler
     }
 
     private ApiError checkNode(String name, String orEmpty) {
-        int own = node.get().nodeId();
+        int nodeId = node.get().nodeId();
         try {
-            return Integer.parseInt(name) == own
+            return Integer.parseInt(name) == nodeId
                     ? ApiError.NONE
                     : invalid(
                             "Unexpected broker id, expected "
-                                    + own
+                                    + nodeId
                                     + orEmpty
                                     + " but received "
                                     + name);
@@ -157,9 +157,9 @@ public final class DescribeConfigsHandler
         };
     }
 
-    private static DescribeConfigsResourceResult line(
+    private static DescribeConfigsResourceResult entryResult(
             ConfigEntry entry, DescribeConfigsRequest request) {
-        var line =
+        var entryResult =
                 new DescribeConfigsResourceResult()
                         .name(entry.name())
                         .value(entry.value())
@@ -170,7 +170,8 @@ public final class DescribeConfigsHandler
                         .documentation(request.includeDocumentation() ? entry.doc() : null);
         if (request.includeSynonyms()) {
             for (var synonym : entry.synonyms()) {
-                line.synonyms()
+                entryResult
+                        .synonyms()
                         .add(
                                 new DescribeConfigsSynonym()
                                         .name(synonym.name())
@@ -178,6 +179,6 @@ public final class DescribeConfigsHandler
                                         .source(synonym.source().code()));
             }
         }
-        return line;
+        return entryResult;
     }
 }

@@ -3,11 +3,11 @@ package dev.odradek.broker.request.config;
 import dev.odradek.base.text.LoggerLevels;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.forward.ControllerChannel;
-import dev.odradek.broker.request.config.ConfigRequestChecks.Asked;
+import dev.odradek.broker.request.config.ConfigRequestChecks.RequestedChange;
 import dev.odradek.controller.spi.ApiError;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
@@ -65,41 +65,41 @@ public final class IncrementalAlterConfigsHandler
     public void handle(
             RequestContext context,
             IncrementalAlterConfigsRequest request,
-            Reply<IncrementalAlterConfigsResponse> reply) {
+            Responder<IncrementalAlterConfigsResponse> reply) {
         Map<ConfigResource, Integer> counts = new HashMap<>();
         for (AlterConfigsResource resource : request.resources()) {
             counts.merge(key(resource), 1, Integer::sum);
         }
-        List<Optional<ApiError>> answered = new ArrayList<>();
+        List<Optional<ApiError>> localResults = new ArrayList<>();
         var rest = new IncrementalAlterConfigsRequest().validateOnly(request.validateOnly());
         for (AlterConfigsResource resource : request.resources()) {
-            boolean isTwice = counts.getOrDefault(key(resource), 0) > 1;
-            var answer = answer(context.role(), resource, isTwice, request.validateOnly());
-            answered.add(answer);
-            if (answer.isEmpty()) {
+            boolean isDuplicate = counts.getOrDefault(key(resource), 0) > 1;
+            var result = result(context.role(), resource, isDuplicate, request.validateOnly());
+            localResults.add(result);
+            if (result.isEmpty()) {
                 rest.resources().add(resource);
             }
         }
         if (rest.resources().isEmpty()) {
-            reply.send(merge(request, answered, new IncrementalAlterConfigsResponse()));
+            reply.send(merge(request, localResults, new IncrementalAlterConfigsResponse()));
             return;
         }
         controller.forward(
-                api(), context, rest, answer -> reply.send(merge(request, answered, answer)));
+                api(), context, rest, result -> reply.send(merge(request, localResults, result)));
     }
 
     /// Returns this node's own result for a resource, or empty if the resource must be forwarded to
     /// the controller. On a controller listener, only logger changes are handled here.
-    private Optional<ApiError> answer(
+    private Optional<ApiError> result(
             ListenerRole role,
             AlterConfigsResource resource,
-            boolean isTwice,
+            boolean isDuplicate,
             boolean validateOnly) {
         boolean isLogger = key(resource).type() == ConfigResource.Type.BROKER_LOGGER;
         if (role == ListenerRole.CONTROLLER && !isLogger) {
             return Optional.empty();
         }
-        ApiError error = isTwice ? ConfigRequestChecks.twice() : check(resource);
+        ApiError error = isDuplicate ? ConfigRequestChecks.duplicateResource() : check(resource);
         if (error.isFailure()) {
             return Optional.of(error);
         }
@@ -112,24 +112,25 @@ public final class IncrementalAlterConfigsHandler
     }
 
     private ApiError check(AlterConfigsResource resource) {
-        List<Asked> asked = new ArrayList<>();
+        List<RequestedChange> changes = new ArrayList<>();
         for (var config : resource.configs()) {
-            asked.add(new Asked(config.name(), config.configOperation(), config.value()));
+            changes.add(
+                    new RequestedChange(config.name(), config.configOperation(), config.value()));
         }
-        return checks.check(resource.resourceType(), resource.resourceName(), asked, false);
+        return checks.check(resource.resourceType(), resource.resourceName(), changes, false);
     }
 
     /// Merges the local results with the controller's, which are in request order.
     private static IncrementalAlterConfigsResponse merge(
             IncrementalAlterConfigsRequest request,
-            List<Optional<ApiError>> answered,
-            IncrementalAlterConfigsResponse answer) {
-        var fromController = new ArrayDeque<>(answer.responses());
+            List<Optional<ApiError>> localResults,
+            IncrementalAlterConfigsResponse result) {
+        var fromController = new ArrayDeque<>(result.responses());
         List<AlterConfigsResourceResponse> all = new ArrayList<>();
-        for (int i = 0; i < answered.size(); i++) {
+        for (int i = 0; i < localResults.size(); i++) {
             AlterConfigsResource resource = request.resources().get(i);
-            if (answered.get(i).isPresent()) {
-                ApiError error = answered.get(i).get();
+            if (localResults.get(i).isPresent()) {
+                ApiError error = localResults.get(i).get();
                 all.add(
                         new AlterConfigsResourceResponse()
                                 .resourceType(resource.resourceType())
@@ -140,6 +141,6 @@ public final class IncrementalAlterConfigsHandler
                 all.add(fromController.remove());
             }
         }
-        return answer.responses(all);
+        return result.responses(all);
     }
 }

@@ -1,8 +1,8 @@
 package dev.odradek.broker.request.config;
 
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ConfigResource;
 import dev.odradek.wire.Api;
@@ -41,12 +41,12 @@ public final class ListConfigResourcesHandler
     public void handle(
             RequestContext context,
             ListConfigResourcesRequest request,
-            Reply<ListConfigResourcesResponse> reply) {
-        List<ConfigResource.Type> served =
+            Responder<ListConfigResourcesResponse> reply) {
+        List<ConfigResource.Type> supported =
                 context.apiVersion() == 0 ? List.of(ConfigResource.Type.CLIENT_METRICS) : ALL;
-        var wanted = request.resourceTypes();
-        for (byte type : wanted) {
-            if (served.stream().noneMatch(t -> t.code() == type)) {
+        var requested = request.resourceTypes();
+        for (byte type : requested) {
+            if (supported.stream().noneMatch(t -> t.code() == type)) {
                 reply.send(
                         new ListConfigResourcesResponse()
                                 .errorCode(ErrorCode.UNSUPPORTED_VERSION.code()));
@@ -56,14 +56,14 @@ public final class ListConfigResourcesHandler
         ClusterImage now = image.get();
         reply.build(
                 (long) now.topics().size() + now.configs().byResource().size(),
-                () -> reply.send(list(now, served, wanted)));
+                () -> reply.send(list(now, supported, requested)));
     }
 
     private static ListConfigResourcesResponse list(
-            ClusterImage now, List<ConfigResource.Type> served, List<Byte> wanted) {
+            ClusterImage now, List<ConfigResource.Type> supported, List<Byte> requested) {
         var response = new ListConfigResourcesResponse();
-        for (ConfigResource.Type type : served) {
-            if (wanted.isEmpty() || wanted.contains(type.code())) {
+        for (ConfigResource.Type type : supported) {
+            if (requested.isEmpty() || requested.contains(type.code())) {
                 for (String name : names(now, type)) {
                     response.configResources()
                             .add(

@@ -65,7 +65,10 @@ final class LoggerChanges {
         if (!names.contains(logger)) {
             return new ApiError(
                     ErrorCode.INVALID_CONFIG,
-                    "Logger " + logger + " does not exist! Describe the loggers of this node to list their" + " names; the server's own loggers start with dev.odradek");
+                    "Logger "
+                            + logger
+                            + " does not exist! Describe the loggers of this node to list their"
+                            + " names; the server's own loggers start with dev.odradek");
         }
         if (operation == Operation.DELETE) {
             return logger.equals(LoggerLevels.ROOT)
@@ -88,7 +91,9 @@ final class LoggerChanges {
         boolean isSet = change.configOperation() == Operation.SET.ordinal();
         loggers.set(change.name(), isSet ? change.value() : null);
         log.warn(
-                "Updated the log level of {} to {}", change.name(), isSet ? change.value() : "its startup level");
+                "Updated the log level of {} to {}",
+                change.name(),
+                isSet ? change.value() : "its startup level");
     }
 
     private static ApiError invalid(String message) {

@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.group;
 
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.groups.assignor.Assignor;
 import dev.odradek.groups.consumer.ConsumerGroupHeartbeat;
 import dev.odradek.wire.Api;
@@ -20,15 +20,15 @@ public final class ConsumerGroupHeartbeatHandler
         implements RequestHandler<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse> {
     private final CoordinatorRuntime<?> groups;
     private final List<Assignor> assignors;
-    private final BooleanSupplier isServed;
+    private final BooleanSupplier isEnabled;
 
     /// @param assignors the assignors that members may choose
-    /// @param isServed whether consumer groups are currently enabled in the cluster
+    /// @param isEnabled whether consumer groups are currently enabled in the cluster
     public ConsumerGroupHeartbeatHandler(
-            CoordinatorRuntime<?> groups, List<Assignor> assignors, BooleanSupplier isServed) {
+            CoordinatorRuntime<?> groups, List<Assignor> assignors, BooleanSupplier isEnabled) {
         this.groups = groups;
         this.assignors = List.copyOf(assignors);
-        this.isServed = isServed;
+        this.isEnabled = isEnabled;
     }
 
     @Override
@@ -40,19 +40,19 @@ public final class ConsumerGroupHeartbeatHandler
     public void handle(
             RequestContext context,
             ConsumerGroupHeartbeatRequest request,
-            Reply<ConsumerGroupHeartbeatResponse> reply) {
-        ConsumerGroupHeartbeatResponse refusal =
-                isServed.getAsBoolean()
+            Responder<ConsumerGroupHeartbeatResponse> reply) {
+        ConsumerGroupHeartbeatResponse rejection =
+                isEnabled.getAsBoolean()
                         ? ConsumerGroupHeartbeat.checkRequest(
                                 request, context.apiVersion(), assignors)
                         : api().errorReply(
                                         request,
                                         context.apiVersion(),
                                         ErrorCode.UNSUPPORTED_VERSION);
-        if (refusal != null) {
-            reply.send(refusal);
+        if (rejection != null) {
+            reply.send(rejection);
         } else {
-            groups.ask(Apis.CONSUMER_GROUP_HEARTBEAT, context, request, reply::send);
+            groups.submit(Apis.CONSUMER_GROUP_HEARTBEAT, context, request, reply::send);
         }
     }
 }

@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.group;
 
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DeleteGroupsRequest;
@@ -28,12 +28,12 @@ public final class DeleteGroupsHandler
     public void handle(
             RequestContext context,
             DeleteGroupsRequest request,
-            Reply<DeleteGroupsResponse> reply) {
+            Responder<DeleteGroupsResponse> reply) {
         var parts =
                 groups.byShard(new LinkedHashSet<>(request.groupsNames())).stream()
                         .map(ids -> new DeleteGroupsRequest().groupsNames(ids))
                         .toList();
-        groups.askEach(
+        groups.submitEach(
                 Apis.DELETE_GROUPS,
                 context,
                 parts,

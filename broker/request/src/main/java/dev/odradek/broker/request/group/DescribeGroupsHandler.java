@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.group;
 
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.request.AuthorizedOperations;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
@@ -29,12 +29,12 @@ public final class DescribeGroupsHandler
     public void handle(
             RequestContext context,
             DescribeGroupsRequest request,
-            Reply<DescribeGroupsResponse> reply) {
+            Responder<DescribeGroupsResponse> reply) {
         var parts =
                 groups.byShard(request.groups()).stream()
                         .map(ids -> new DescribeGroupsRequest().groups(ids))
                         .toList();
-        groups.askEach(
+        groups.submitEach(
                 Apis.DESCRIBE_GROUPS,
                 context,
                 parts,

@@ -4,9 +4,9 @@ import dev.odradek.broker.coordinator.CoordinatorDirectory;
 import dev.odradek.broker.coordinator.CoordinatorDirectory.Endpoint;
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
 import dev.odradek.broker.coordinator.CoordinatorType;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.groups.sharestate.SharePartitionKey;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
@@ -24,14 +24,14 @@ public final class FindCoordinatorHandler
     private static final int MANY_KEYS_SINCE = 4;
     private static final int SHARE_SINCE = 6;
 
-    private static final Endpoint NOWHERE = new Endpoint(-1, "", -1);
+    private static final Endpoint NO_ENDPOINT = new Endpoint(-1, "", -1);
 
     private final List<CoordinatorRuntime<?>> coordinators;
     private final CoordinatorDirectory directory;
 
     private record Found(ErrorCode error, String message, Endpoint endpoint) {
         static Found error(ErrorCode error) {
-            return new Found(error, error.message(), NOWHERE);
+            return new Found(error, error.message(), NO_ENDPOINT);
         }
     }
 
@@ -51,7 +51,7 @@ public final class FindCoordinatorHandler
     public void handle(
             RequestContext context,
             FindCoordinatorRequest request,
-            Reply<FindCoordinatorResponse> reply) {
+            Responder<FindCoordinatorResponse> reply) {
         var response = new FindCoordinatorResponse();
         if (context.apiVersion() < MANY_KEYS_SINCE) {
             Found found = find(context, request.keyType(), request.key());
@@ -100,13 +100,13 @@ public final class FindCoordinatorHandler
     private Found locate(CoordinatorRuntime<?> coordinator, String key, String listener) {
         int partition = coordinator.partitionFor(key);
         return switch (directory.locate(coordinator.type(), partition, listener)) {
-            case CoordinatorDirectory.Located.At(Endpoint endpoint) ->
+            case CoordinatorDirectory.LookupResult.Found(Endpoint endpoint) ->
                     new Found(ErrorCode.NONE, "NONE", endpoint);
-            case CoordinatorDirectory.Located.NoTopic _ -> {
+            case CoordinatorDirectory.LookupResult.NoTopic _ -> {
                 directory.createTopic(coordinator.type());
                 yield Found.error(ErrorCode.COORDINATOR_NOT_AVAILABLE);
             }
-            case CoordinatorDirectory.Located.NoLeader _ ->
+            case CoordinatorDirectory.LookupResult.NoLeader _ ->
                     Found.error(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         };
     }

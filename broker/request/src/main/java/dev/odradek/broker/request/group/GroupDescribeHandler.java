@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.group;
 
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.request.AuthorizedOperations;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
@@ -19,50 +19,54 @@ import java.util.function.BooleanSupplier;
 public final class GroupDescribeHandler<Q extends Message, R extends Message, G>
         implements RequestHandler<Q, R> {
     private final CoordinatorRuntime<?> groups;
-    private final BooleanSupplier isServed;
-    private final DescribedKind<Q, R, G> kind;
+    private final BooleanSupplier isEnabled;
+    private final GroupDescribeApi<Q, R, G> describeApi;
 
-    /// @param isServed whether this group type is currently enabled in the cluster
+    /// @param isEnabled whether this group type is currently enabled in the cluster
     public GroupDescribeHandler(
-            CoordinatorRuntime<?> groups, BooleanSupplier isServed, DescribedKind<Q, R, G> kind) {
+            CoordinatorRuntime<?> groups,
+            BooleanSupplier isEnabled,
+            GroupDescribeApi<Q, R, G> describeApi) {
         this.groups = groups;
-        this.isServed = isServed;
-        this.kind = kind;
+        this.isEnabled = isEnabled;
+        this.describeApi = describeApi;
     }
 
     @Override
     public Api<Q, R> api() {
-        return kind.api();
+        return describeApi.api();
     }
 
     @Override
-    public void handle(RequestContext context, Q request, Reply<R> reply) {
-        if (!isServed.getAsBoolean()) {
+    public void handle(RequestContext context, Q request, Responder<R> reply) {
+        if (!isEnabled.getAsBoolean()) {
             reply.send(
                     api().errorReply(request, context.apiVersion(), ErrorCode.UNSUPPORTED_VERSION));
             return;
         }
         List<G> described = new ArrayList<>();
-        var ids = new ArrayList<>(kind.ids().apply(request));
+        var ids = new ArrayList<>(describeApi.ids().apply(request));
         if (ids.removeIf(String::isEmpty)) {
-            described.add(kind.refused().apply(ErrorCode.INVALID_GROUP_ID.code()));
+            described.add(describeApi.errorGroup().apply(ErrorCode.INVALID_GROUP_ID.code()));
         }
-        List<Q> parts = groups.byShard(ids).stream().map(kind.request()).toList();
-        groups.askEach(
+        List<Q> parts = groups.byShard(ids).stream().map(describeApi.request()).toList();
+        groups.submitEach(
                 api(),
                 context,
                 parts,
-                answers -> {
-                    answers.forEach(answer -> described.addAll(kind.groups().apply(answer)));
-                    if (kind.wantsOperations().test(request)) {
+                responses -> {
+                    responses.forEach(part -> described.addAll(describeApi.groups().apply(part)));
+                    if (describeApi.wantsOperations().test(request)) {
                         described.stream()
                                 .filter(group ->
-                                        kind.errorCode().apply(group) == ErrorCode.NONE.code())
+                                        describeApi.errorCode().apply(group)
+                                                == ErrorCode.NONE.code())
                                 .forEach(group ->
-                                        kind.operations()
+                                        describeApi
+                                                .operations()
                                                 .accept(group, AuthorizedOperations.GROUP));
                     }
-                    reply.send(kind.response().apply(described));
+                    reply.send(describeApi.response().apply(described));
                 });
     }
 }

@@ -37,9 +37,9 @@ public record GroupHandlers(NodeContext node, CoordinatorsPart coordinators) imp
                 new DescribeGroupsHandler(groups),
                 new ConsumerGroupHeartbeatHandler(
                         groups, coordinators.assignors(), hasConsumerGroups),
-                new GroupDescribeHandler<>(groups, hasConsumerGroups, DescribedKind.CONSUMER),
+                new GroupDescribeHandler<>(groups, hasConsumerGroups, GroupDescribeApi.CONSUMER),
                 new StreamsGroupHeartbeatHandler(groups, hasStreamsGroups),
-                new GroupDescribeHandler<>(groups, hasStreamsGroups, DescribedKind.STREAMS));
+                new GroupDescribeHandler<>(groups, hasStreamsGroups, GroupDescribeApi.STREAMS));
     }
 
     /// Returns a check of whether both this broker and the cluster currently support groups of a

@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.group;
 
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.JoinGroupRequest;
@@ -26,16 +26,16 @@ public final class JoinGroupHandler implements RequestHandler<JoinGroupRequest, 
 
     @Override
     public void handle(
-            RequestContext context, JoinGroupRequest request, Reply<JoinGroupResponse> reply) {
-        groups.ask(
+            RequestContext context, JoinGroupRequest request, Responder<JoinGroupResponse> reply) {
+        groups.submit(
                 Apis.JOIN_GROUP,
                 context,
                 request,
-                response -> reply.send(fit(response, context.apiVersion())));
+                response -> reply.send(adaptToVersion(response, context.apiVersion())));
     }
 
     /// Adapts an absent protocol name to the version: null from version 7 on, and empty before.
-    private static JoinGroupResponse fit(JoinGroupResponse response, int version) {
+    private static JoinGroupResponse adaptToVersion(JoinGroupResponse response, int version) {
         String protocol = response.protocolName();
         if (version >= NULL_PROTOCOL_SINCE) {
             return protocol != null && protocol.isEmpty() ? response.protocolName(null) : response;

@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.group;
 
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.LeaveGroupRequest;
@@ -28,12 +28,14 @@ public final class LeaveGroupHandler
 
     @Override
     public void handle(
-            RequestContext context, LeaveGroupRequest request, Reply<LeaveGroupResponse> reply) {
+            RequestContext context,
+            LeaveGroupRequest request,
+            Responder<LeaveGroupResponse> reply) {
         if (context.apiVersion() >= MANY_MEMBERS_SINCE) {
-            groups.ask(Apis.LEAVE_GROUP, context, request, reply::send);
+            groups.submit(Apis.LEAVE_GROUP, context, request, reply::send);
         } else {
             var member = new LeaveGroupRequest.MemberIdentity().memberId(request.memberId());
-            groups.ask(
+            groups.submit(
                     Apis.LEAVE_GROUP,
                     context,
                     request.members(List.of(member)),

@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.group;
 
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
@@ -27,8 +27,10 @@ public final class ListGroupsHandler
 
     @Override
     public void handle(
-            RequestContext context, ListGroupsRequest request, Reply<ListGroupsResponse> reply) {
-        groups.askAll(
+            RequestContext context,
+            ListGroupsRequest request,
+            Responder<ListGroupsResponse> reply) {
+        groups.submitToAll(
                 Apis.LIST_GROUPS,
                 context,
                 request,

@@ -2,9 +2,9 @@ package dev.odradek.broker.request.group;
 
 import dev.odradek.broker.coordinator.ClusterTopics;
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
@@ -41,7 +41,7 @@ public final class OffsetCommitHandler
     public void handle(
             RequestContext context,
             OffsetCommitRequest request,
-            Reply<OffsetCommitResponse> reply) {
+            Responder<OffsetCommitResponse> reply) {
         boolean byId = context.apiVersion() >= TOPIC_IDS_SINCE;
         var response = new OffsetCommitResponse();
         var known =
@@ -60,7 +60,7 @@ public final class OffsetCommitHandler
         if (known.topics().isEmpty()) {
             reply.send(response);
         } else {
-            groups.ask(
+            groups.submit(
                     Apis.OFFSET_COMMIT,
                     context,
                     known,
@@ -82,11 +82,11 @@ public final class OffsetCommitHandler
         ErrorCode error =
                 name == null ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
         for (var partition : topic.partitions()) {
-            boolean isThere =
+            boolean partitionExists =
                     name != null
                             && !id.isZero()
                             && topics.hasPartition(name, partition.partitionIndex());
-            if (isThere) {
+            if (partitionExists) {
                 exists.partitions().add(partition);
             } else {
                 missing.partitions()

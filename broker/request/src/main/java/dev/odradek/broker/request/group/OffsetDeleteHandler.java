@@ -2,9 +2,9 @@ package dev.odradek.broker.request.group;
 
 import dev.odradek.broker.coordinator.ClusterTopics;
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
@@ -35,17 +35,17 @@ public final class OffsetDeleteHandler
     public void handle(
             RequestContext context,
             OffsetDeleteRequest request,
-            Reply<OffsetDeleteResponse> reply) {
+            Responder<OffsetDeleteResponse> reply) {
         var known = new OffsetDeleteRequest().groupId(request.groupId());
         var missing = new OffsetDeleteResponse();
         for (OffsetDeleteRequestTopic topic : request.topics()) {
             var exists = new OffsetDeleteRequestTopic().name(topic.name());
-            var gone = new OffsetDeleteResponseTopic().name(topic.name());
+            var unknown = new OffsetDeleteResponseTopic().name(topic.name());
             for (var partition : topic.partitions()) {
                 if (topics.hasPartition(topic.name(), partition.partitionIndex())) {
                     exists.partitions().add(partition);
                 } else {
-                    gone.partitions()
+                    unknown.partitions()
                             .add(
                                     new OffsetDeleteResponsePartition()
                                             .partitionIndex(partition.partitionIndex())
@@ -56,11 +56,11 @@ public final class OffsetDeleteHandler
             if (!exists.partitions().isEmpty()) {
                 known.topics().add(exists);
             }
-            if (!gone.partitions().isEmpty()) {
-                missing.topics().add(gone);
+            if (!unknown.partitions().isEmpty()) {
+                missing.topics().add(unknown);
             }
         }
-        groups.ask(
+        groups.submit(
                 Apis.OFFSET_DELETE, context, known, deleted -> reply.send(merge(missing, deleted)));
     }
 
@@ -71,13 +71,13 @@ public final class OffsetDeleteHandler
         if (deleted.errorCode() != ErrorCode.NONE.code()) {
             return deleted;
         }
-        for (OffsetDeleteResponseTopic gone : missing.topics()) {
+        for (OffsetDeleteResponseTopic unknown : missing.topics()) {
             deleted.topics().stream()
-                    .filter(topic -> topic.name().equals(gone.name()))
+                    .filter(topic -> topic.name().equals(unknown.name()))
                     .findFirst()
                     .ifPresentOrElse(
-                            topic -> topic.partitions().addAll(gone.partitions()),
-                            () -> deleted.topics().add(gone));
+                            topic -> topic.partitions().addAll(unknown.partitions()),
+                            () -> deleted.topics().add(unknown));
         }
         return deleted;
     }

@@ -2,9 +2,9 @@ package dev.odradek.broker.request.group;
 
 import dev.odradek.broker.coordinator.ClusterTopics;
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
@@ -40,25 +40,27 @@ public final class OffsetFetchHandler
 
     @Override
     public void handle(
-            RequestContext context, OffsetFetchRequest request, Reply<OffsetFetchResponse> reply) {
+            RequestContext context,
+            OffsetFetchRequest request,
+            Responder<OffsetFetchResponse> reply) {
         int version = context.apiVersion();
         boolean byId = version >= TOPIC_IDS_SINCE;
-        OffsetFetchRequest modern =
-                version >= MANY_GROUPS_SINCE ? request : OffsetFetchVersions.modern(request);
-        var unknown = new ArrayList<List<OffsetFetchResponseTopics>>(modern.groups().size());
-        for (OffsetFetchRequestGroup group : modern.groups()) {
-            unknown.add(byId ? takeUnknown(context, group) : List.of());
+        OffsetFetchRequest multiGroup =
+                version >= MANY_GROUPS_SINCE ? request : OffsetFetchVersions.multiGroup(request);
+        var unknown = new ArrayList<List<OffsetFetchResponseTopics>>(multiGroup.groups().size());
+        for (OffsetFetchRequestGroup group : multiGroup.groups()) {
+            unknown.add(byId ? resolveTopicIds(context, group) : List.of());
         }
-        groups.askEach(
+        groups.submitEach(
                 Apis.OFFSET_FETCH,
                 context,
-                byGroup(modern),
+                byGroup(multiGroup),
                 fetched -> {
                     var response = new OffsetFetchResponse();
                     for (int i = 0; i < fetched.size(); i++) {
                         OffsetFetchResponseGroup group = fetched.get(i).groups().getFirst();
                         if (byId && group.errorCode() == ErrorCode.NONE.code()) {
-                            identify(group);
+                            addTopicIds(group);
                             group.topics().addAll(unknown.get(i));
                         }
                         response.groups().add(group);
@@ -66,7 +68,7 @@ public final class OffsetFetchHandler
                     reply.send(
                             version >= MANY_GROUPS_SINCE
                                     ? response
-                                    : OffsetFetchVersions.old(response));
+                                    : OffsetFetchVersions.singleGroup(response));
                 });
     }
 
@@ -84,31 +86,32 @@ public final class OffsetFetchHandler
 
     /// Resolves the topic IDs of a group to names. Unknown topics are removed from the request and
     /// returned as error entries for the response.
-    private List<OffsetFetchResponseTopics> takeUnknown(
+    private List<OffsetFetchResponseTopics> resolveTopicIds(
             RequestContext context, OffsetFetchRequestGroup group) {
-        List<OffsetFetchRequestTopics> asked = group.topics();
-        if (asked == null) {
+        List<OffsetFetchRequestTopics> requested = group.topics();
+        if (requested == null) {
             return List.of();
         }
-        var known = new ArrayList<OffsetFetchRequestTopics>(asked.size());
+        var known = new ArrayList<OffsetFetchRequestTopics>(requested.size());
         var unknown = new ArrayList<OffsetFetchResponseTopics>();
-        for (OffsetFetchRequestTopics topic : asked) {
+        for (OffsetFetchRequestTopics topic : requested) {
             String name =
                     context.mayResolve(topic.topicId()) ? topics.nameOf(topic.topicId()) : null;
             if (name != null) {
                 known.add(topic.name(name));
                 continue;
             }
-            var refused = new OffsetFetchResponseTopics().topicId(topic.topicId());
+            var unknownTopic = new OffsetFetchResponseTopics().topicId(topic.topicId());
             for (int partition : topic.partitionIndexes()) {
-                refused.partitions()
+                unknownTopic
+                        .partitions()
                         .add(
                                 new OffsetFetchResponsePartitions()
                                         .partitionIndex(partition)
                                         .committedOffset(-1)
                                         .errorCode(ErrorCode.UNKNOWN_TOPIC_ID.code()));
             }
-            unknown.add(refused);
+            unknown.add(unknownTopic);
         }
         group.topics(known);
         return unknown;
@@ -116,7 +119,7 @@ public final class OffsetFetchHandler
 
     /// Fills in the topic IDs of a response for all topics, and drops the topics that no longer
     /// exist.
-    private void identify(OffsetFetchResponseGroup response) {
+    private void addTopicIds(OffsetFetchResponseGroup response) {
         response.topics()
                 .removeIf(topic -> {
                     if (topic.topicId().isZero()) {

@@ -14,14 +14,14 @@ final class OffsetFetchVersions {
     private OffsetFetchVersions() {}
 
     /// Converts a request to the multi-group format.
-    static OffsetFetchRequest modern(OffsetFetchRequest request) {
+    static OffsetFetchRequest multiGroup(OffsetFetchRequest request) {
         var group = new OffsetFetchRequestGroup().groupId(request.groupId());
-        var asked = request.topics();
-        if (asked == null) {
+        var requested = request.topics();
+        if (requested == null) {
             group.topics(null);
         } else {
             var topics = new ArrayList<OffsetFetchRequestTopics>();
-            for (var topic : asked) {
+            for (var topic : requested) {
                 topics.add(
                         new OffsetFetchRequestTopics()
                                 .name(topic.name())
@@ -34,15 +34,16 @@ final class OffsetFetchVersions {
                 .groups(List.of(group));
     }
 
-    /// Converts the response to a request from [#modern] back to the single-group format.
-    static OffsetFetchResponse old(OffsetFetchResponse modern) {
-        OffsetFetchResponseGroup group = modern.groups().getFirst();
+    /// Converts the response to a request from [#multiGroup] back to the single-group format.
+    static OffsetFetchResponse singleGroup(OffsetFetchResponse multiGroup) {
+        OffsetFetchResponseGroup group = multiGroup.groups().getFirst();
         var response = new OffsetFetchResponse().errorCode(group.errorCode());
         for (var topic : group.topics()) {
-            var old = new OffsetFetchResponse.OffsetFetchResponseTopic().name(topic.name());
-            response.topics().add(old);
+            var singleGroup = new OffsetFetchResponse.OffsetFetchResponseTopic().name(topic.name());
+            response.topics().add(singleGroup);
             for (var partition : topic.partitions()) {
-                old.partitions()
+                singleGroup
+                        .partitions()
                         .add(
                                 new OffsetFetchResponse.OffsetFetchResponsePartition()
                                         .partitionIndex(partition.partitionIndex())

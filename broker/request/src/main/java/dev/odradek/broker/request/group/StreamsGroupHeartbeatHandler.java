@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.group;
 
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.groups.streams.StreamsGroupHeartbeat;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 public final class StreamsGroupHeartbeatHandler
         implements RequestHandler<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse> {
     private final CoordinatorRuntime<?> groups;
-    private final BooleanSupplier isServed;
+    private final BooleanSupplier isEnabled;
 
-    /// @param isServed whether streams groups are currently enabled in the cluster
-    public StreamsGroupHeartbeatHandler(CoordinatorRuntime<?> groups, BooleanSupplier isServed) {
+    /// @param isEnabled whether streams groups are currently enabled in the cluster
+    public StreamsGroupHeartbeatHandler(CoordinatorRuntime<?> groups, BooleanSupplier isEnabled) {
         this.groups = groups;
-        this.isServed = isServed;
+        this.isEnabled = isEnabled;
     }
 
     @Override
@@ -40,19 +40,19 @@ public final class StreamsGroupHeartbeatHandler
     public void handle(
             RequestContext context,
             StreamsGroupHeartbeatRequest request,
-            Reply<StreamsGroupHeartbeatResponse> reply) {
-        StreamsGroupHeartbeatResponse refusal =
-                isServed.getAsBoolean()
+            Responder<StreamsGroupHeartbeatResponse> reply) {
+        StreamsGroupHeartbeatResponse rejection =
+                isEnabled.getAsBoolean()
                         ? checkTopics(request)
                         : api().errorReply(
                                         request,
                                         context.apiVersion(),
                                         ErrorCode.UNSUPPORTED_VERSION);
-        refusal = refusal == null ? StreamsGroupHeartbeat.checkRequest(request) : refusal;
-        if (refusal != null) {
-            reply.send(refusal);
+        rejection = rejection == null ? StreamsGroupHeartbeat.checkRequest(request) : rejection;
+        if (rejection != null) {
+            reply.send(rejection);
         } else {
-            groups.ask(Apis.STREAMS_GROUP_HEARTBEAT, context, request, reply::send);
+            groups.submit(Apis.STREAMS_GROUP_HEARTBEAT, context, request, reply::send);
         }
     }
 
@@ -69,18 +69,18 @@ public final class StreamsGroupHeartbeatHandler
             }
         }
         if (!prohibited.isEmpty()) {
-            return refused(
+            return invalidTopology(
                     "Use of Kafka internal topics "
                             + String.join(",", prohibited)
                             + " in a Kafka Streams topology is prohibited.");
         }
         return invalid.isEmpty()
                 ? null
-                : refused(
+                : invalidTopology(
                         "Topic names " + String.join(",", invalid) + " are not valid topic names.");
     }
 
-    private static StreamsGroupHeartbeatResponse refused(String message) {
+    private static StreamsGroupHeartbeatResponse invalidTopology(String message) {
         return new StreamsGroupHeartbeatResponse()
                 .errorCode(ErrorCode.STREAMS_INVALID_TOPOLOGY.code())
                 .errorMessage(message);

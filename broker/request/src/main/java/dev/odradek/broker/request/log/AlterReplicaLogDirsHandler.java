@@ -1,10 +1,10 @@
 package dev.odradek.broker.request.log;
 
 import dev.odradek.base.task.WorkerPool;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
-import dev.odradek.broker.dispatch.WorkerAnswer;
+import dev.odradek.broker.dispatch.Responder;
+import dev.odradek.broker.dispatch.WorkerResponses;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.log.node.LogMoves;
 import dev.odradek.wire.Api;
@@ -25,9 +25,9 @@ import java.util.Map;
 /// Source: KIP-113, Kafka 4.3.1 ReplicaManager.alterReplicaLogDirs.
 public final class AlterReplicaLogDirsHandler
         implements RequestHandler<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse> {
-    private static final int NAME_CHARS_MAX = 255;
+    private static final int MAX_NAME_LENGTH = 255;
     // The suffix of a future replica's directory name: a dot, 32 hexadecimal digits and "-future".
-    private static final int NAME_CHARS_ADDED = 1 + 32 + "-future".length();
+    private static final int FUTURE_SUFFIX_LENGTH = 1 + 32 + "-future".length();
 
     private final LogMoves moves;
     private final PartitionLookup lookup;
@@ -48,22 +48,23 @@ public final class AlterReplicaLogDirsHandler
     public void handle(
             RequestContext context,
             AlterReplicaLogDirsRequest request,
-            Reply<AlterReplicaLogDirsResponse> reply) {
-        WorkerAnswer.give(workers, this, context, request, reply, () -> answer(request));
+            Responder<AlterReplicaLogDirsResponse> reply) {
+        WorkerResponses.respond(
+                workers, this, context, request, reply, () -> buildResponse(request));
     }
 
-    private AlterReplicaLogDirsResponse answer(AlterReplicaLogDirsRequest request) {
+    private AlterReplicaLogDirsResponse buildResponse(AlterReplicaLogDirsRequest request) {
         // If a partition is listed under several directories, the last one wins.
-        Map<TopicPartition, String> wanted = new LinkedHashMap<>();
+        Map<TopicPartition, String> destinations = new LinkedHashMap<>();
         for (AlterReplicaLogDir dir : request.dirs()) {
             for (AlterReplicaLogDirTopic topic : dir.topics()) {
                 for (int partition : topic.partitions()) {
-                    wanted.put(new TopicPartition(topic.name(), partition), dir.path());
+                    destinations.put(new TopicPartition(topic.name(), partition), dir.path());
                 }
             }
         }
         Map<String, AlterReplicaLogDirTopicResult> topics = new LinkedHashMap<>();
-        wanted.forEach((id, path) ->
+        destinations.forEach((id, path) ->
                 topics.computeIfAbsent(
                                 id.topic(),
                                 name -> new AlterReplicaLogDirTopicResult().topicName(name))
@@ -78,17 +79,17 @@ public final class AlterReplicaLogDirsHandler
     }
 
     private ErrorCode move(TopicPartition id, String path) {
-        int nameChars = (id.topic() + "-" + id.partition()).length() + NAME_CHARS_ADDED;
-        if (nameChars > NAME_CHARS_MAX) {
+        int nameChars = (id.topic() + "-" + id.partition()).length() + FUTURE_SUFFIX_LENGTH;
+        if (nameChars > MAX_NAME_LENGTH) {
             return ErrorCode.INVALID_TOPIC_EXCEPTION;
         }
-        ErrorCode refused = moves.refusal(path);
-        if (refused != ErrorCode.NONE) {
-            return refused;
+        ErrorCode directoryError = moves.validateDestination(path);
+        if (directoryError != ErrorCode.NONE) {
+            return directoryError;
         }
         return switch (lookup.find(Uuid.ZERO, id.topic(), id.partition(), false)) {
             case PartitionLookup.Found _ -> moves.move(id, path);
-            case PartitionLookup.NotHere(ErrorCode error) -> notHere(id, path, error);
+            case PartitionLookup.NotHosted(ErrorCode error) -> notHere(id, path, error);
         };
     }
 

@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.log;
 
 import dev.odradek.base.logging.BugLog;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class DeleteRecordsHandler
         implements RequestHandler<DeleteRecordsRequest, DeleteRecordsResponse> {
     /// The offset that stands for the high watermark.
-    private static final long ALL = -1;
+    private static final long HIGH_WATERMARK = -1;
 
     private static final BugLog bugs =
             new BugLog(LoggerFactory.getLogger("dev.odradek.broker.request.DeleteRecordsHandler"));
@@ -49,48 +49,48 @@ public final class DeleteRecordsHandler
     public void handle(
             RequestContext context,
             DeleteRecordsRequest request,
-            Reply<DeleteRecordsResponse> reply) {
-        var answer = new DeletionAnswer(context, reply);
+            Responder<DeleteRecordsResponse> reply) {
+        var delayed = new DelayedDeleteRecords(context, reply);
         DirectoryPools.Batch batch = workers.batch();
         var response = new DeleteRecordsResponse();
         for (DeleteRecordsTopic topic : request.topics()) {
             var result = new DeleteRecordsTopicResult().name(topic.name());
             response.topics().add(result);
             for (DeleteRecordsPartition partition : topic.partitions()) {
-                result.partitions().add(prepare(topic.name(), partition, answer, batch));
+                result.partitions().add(prepare(topic.name(), partition, delayed, batch));
             }
         }
         // Each job reports its own failure, in its partition's result.
-        batch.start(_ -> answer.allStarted(response, request.timeoutMs()));
+        batch.start(_ -> delayed.allStarted(response, request.timeoutMs()));
     }
 
     private DeleteRecordsPartitionResult prepare(
             String topic,
-            DeleteRecordsPartition wanted,
-            DeletionAnswer answer,
+            DeleteRecordsPartition requested,
+            DelayedDeleteRecords delayed,
             DirectoryPools.Batch batch) {
         var result =
                 new DeleteRecordsPartitionResult()
-                        .partitionIndex(wanted.partitionIndex())
+                        .partitionIndex(requested.partitionIndex())
                         .lowWatermark(-1);
         if (InternalTopics.isInternal(topic)) {
             return result.errorCode(ErrorCode.INVALID_TOPIC_EXCEPTION.code());
         }
-        switch (lookup.find(Uuid.ZERO, topic, wanted.partitionIndex(), false)) {
-            case PartitionLookup.NotHere(ErrorCode error) -> result.errorCode(error.code());
+        switch (lookup.find(Uuid.ZERO, topic, requested.partitionIndex(), false)) {
+            case PartitionLookup.NotHosted(ErrorCode error) -> result.errorCode(error.code());
             case PartitionLookup.Found(var partition) ->
-                    batch.add(partition, () -> tryDelete(partition, wanted, result, answer));
+                    batch.add(partition, () -> tryDelete(partition, requested, result, delayed));
         }
         return result;
     }
 
     private static void tryDelete(
             Partition partition,
-            DeleteRecordsPartition wanted,
+            DeleteRecordsPartition requested,
             DeleteRecordsPartitionResult result,
-            DeletionAnswer answer) {
+            DelayedDeleteRecords delayed) {
         try {
-            delete(partition, wanted, result, answer);
+            delete(partition, requested, result, delayed);
         } catch (LogFailureException e) {
             result.errorCode(ErrorCode.KAFKA_STORAGE_ERROR.code());
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
@@ -101,21 +101,24 @@ public final class DeleteRecordsHandler
 
     private static DeleteRecordsPartitionResult delete(
             Partition partition,
-            DeleteRecordsPartition wanted,
+            DeleteRecordsPartition requested,
             DeleteRecordsPartitionResult result,
-            DeletionAnswer answer) {
-        ErrorCode refused = partition.checkLeader(-1);
-        if (refused != ErrorCode.NONE) {
-            return result.errorCode(refused.code());
+            DelayedDeleteRecords delayed) {
+        ErrorCode leaderError = partition.checkLeader(-1);
+        if (leaderError != ErrorCode.NONE) {
+            return result.errorCode(leaderError.code());
         }
         LogConfig config = partition.log().config();
         if (config.compaction().enabled() && !config.retention().enabled()) {
             return result.errorCode(ErrorCode.POLICY_VIOLATION.code());
         }
-        long offset = wanted.offset() == ALL ? partition.log().highWatermark() : wanted.offset();
+        long offset =
+                requested.offset() == HIGH_WATERMARK
+                        ? partition.log().highWatermark()
+                        : requested.offset();
         if (offset < 0) {
             return result.errorCode(ErrorCode.OFFSET_OUT_OF_RANGE.code());
         }
-        return answer.delete(partition, offset, result);
+        return delayed.delete(partition, offset, result);
     }
 }

@@ -1,10 +1,10 @@
 package dev.odradek.broker.request.log;
 
 import dev.odradek.base.task.WorkerPool;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
-import dev.odradek.broker.dispatch.WorkerAnswer;
+import dev.odradek.broker.dispatch.Responder;
+import dev.odradek.broker.dispatch.WorkerResponses;
 import dev.odradek.log.PartitionLog;
 import dev.odradek.log.node.LogDirectories;
 import dev.odradek.log.node.LogDirectoryView;
@@ -46,14 +46,16 @@ public final class DescribeLogDirsHandler
     public void handle(
             RequestContext context,
             DescribeLogDirsRequest request,
-            Reply<DescribeLogDirsResponse> reply) {
-        WorkerAnswer.give(workers, this, context, request, reply, () -> answer(request.topics()));
+            Responder<DescribeLogDirsResponse> reply) {
+        WorkerResponses.respond(
+                workers, this, context, request, reply, () -> buildResponse(request.topics()));
     }
 
-    private DescribeLogDirsResponse answer(@Nullable List<DescribableLogDirTopic> named) {
-        Set<TopicPartition> asked = named == null ? null : known(named);
+    private DescribeLogDirsResponse buildResponse(@Nullable List<DescribableLogDirTopic> named) {
+        Set<TopicPartition> requested = named == null ? null : known(named);
         var response = new DescribeLogDirsResponse();
-        for (LogDirectoryView view : asked == null ? logs.describe() : logs.describe(asked)) {
+        for (LogDirectoryView view :
+                requested == null ? logs.describe() : logs.describe(requested)) {
             var result =
                     new DescribeLogDirsResult()
                             .logDir(view.path().toString())
@@ -67,10 +69,10 @@ public final class DescribeLogDirsHandler
             }
             Map<String, DescribeLogDirsTopic> topics = new TreeMap<>();
             for (PartitionLog log : view.logs()) {
-                add(topics, asked, log, 0, false);
+                add(topics, requested, log, 0, false);
             }
             for (FutureLog future : view.futures()) {
-                add(topics, asked, future.log(), future.offsetLag(), true);
+                add(topics, requested, future.log(), future.offsetLag(), true);
             }
             result.topics().addAll(topics.values());
         }
@@ -79,12 +81,12 @@ public final class DescribeLogDirsHandler
 
     private static void add(
             Map<String, DescribeLogDirsTopic> topics,
-            @Nullable Set<TopicPartition> asked,
+            @Nullable Set<TopicPartition> requested,
             PartitionLog log,
             long offsetLag,
             boolean isFuture) {
         TopicPartition id = log.topicPartition();
-        if (asked == null || asked.contains(id)) {
+        if (requested == null || requested.contains(id)) {
             topics.computeIfAbsent(id.topic(), name -> new DescribeLogDirsTopic().name(name))
                     .partitions()
                     .add(

@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.log;
 
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
-import dev.odradek.broker.dispatch.WorkerAnswer;
+import dev.odradek.broker.dispatch.Responder;
+import dev.odradek.broker.dispatch.WorkerResponses;
 import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
@@ -41,45 +41,45 @@ public final class DescribeProducersHandler
     public void handle(
             RequestContext context,
             DescribeProducersRequest request,
-            Reply<DescribeProducersResponse> reply) {
+            Responder<DescribeProducersResponse> reply) {
         DirectoryPools.Batch batch = workers.batch();
         var response = new DescribeProducersResponse();
         for (TopicRequest topic : request.topics()) {
-            var answer = new TopicResponse().name(topic.name());
-            response.topics().add(answer);
+            var result = new TopicResponse().name(topic.name());
+            response.topics().add(result);
             for (int index : topic.partitionIndexes()) {
-                answer.partitions().add(describe(topic.name(), index, batch));
+                result.partitions().add(describe(topic.name(), index, batch));
             }
         }
         batch.start(bug -> {
             if (bug == null) {
                 reply.send(response);
             } else {
-                WorkerAnswer.fail(this, context, request, reply, bug);
+                WorkerResponses.fail(this, context, request, reply, bug);
             }
         });
     }
 
     /// Followers respond too, so that tools can compare the producer state of replicas.
     private PartitionResponse describe(String topic, int index, DirectoryPools.Batch batch) {
-        var answer = new PartitionResponse().partitionIndex(index);
-        Optional<String> fault = TopicNames.fault(topic);
-        if (fault.isPresent()) {
-            return answer.errorCode(ErrorCode.INVALID_TOPIC_EXCEPTION.code())
-                    .errorMessage(fault.get());
+        var result = new PartitionResponse().partitionIndex(index);
+        Optional<String> violation = TopicNames.validationError(topic);
+        if (violation.isPresent()) {
+            return result.errorCode(ErrorCode.INVALID_TOPIC_EXCEPTION.code())
+                    .errorMessage(violation.get());
         }
         return switch (lookup.find(Uuid.ZERO, topic, index, false)) {
-            case PartitionLookup.NotHere(ErrorCode error) -> answer.errorCode(error.code());
+            case PartitionLookup.NotHosted(ErrorCode error) -> result.errorCode(error.code());
             case PartitionLookup.Found(var partition) -> {
-                batch.add(partition, () -> addProducers(partition, answer));
-                yield answer;
+                batch.add(partition, () -> addProducers(partition, result));
+                yield result;
             }
         };
     }
 
-    private static void addProducers(Partition partition, PartitionResponse answer) {
+    private static void addProducers(Partition partition, PartitionResponse result) {
         for (ActiveProducer producer : partition.log().activeProducers()) {
-            answer.activeProducers()
+            result.activeProducers()
                     .add(
                             new ProducerState()
                                     .producerId(producer.producerId())

@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.log;
 
-import dev.odradek.broker.dispatch.FetchRights;
-import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.fetch.FetchService;
 import dev.odradek.broker.request.CurrentLeaders;
 import dev.odradek.wire.Api;
@@ -25,16 +25,16 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
 
     private final FetchService fetches;
     private final CurrentLeaders leaders;
-    private final BiFunction<RequestContext, FetchRequest, FetchRights> rights;
+    private final BiFunction<RequestContext, FetchRequest, FetchAuthorization> permissions;
 
-    /// @param rights returns the read permissions of a request
+    /// @param permissions returns the read permissions of a request
     public FetchHandler(
             FetchService fetches,
             CurrentLeaders leaders,
-            BiFunction<RequestContext, FetchRequest, FetchRights> rights) {
+            BiFunction<RequestContext, FetchRequest, FetchAuthorization> permissions) {
         this.fetches = fetches;
         this.leaders = leaders;
-        this.rights = rights;
+        this.permissions = permissions;
     }
 
     @Override
@@ -43,37 +43,38 @@ public final class FetchHandler implements RequestHandler<FetchRequest, FetchRes
     }
 
     @Override
-    public void handle(RequestContext context, FetchRequest request, Reply<FetchResponse> reply) {
-        new Answering(context, reply).start(request);
+    public void handle(
+            RequestContext context, FetchRequest request, Responder<FetchResponse> reply) {
+        new PendingFetch(context, reply).start(request);
     }
 
     /// A fetch whose response may be delayed. The fetch is canceled if the connection closes.
-    private final class Answering {
+    private final class PendingFetch {
         private final RequestContext context;
-        private final Reply<FetchResponse> reply;
-        private @Nullable Runnable giveUp;
+        private final Responder<FetchResponse> reply;
+        private @Nullable Runnable cancel;
 
-        Answering(RequestContext context, Reply<FetchResponse> reply) {
+        PendingFetch(RequestContext context, Responder<FetchResponse> reply) {
             this.context = context;
             this.reply = reply;
         }
 
         void start(FetchRequest request) {
-            giveUp =
+            cancel =
                     fetches.fetch(
                             request,
                             context.apiVersion(),
-                            rights.apply(context, request),
+                            permissions.apply(context, request),
                             context.loop(),
                             this::onResponse);
-            if (giveUp != null) {
-                context.connection().whenClosed(giveUp);
+            if (cancel != null) {
+                context.connection().whenClosed(cancel);
             }
         }
 
         private void onResponse(FetchResponse response) {
-            if (giveUp != null) {
-                context.connection().forget(giveUp);
+            if (cancel != null) {
+                context.connection().removeCloseListener(cancel);
             }
             if (context.apiVersion() >= FIRST_VERSION_WITH_LEADERS) {
                 addLeaders(context, response);

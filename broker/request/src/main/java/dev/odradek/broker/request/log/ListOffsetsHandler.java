@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.log;
 
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
-import dev.odradek.broker.dispatch.WorkerAnswer;
+import dev.odradek.broker.dispatch.Responder;
+import dev.odradek.broker.dispatch.WorkerResponses;
 import dev.odradek.broker.partition.DirectoryPools;
 import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.broker.partition.Partition;
@@ -50,14 +50,16 @@ public final class ListOffsetsHandler
 
     @Override
     public void handle(
-            RequestContext context, ListOffsetsRequest request, Reply<ListOffsetsResponse> reply) {
+            RequestContext context,
+            ListOffsetsRequest request,
+            Responder<ListOffsetsResponse> reply) {
         DirectoryPools.Batch batch = workers.batch();
         ListOffsetsResponse response = prepare(context.apiVersion(), request, batch);
         batch.start(bug -> {
             if (bug == null) {
                 reply.send(response);
             } else {
-                WorkerAnswer.fail(this, context, request, reply, bug);
+                WorkerResponses.fail(this, context, request, reply, bug);
             }
         });
     }
@@ -77,21 +79,21 @@ public final class ListOffsetsHandler
         }
         var response = new ListOffsetsResponse();
         for (ListOffsetsTopic topic : request.topics()) {
-            var answer = new ListOffsetsTopicResponse().name(topic.name());
-            response.topics().add(answer);
+            var topicResponse = new ListOffsetsTopicResponse().name(topic.name());
+            response.topics().add(topicResponse);
             for (ListOffsetsPartition partition : topic.partitions()) {
                 var id = new TopicPartition(topic.name(), partition.partitionIndex());
                 var result =
                         new ListOffsetsPartitionResponse()
                                 .partitionIndex(partition.partitionIndex());
-                answer.partitions().add(result);
+                topicResponse.partitions().add(result);
                 if (repeated.contains(id)) {
                     result.errorCode(ErrorCode.INVALID_REQUEST.code());
-                } else if (!OffsetQuery.isKnown(partition.timestamp(), version)) {
+                } else if (!OffsetQuery.isSupported(partition.timestamp(), version)) {
                     result.errorCode(ErrorCode.UNSUPPORTED_VERSION.code());
                 } else {
                     switch (lookup.find(Uuid.ZERO, id.topic(), id.partition(), false)) {
-                        case PartitionLookup.NotHere(ErrorCode error) ->
+                        case PartitionLookup.NotHosted(ErrorCode error) ->
                                 result.errorCode(error.code());
                         // The log end offset is in memory, so no worker thread is needed.
                         case PartitionLookup.Found(var found)
@@ -111,29 +113,29 @@ public final class ListOffsetsHandler
     private static void find(
             short version,
             ListOffsetsRequest request,
-            ListOffsetsPartition wanted,
+            ListOffsetsPartition requested,
             Partition partition,
             ListOffsetsPartitionResponse result) {
-        ErrorCode refused =
+        ErrorCode replicaError =
                 partition.checkReplica(
-                        wanted.currentLeaderEpoch(), request.replicaId() == DEBUGGING_CONSUMER);
-        if (refused != ErrorCode.NONE) {
-            result.errorCode(refused.code());
+                        requested.currentLeaderEpoch(), request.replicaId() == DEBUGGING_CONSUMER);
+        if (replicaError != ErrorCode.NONE) {
+            result.errorCode(replicaError.code());
             return;
         }
-        switch (OffsetQuery.answer(partition, wanted.timestamp(), request)) {
+        switch (OffsetQuery.lookUp(partition, requested.timestamp(), request)) {
             case OffsetQuery.Found(long offset, long timestampMs, int leaderEpoch) ->
                     result.offset(offset)
                             .timestamp(timestampMs)
                             .leaderEpoch(version >= FIRST_VERSION_WITH_EPOCH ? leaderEpoch : -1);
             case OffsetQuery.Failed(ErrorCode error) ->
-                    result.errorCode(known(error, version).code());
+                    result.errorCode(errorForVersion(error, version).code());
         }
     }
 
     /// Maps OFFSET_NOT_AVAILABLE, which older clients do not support, to LEADER_NOT_AVAILABLE
     /// (KIP-207).
-    private static ErrorCode known(ErrorCode error, short version) {
+    private static ErrorCode errorForVersion(ErrorCode error, short version) {
         return error == ErrorCode.OFFSET_NOT_AVAILABLE && version < FIRST_VERSION_NOT_AVAILABLE
                 ? ErrorCode.LEADER_NOT_AVAILABLE
                 : error;

@@ -1,8 +1,8 @@
 package dev.odradek.broker.request.log;
 
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.log.epoch.EpochEndOffset;
 import dev.odradek.wire.Api;
@@ -34,7 +34,7 @@ public final class OffsetForLeaderEpochHandler
     public void handle(
             RequestContext context,
             OffsetForLeaderEpochRequest request,
-            Reply<OffsetForLeaderEpochResponse> reply) {
+            Responder<OffsetForLeaderEpochResponse> reply) {
         var response = new OffsetForLeaderEpochResponse();
         for (OffsetForLeaderTopic topic : request.topics()) {
             var result = new OffsetForLeaderTopicResult().topic(topic.topic());
@@ -47,17 +47,17 @@ public final class OffsetForLeaderEpochHandler
     }
 
     private OffsetForLeaderEpochResponse.EpochEndOffset find(
-            String topic, OffsetForLeaderPartition wanted) {
+            String topic, OffsetForLeaderPartition requested) {
         var result =
-                new OffsetForLeaderEpochResponse.EpochEndOffset().partition(wanted.partition());
-        return switch (lookup.find(Uuid.ZERO, topic, wanted.partition(), false)) {
-            case PartitionLookup.NotHere(ErrorCode error) -> result.errorCode(error.code());
+                new OffsetForLeaderEpochResponse.EpochEndOffset().partition(requested.partition());
+        return switch (lookup.find(Uuid.ZERO, topic, requested.partition(), false)) {
+            case PartitionLookup.NotHosted(ErrorCode error) -> result.errorCode(error.code());
             case PartitionLookup.Found(var partition) -> {
-                ErrorCode refused = partition.checkLeader(wanted.currentLeaderEpoch());
-                if (refused != ErrorCode.NONE) {
-                    yield result.errorCode(refused.code());
+                ErrorCode leaderError = partition.checkLeader(requested.currentLeaderEpoch());
+                if (leaderError != ErrorCode.NONE) {
+                    yield result.errorCode(leaderError.code());
                 }
-                EpochEndOffset end = partition.log().endOffsetForEpoch(wanted.leaderEpoch());
+                EpochEndOffset end = partition.log().endOffsetForEpoch(requested.leaderEpoch());
                 yield end == null
                         ? result
                         : result.leaderEpoch(end.epoch()).endOffset(end.endOffset());

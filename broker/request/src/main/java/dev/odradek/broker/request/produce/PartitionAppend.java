@@ -78,7 +78,7 @@ abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
 
     @Override
     public final boolean isCostly() {
-        return sizeBytes() >= COSTLY_COMPRESSED_BYTES && BatchValidator.saysCompressed(records);
+        return sizeBytes() >= COSTLY_COMPRESSED_BYTES && BatchValidator.hasCompressionFlag(records);
     }
 
     @Override
@@ -93,7 +93,7 @@ abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
     }
 
     @Override
-    public final void took(long nanos) {
+    public final void recordDuration(long nanos) {
         workNanos = nanos;
     }
 
@@ -102,13 +102,17 @@ abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
         timer = timeoutMs == NO_TIMEOUT ? () -> {} : loop.schedule(timeoutMs, this::timeOut);
         partition.watch(this);
         onDelayed();
-        if (!partition.isLed()) {
+        if (!partition.isLeader()) {
             onChange();
         }
     }
 
     private void timeOut() {
-        end(failure(ErrorCode.REQUEST_TIMED_OUT, "the append timed out waiting for the log directory"), 0);
+        end(
+                failure(
+                        ErrorCode.REQUEST_TIMED_OUT,
+                        "the append timed out waiting for the log directory"),
+                0);
     }
 
     @Override
@@ -116,7 +120,7 @@ abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
 
     @Override
     public final void onChange() {
-        if (!partition.isLed()) {
+        if (!partition.isLeader()) {
             // If the event loop's queue is full, the timer ends the append instead.
             loop.offer(this::abandon);
         }
@@ -166,6 +170,6 @@ abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
     }
 
     private static BatchAppender.Result failure(ErrorCode error, String message) {
-        return new BatchAppender.Refused(error, message, List.of());
+        return new BatchAppender.Rejected(error, message, List.of());
     }
 }

@@ -2,15 +2,15 @@ package dev.odradek.broker.request.produce;
 
 import dev.odradek.base.logging.BugLog;
 import dev.odradek.broker.dispatch.ConnectionState;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.dispatch.ServedVersions;
 import dev.odradek.broker.partition.BatchAppender;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.request.CurrentLeaders;
-import dev.odradek.broker.request.produce.RefusedBatches.Arrival;
+import dev.odradek.broker.request.produce.RejectedBatches.IncomingBatch;
 import dev.odradek.log.producer.VerificationGuard;
 import dev.odradek.log.producer.VerificationStart;
 import dev.odradek.wire.Api;
@@ -61,7 +61,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
     private final TransactionalProduce transactions;
 
     /// Rejected batches by connection. Most connections have no entry.
-    private final Map<ConnectionState, RefusedBatches> refusedBatches = new ConcurrentHashMap<>();
+    private final Map<ConnectionState, RejectedBatches> rejectedBatches = new ConcurrentHashMap<>();
 
     public ProduceHandler(
             PartitionLookup lookup,
@@ -102,16 +102,16 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
 
     @Override
     public void handle(
-            RequestContext context, ProduceRequest request, Reply<ProduceResponse> reply) {
+            RequestContext context, ProduceRequest request, Responder<ProduceResponse> reply) {
         boolean transactional = hasTransactionalBatch(request);
-        ErrorCode refused = refusal(request, transactional);
-        if (transactional && refused == ErrorCode.NONE) {
+        ErrorCode rejected = rejection(request, transactional);
+        if (transactional && rejected == ErrorCode.NONE) {
             transactions.verify(
                     context,
                     request,
                     verified -> appendVerified(context, request, reply, verified));
         } else {
-            append(context, request, reply, refused, NOT_TRANSACTIONAL);
+            append(context, request, reply, rejected, NOT_TRANSACTIONAL);
         }
     }
 
@@ -120,7 +120,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
     private void appendVerified(
             RequestContext context,
             ProduceRequest request,
-            Reply<ProduceResponse> reply,
+            Responder<ProduceResponse> reply,
             Function<Partition, VerificationStart> verified) {
         try {
             append(context, request, reply, ErrorCode.NONE, verified);
@@ -130,88 +130,91 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
         }
     }
 
-    /// @param refused the error that rejects the whole request, or NONE
+    /// @param rejected the error that rejects the whole request, or NONE
     /// @param verified returns a partition's verification result: the guard for the append, or the
     ///   error that prevents it
     private void append(
             RequestContext context,
             ProduceRequest request,
-            Reply<ProduceResponse> reply,
-            ErrorCode refused,
+            Responder<ProduceResponse> reply,
+            ErrorCode rejected,
             Function<Partition, VerificationStart> verified) {
-        var answer =
-                new ProduceAnswer(request.acks(), request.timeoutMs(), context, reply, leaders);
+        var pending =
+                new DelayedProduce(request.acks(), request.timeoutMs(), context, reply, leaders);
         boolean byTopicId = context.apiVersion() >= FIRST_VERSION_BY_ID;
         Map<Object, Set<Integer>> repeated = repeated(request, byTopicId);
         for (TopicProduceData topic : request.topicData()) {
-            var topicAnswer =
+            var topicResponse =
                     new TopicProduceResponse().name(topic.name()).topicId(topic.topicId());
-            answer.response().responses().add(topicAnswer);
+            pending.response().responses().add(topicResponse);
             for (PartitionProduceData data : topic.partitionData()) {
-                var partitionAnswer = new PartitionProduceResponse().index(data.index());
-                topicAnswer.partitionResponses().add(partitionAnswer);
-                if (refused != ErrorCode.NONE) {
-                    answer.failed(partitionAnswer, refused, null);
+                var partitionResponse = new PartitionProduceResponse().index(data.index());
+                topicResponse.partitionResponses().add(partitionResponse);
+                if (rejected != ErrorCode.NONE) {
+                    pending.failed(partitionResponse, rejected, null);
                 } else if (repeated.getOrDefault(key(topic, byTopicId), Set.of())
                         .contains(data.index())) {
-                    answer.failed(
-                            partitionAnswer,
+                    pending.failed(
+                            partitionResponse,
                             ErrorCode.INVALID_REQUEST,
                             "the partition appears more than once in the request");
-                } else if (!startAppend(context, topic, data, verified, partitionAnswer, answer)) {
-                    noteRefusal(context, topic, data, partitionAnswer);
+                } else if (!startAppend(
+                        context, topic, data, verified, partitionResponse, pending)) {
+                    trackRejection(context, topic, data, partitionResponse);
                 }
             }
         }
-        answer.allStarted();
+        pending.allStarted();
     }
 
-    private void noteRefusal(
+    private void trackRejection(
             RequestContext context,
             TopicProduceData topic,
             PartitionProduceData data,
-            PartitionProduceResponse answer) {
-        ErrorCode error = ErrorCode.of(answer.errorCode());
+            PartitionProduceResponse pending) {
+        ErrorCode error = ErrorCode.of(pending.errorCode());
         if (error.retriable()) {
-            Arrival arrival = arrival(context, topic, data);
+            IncomingBatch arrival = arrival(context, topic, data);
             if (arrival != null) {
-                refusedBatches(context.connection()).add(arrival, error);
+                rejectedBatches(context.connection()).add(arrival, error);
             }
         }
     }
 
     /// Returns the connection's rejected batches that are expected to be retried. Called on its
     /// event loop.
-    private RefusedBatches refusedBatches(ConnectionState connection) {
-        RefusedBatches before = refusedBatches.get(connection);
+    private RejectedBatches rejectedBatches(ConnectionState connection) {
+        RejectedBatches before = rejectedBatches.get(connection);
         if (before != null) {
             return before;
         }
-        var none = new RefusedBatches();
-        refusedBatches.put(connection, none);
-        connection.whenClosed(() -> refusedBatches.remove(connection));
+        var none = new RejectedBatches();
+        rejectedBatches.put(connection, none);
+        connection.whenClosed(() -> rejectedBatches.remove(connection));
         return none;
     }
 
     /// Returns the error for a batch that must wait for the retry of an earlier batch on the
     /// connection, or NONE.
-    private ErrorCode refusalBefore(
+    private ErrorCode earlierRejection(
             RequestContext context,
             TopicProduceData topic,
             PartitionProduceData data,
             Partition partition) {
-        RefusedBatches refused = refusedBatches.get(context.connection());
-        if (refused == null || refused.isEmpty()) {
+        RejectedBatches rejected = rejectedBatches.get(context.connection());
+        if (rejected == null || rejected.isEmpty()) {
             return ErrorCode.NONE;
         }
-        Arrival arrival = arrival(context, topic, data);
-        return arrival == null ? ErrorCode.NONE : refused.refusalBefore(arrival, partition.log());
+        IncomingBatch arrival = arrival(context, topic, data);
+        return arrival == null
+                ? ErrorCode.NONE
+                : rejected.earlierRejection(arrival, partition.log());
     }
 
-    private static @Nullable Arrival arrival(
+    private static @Nullable IncomingBatch arrival(
             RequestContext context, TopicProduceData topic, PartitionProduceData data) {
         Object key = key(topic, context.apiVersion() >= FIRST_VERSION_BY_ID);
-        return RefusedBatches.arrival(key, data.index(), buffer(data.records()));
+        return RejectedBatches.arrival(key, data.index(), buffer(data.records()));
     }
 
     /// @return false if the batch is rejected immediately
@@ -220,33 +223,44 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
             TopicProduceData topic,
             PartitionProduceData data,
             Function<Partition, VerificationStart> verified,
-            PartitionProduceResponse partitionAnswer,
-            ProduceAnswer answer) {
+            PartitionProduceResponse partitionResponse,
+            DelayedProduce pending) {
         switch (find(lookup, context, topic, data.index())) {
-            case PartitionLookup.NotHere(ErrorCode error) -> {
-                answer.failed(partitionAnswer, error, null);
+            case PartitionLookup.NotHosted(ErrorCode error) -> {
+                pending.failed(partitionResponse, error, null);
                 return false;
             }
             case PartitionLookup.Found(var partition) -> {
                 if (InternalTopics.isInternal(partition.topicPartition().topic())) {
-                    answer.failed(
-                            partitionAnswer,
+                    pending.failed(
+                            partitionResponse,
                             ErrorCode.INVALID_TOPIC_EXCEPTION,
                             "clients may not write to an internal topic");
                     return false;
                 }
-                ErrorCode before = refusalBefore(context, topic, data, partition);
+                ErrorCode before = earlierRejection(context, topic, data, partition);
                 if (before != ErrorCode.NONE) {
-                    answer.failed(partitionAnswer, before, "an earlier batch of this producer was rejected and must be retried" + " first");
+                    pending.failed(
+                            partitionResponse,
+                            before,
+                            "an earlier batch of this producer was rejected and must be retried"
+                                    + " first");
                     return false;
                 }
                 VerificationStart start = verified.apply(partition);
-                if (start instanceof VerificationStart.Refused(var refusal)) {
-                    answer.failed(partitionAnswer, refusal.error(), refusal.detail());
+                if (start instanceof VerificationStart.Rejected(var rejection)) {
+                    pending.failed(partitionResponse, rejection.error(), rejection.detail());
                     return false;
                 }
-                answer.appendStarts();
-                new Append(context, topic, data, partition, start.guard(), partitionAnswer, answer)
+                pending.onAppendStarted();
+                new Append(
+                                context,
+                                topic,
+                                data,
+                                partition,
+                                start.guard(),
+                                partitionResponse,
+                                pending)
                         .submit();
                 return true;
             }
@@ -260,8 +274,8 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
         private final PartitionProduceData data;
         private final VerificationGuard guard;
         private final int leaderEpoch;
-        private final PartitionProduceResponse partitionAnswer;
-        private final ProduceAnswer answer;
+        private final PartitionProduceResponse partitionResponse;
+        private final DelayedProduce pending;
 
         Append(
                 RequestContext context,
@@ -269,16 +283,16 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
                 PartitionProduceData data,
                 Partition partition,
                 VerificationGuard guard,
-                PartitionProduceResponse partitionAnswer,
-                ProduceAnswer answer) {
-            super(context.loop(), partition, buffer(data.records()), answer.appendTimeoutMs());
+                PartitionProduceResponse partitionResponse,
+                DelayedProduce pending) {
+            super(context.loop(), partition, buffer(data.records()), pending.appendTimeoutMs());
             this.context = context;
             this.topic = topic;
             this.data = data;
             this.guard = guard;
             this.leaderEpoch = partition.leadership().epoch();
-            this.partitionAnswer = partitionAnswer;
-            this.answer = answer;
+            this.partitionResponse = partitionResponse;
+            this.pending = pending;
         }
 
         @Override
@@ -286,7 +300,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
             return appender.append(
                     target,
                     batch,
-                    answer.awaitsAll(),
+                    pending.awaitsAll(),
                     context.apiVersion() >= FIRST_VERSION_WITH_ZSTD,
                     guard,
                     context.receivedNanos());
@@ -294,18 +308,18 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
 
         @Override
         void onDelayed() {
-            answer.appendIsDelayed();
+            pending.onAppendDelayed();
         }
 
         @Override
         void onEnded(Partition target, BatchAppender.Result outcome, long nanos) {
             try {
-                answer.taken(partitionAnswer, target, leaderEpoch, outcome);
-                noteRefusal(context, topic, data, partitionAnswer);
-                answer.appendEnded(nanos);
+                pending.appendResult(partitionResponse, target, leaderEpoch, outcome);
+                trackRejection(context, topic, data, partitionResponse);
+                pending.onAppendEnded(nanos);
             } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
                 bugs.report("handling a produce request", bug);
-                answer.abort();
+                pending.abort();
             }
         }
     }
@@ -316,12 +330,12 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
             PartitionLookup lookup, RequestContext context, TopicProduceData topic, int partition) {
         boolean byTopicId = context.apiVersion() >= FIRST_VERSION_BY_ID;
         return byTopicId && !context.mayResolve(topic.topicId())
-                ? new PartitionLookup.NotHere(ErrorCode.UNKNOWN_TOPIC_ID)
+                ? new PartitionLookup.NotHosted(ErrorCode.UNKNOWN_TOPIC_ID)
                 : lookup.find(topic.topicId(), topic.name(), partition, byTopicId);
     }
 
     /// Returns the error that rejects the whole request, or NONE.
-    private static ErrorCode refusal(ProduceRequest request, boolean transactional) {
+    private static ErrorCode rejection(ProduceRequest request, boolean transactional) {
         if (request.acks() < ACKS_ALL || request.acks() > 1) {
             return ErrorCode.INVALID_REQUIRED_ACKS;
         }
@@ -333,7 +347,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
     private static boolean hasTransactionalBatch(ProduceRequest request) {
         for (TopicProduceData topic : request.topicData()) {
             for (PartitionProduceData data : topic.partitionData()) {
-                if (BatchValidator.saysTransactional(buffer(data.records()))) {
+                if (BatchValidator.hasTransactionalFlag(buffer(data.records()))) {
                     return true;
                 }
             }

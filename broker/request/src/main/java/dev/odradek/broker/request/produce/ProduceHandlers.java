@@ -36,7 +36,7 @@ public final class ProduceHandlers implements NodePart {
                         node.peers(),
                         node.config().get(NodeSettings.REQUEST_TIMEOUT_MS),
                         (request, onResponse) ->
-                                transactions.askHere(
+                                transactions.submitLocal(
                                         Apis.ADD_PARTITIONS_TO_TXN,
                                         VERIFICATION_VERSION,
                                         request,

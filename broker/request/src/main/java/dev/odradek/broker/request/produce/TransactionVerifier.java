@@ -9,7 +9,7 @@ import dev.odradek.broker.config.table.TransactionSettings;
 import dev.odradek.broker.coordinator.AddPartitionsToTxnSender;
 import dev.odradek.broker.coordinator.ClientTransaction;
 import dev.odradek.broker.partition.Partition;
-import dev.odradek.log.producer.ProducerRefusal;
+import dev.odradek.log.producer.ProducerStateError;
 import dev.odradek.log.producer.VerificationStart;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
@@ -34,7 +34,7 @@ public final class TransactionVerifier {
     private static final long NANOS_PER_MS = 1_000_000;
 
     /// Most transactions complete within a few milliseconds.
-    private static final long FIRST_PAUSE_MS = 1;
+    private static final long INITIAL_BACKOFF_MS = 1;
 
     private final AddPartitionsToTxnSender coordinators;
     private final Clock clock;
@@ -60,14 +60,14 @@ public final class TransactionVerifier {
             TaskQueue loop,
             Consumer<Map<Partition, VerificationStart>> onVerified) {
         BrokerConfig now = config.get();
-        if (!transaction.hasPartitionsAdded()
+        if (!transaction.brokerAddsPartitions()
                 && !now.get(TransactionSettings.TRANSACTION_PARTITION_VERIFICATION_ENABLE)) {
             var unverified = new LinkedHashMap<Partition, VerificationStart>();
             firstSequences.keySet().forEach(partition -> unverified.put(partition, NOT_NEEDED));
             onVerified.accept(unverified);
             return;
         }
-        long patienceMs =
+        long retryTimeoutMs =
                 Math.min(
                         now.get(TransactionSettings.ADD_PARTITIONS_TO_TXN_RETRY_BACKOFF_MAX_MS),
                         now.get(NodeSettings.REQUEST_TIMEOUT_MS));
@@ -77,11 +77,11 @@ public final class TransactionVerifier {
                         loop,
                         onVerified,
                         new ExponentialBackoff(
-                                FIRST_PAUSE_MS,
+                                INITIAL_BACKOFF_MS,
                                 now.get(
                                         TransactionSettings
                                                 .ADD_PARTITIONS_TO_TXN_RETRY_BACKOFF_MS)),
-                        clock.nanoTime() + patienceMs * NANOS_PER_MS)
+                        clock.nanoTime() + retryTimeoutMs * NANOS_PER_MS)
                 .begin();
     }
 
@@ -112,38 +112,40 @@ public final class TransactionVerifier {
 
         void begin() {
             var starts = new LinkedHashMap<Partition, VerificationStart>();
-            var asked = new ArrayList<TopicPartition>();
+            var toVerify = new ArrayList<TopicPartition>();
             firstSequences.forEach((partition, sequence) -> {
                 VerificationStart start =
                         partition.startVerification(
                                 transaction.producerId(),
                                 transaction.producerEpoch(),
                                 sequence,
-                                transaction.hasPartitionsAdded());
+                                transaction.brokerAddsPartitions());
                 starts.put(partition, start);
-                if (start instanceof VerificationStart.Asked) {
-                    asked.add(partition.topicPartition());
+                if (start instanceof VerificationStart.Required) {
+                    toVerify.add(partition.topicPartition());
                 }
             });
-            if (asked.isEmpty()) {
+            if (toVerify.isEmpty()) {
                 onVerified.accept(starts);
             } else {
-                coordinators.ask(
-                        transaction, asked, errors -> onLoop(() -> answered(starts, errors)));
+                coordinators.submit(
+                        transaction, toVerify, errors -> onLoop(() -> onResults(starts, errors)));
             }
         }
 
         private void onLoop(Runnable task) {
             if (!loop.tryExecute(task)) {
-                log.debug("Dropped a transaction verification result because the connection's" + " event loop has shut down");
+                log.debug(
+                        "Dropped a transaction verification result because the connection's"
+                                + " event loop has shut down");
             }
         }
 
-        private void answered(
+        private void onResults(
                 Map<Partition, VerificationStart> starts, Map<TopicPartition, ErrorCode> errors) {
             // The previous transaction is about to complete, so retry here instead of failing the
             // request.
-            if (transaction.hasPartitionsAdded()
+            if (transaction.brokerAddsPartitions()
                     && errors.containsValue(ErrorCode.CONCURRENT_TRANSACTIONS)
                     && clock.nanoTime() - untilNanos < 0) {
                 loop.schedule(backoff.onFailure(), this::begin);
@@ -153,8 +155,8 @@ public final class TransactionVerifier {
                 ErrorCode error = errors.get(partition.topicPartition());
                 return error == null
                         ? start
-                        : new VerificationStart.Refused(
-                                new ProducerRefusal(
+                        : new VerificationStart.Rejected(
+                                new ProducerStateError(
                                         error, "the transaction coordinator returned " + error));
             });
             onVerified.accept(starts);

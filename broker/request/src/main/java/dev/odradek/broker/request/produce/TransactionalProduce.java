@@ -6,7 +6,7 @@ import dev.odradek.broker.coordinator.TransactionSupport;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
-import dev.odradek.log.producer.ProducerRefusal;
+import dev.odradek.log.producer.ProducerStateError;
 import dev.odradek.log.producer.VerificationStart;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.InternalTopics;
@@ -31,20 +31,22 @@ final class TransactionalProduce {
 
     /// The result for a partition that moved to this broker after the verification began.
     private static final VerificationStart NOT_HERE =
-            new VerificationStart.Refused(
-                    new ProducerRefusal(
-                            ErrorCode.NOT_LEADER_OR_FOLLOWER, "this broker was not the leader of the partition"));
+            new VerificationStart.Rejected(
+                    new ProducerStateError(
+                            ErrorCode.NOT_LEADER_OR_FOLLOWER,
+                            "this broker was not the leader of the partition"));
 
     private static final VerificationStart MIXED =
-            new VerificationStart.Refused(
-                    new ProducerRefusal(
+            new VerificationStart.Rejected(
+                    new ProducerStateError(
                             ErrorCode.INVALID_PRODUCER_ID_MAPPING,
                             "the request has transactional records of several producers"));
 
     private static final VerificationStart FAILED =
-            new VerificationStart.Refused(
-                    new ProducerRefusal(
-                            ErrorCode.NOT_ENOUGH_REPLICAS, "the transaction could not be verified"));
+            new VerificationStart.Rejected(
+                    new ProducerStateError(
+                            ErrorCode.NOT_ENOUGH_REPLICAS,
+                            "the transaction could not be verified"));
 
     private static final BugLog bugs =
             new BugLog(LoggerFactory.getLogger("dev.odradek.broker.request.TransactionalProduce"));
@@ -88,7 +90,7 @@ final class TransactionalProduce {
                 }
                 ByteBuf records = ProduceHandler.buffer(data.records());
                 if (records == null
-                        || !BatchValidator.saysTransactional(records)
+                        || !BatchValidator.hasTransactionalFlag(records)
                         || InternalTopics.isInternal(partition.topicPartition().topic())) {
                     others.add(partition);
                     continue;
@@ -134,25 +136,25 @@ final class TransactionalProduce {
     /// Kafka 4.3.1 ReplicaManager.handleProduceAppend.
     private static VerificationStart toProducer(
             VerificationStart start, ClientTransaction transaction) {
-        if (!(start instanceof VerificationStart.Refused(ProducerRefusal refusal))) {
+        if (!(start instanceof VerificationStart.Rejected(ProducerStateError rejection))) {
             return start;
         }
-        return switch (refusal.error()) {
+        return switch (rejection.error()) {
             case NETWORK_EXCEPTION,
                     COORDINATOR_LOAD_IN_PROGRESS,
                     COORDINATOR_NOT_AVAILABLE,
                     NOT_COORDINATOR ->
-                    tryAgain(refusal);
+                    asRetriable(rejection);
             case CONCURRENT_TRANSACTIONS ->
-                    transaction.hasPartitionsAdded() ? start : tryAgain(refusal);
+                    transaction.brokerAddsPartitions() ? start : asRetriable(rejection);
             default -> start;
         };
     }
 
     /// Returns NOT_ENOUGH_REPLICAS, after which every producer retries the batch without first
     /// looking for another leader.
-    private static VerificationStart tryAgain(ProducerRefusal refusal) {
-        return new VerificationStart.Refused(
-                new ProducerRefusal(ErrorCode.NOT_ENOUGH_REPLICAS, refusal.detail()));
+    private static VerificationStart asRetriable(ProducerStateError rejection) {
+        return new VerificationStart.Rejected(
+                new ProducerStateError(ErrorCode.NOT_ENOUGH_REPLICAS, rejection.detail()));
     }
 }

@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.security;
 
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.ErrorCode;
@@ -54,7 +54,7 @@ public final class AclsDisabledHandler<Q extends Message, R extends Message>
     }
 
     @Override
-    public void handle(RequestContext context, Q request, Reply<R> reply) {
+    public void handle(RequestContext context, Q request, Responder<R> reply) {
         R response = api.errorReply(request, context.apiVersion(), ErrorCode.SECURITY_DISABLED);
         switch ((Message) response) {
             case DescribeAclsResponse r ->

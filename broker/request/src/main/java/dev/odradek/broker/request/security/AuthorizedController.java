@@ -41,38 +41,38 @@ public record AuthorizedController(ControllerChannel controller, Authorization a
             Api<Q, R> api, RequestContext origin, Q request, Consumer<R> reply) {
         // Authorization may filter the request, so work on a copy: the original may still have to
         // be forwarded to another controller.
-        Q asked = copy(api, request, origin.apiVersion());
+        Q filtered = copy(api, request, origin.apiVersion());
         AuthorizationResult<R> checked =
-                authorization.check(ListenerRole.CONTROLLER, api, origin, asked);
-        R refusal = checked.refusal();
-        if (refusal == null) {
+                authorization.check(ListenerRole.CONTROLLER, api, origin, filtered);
+        R rejection = checked.errorResponse();
+        if (rejection == null) {
             controller.forward(
                     api,
                     origin,
-                    asked,
+                    filtered,
                     response ->
                             authorization.run(
                                     origin.role(),
                                     () ->
                                             reply.accept(
                                                     complete(
-                                                            api, asked, checked, response,
+                                                            api, filtered, checked, response,
                                                             origin))));
         } else {
-            reply.accept(refusal);
+            reply.accept(rejection);
         }
     }
 
     private static <Q extends Message, R extends Message> R complete(
             Api<Q, R> api,
-            Q asked,
+            Q filtered,
             AuthorizationResult<R> checked,
             R response,
             RequestContext origin) {
         try {
             return checked.complete(response);
-        } catch (Authorizer.NoAnswerException _) {
-            return api.errorReply(asked, origin.apiVersion(), ErrorCode.UNKNOWN_SERVER_ERROR);
+        } catch (Authorizer.AuthorizerFailedException _) {
+            return api.errorReply(filtered, origin.apiVersion(), ErrorCode.UNKNOWN_SERVER_ERROR);
         }
     }
 

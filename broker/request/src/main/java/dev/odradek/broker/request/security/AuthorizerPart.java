@@ -20,7 +20,7 @@ import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.node.StartFailedException;
 import dev.odradek.broker.security.acl.Authorization;
-import dev.odradek.broker.security.acl.PluggedAuthorizer;
+import dev.odradek.broker.security.acl.AuthorizerPlugin;
 import dev.odradek.broker.security.acl.StandardAuthorizer;
 import dev.odradek.broker.security.assembly.SecurityPlugins;
 import java.util.ArrayList;
@@ -42,14 +42,15 @@ public final class AuthorizerPart implements NodePart {
     public static final String NEEDS = "the futures of its start() to complete";
 
     /// The minimum number of concurrent calls to a custom authorizer, per role.
-    private static final int WORKERS_MIN = 16;
+    private static final int MIN_WORKERS = 16;
 
     private final BrokerConfig config;
     private final String clusterId;
     private final ListenerControl network;
     private final ClusterMetadata metadata;
     private final List<MetadataPublisher.Subscriber> subscribers = new ArrayList<>();
-    private final Map<ListenerRole, PluggedAuthorizer> plugged = new EnumMap<>(ListenerRole.class);
+    private final Map<ListenerRole, AuthorizerPlugin> customAuthorizers =
+            new EnumMap<>(ListenerRole.class);
 
     /// One pool per role, so that calls that hang on broker listeners do not block votes and
     /// heartbeats on controller listeners.
@@ -76,16 +77,19 @@ public final class AuthorizerPart implements NodePart {
             this.authorization = Authorization.NONE;
         } else {
             for (ListenerRole role : roles(config)) {
-                PluggedAuthorizer own = plugins.authorizer(config, role);
-                subscribers.add(own::onImage);
-                plugged.put(role, own);
+                AuthorizerPlugin custom = plugins.authorizer(config, role);
+                subscribers.add(custom::onImage);
+                customAuthorizers.put(role, custom);
                 String name = role.name().toLowerCase(Locale.ROOT) + "-authorizer";
-                int threads = Math.max(WORKERS_MIN, node.threads().blockingHandlerWork());
+                int threads = Math.max(MIN_WORKERS, node.threads().blockingHandlerWork());
                 workers.put(role, node.tasks().pool(name, threads));
             }
             this.authorization =
                     Authorization.custom(
-                            this::pluggedAt, workers, metadata.cluster()::image, createsTopics);
+                            this::customAuthorizer,
+                            workers,
+                            metadata.cluster()::image,
+                            createsTopics);
         }
     }
 
@@ -100,12 +104,12 @@ public final class AuthorizerPart implements NodePart {
         return roles;
     }
 
-    private PluggedAuthorizer pluggedAt(ListenerRole role) {
-        PluggedAuthorizer own = plugged.get(role);
-        if (own == null) {
+    private AuthorizerPlugin customAuthorizer(ListenerRole role) {
+        AuthorizerPlugin custom = customAuthorizers.get(role);
+        if (custom == null) {
             throw new IllegalStateException("this node does not have the role " + role);
         }
-        return own;
+        return custom;
     }
 
     public Authorization authorization() {
@@ -117,12 +121,12 @@ public final class AuthorizerPart implements NodePart {
         if (!authorization.isEnabled()) {
             return controller;
         }
-        PluggedAuthorizer own = plugged.get(ListenerRole.CONTROLLER);
-        if (own == null) {
+        AuthorizerPlugin custom = customAuthorizers.get(ListenerRole.CONTROLLER);
+        if (custom == null) {
             return new AuthorizedController(controller, authorization);
         }
-        var rules = new RulesController(controller, own, authorization);
-        own.changeBy(rules);
+        var rules = new CustomAclController(controller, custom, authorization);
+        custom.setAclMutator(rules);
         return new AuthorizedController(rules, authorization);
     }
 
@@ -138,40 +142,44 @@ public final class AuthorizerPart implements NodePart {
             return AclsDisabledHandler.all();
         }
         return List.of(
-                plugged.isEmpty()
+                customAuthorizers.isEmpty()
                         ? new DescribeAclsHandler(metadata.cluster()::image)
                         : new DescribeAclsHandler((role, request, reply) ->
                                 authorization.run(
                                         role,
-                                        () -> reply.send(pluggedAt(role).describe(request)))));
+                                        () ->
+                                                reply.send(
+                                                        customAuthorizer(role)
+                                                                .describe(request)))));
     }
 
     /// Opens the listeners of a role. The future completes when all are open, or exceptionally with
     /// a [StartFailedException] if any fails to open.
     public CompletableFuture<Void> open(ListenerRole role) {
-        PluggedAuthorizer own = plugged.get(role);
+        AuthorizerPlugin custom = customAuthorizers.get(role);
         WorkerPool pool = workers.get(role);
-        if (own == null || pool == null) {
+        if (custom == null || pool == null) {
             network.serve(role);
             return CompletableFuture.completedFuture(null);
         }
         var opened = new CompletableFuture<Void>();
         pool.execute(() -> {
             try {
-                begin(role, own, opened);
+                begin(role, custom, opened);
             } catch (InvalidSettingException e) {
                 opened.completeExceptionally(new StartFailedException(e.line(), e));
             } catch (Throwable e) {
                 // Startup must complete or fail, whatever the custom class throws.
                 opened.completeExceptionally(
-                        new StartFailedException(named() + " failed to start: " + line(e), e));
+                        new StartFailedException(
+                                settingText() + " failed to start: " + singleLine(e), e));
             }
         });
         return opened;
     }
 
-    private void begin(ListenerRole role, PluggedAuthorizer own, CompletableFuture<Void> opened) {
-        Map<String, CompletionStage<Void>> ready = own.start(node(role));
+    private void begin(ListenerRole role, AuthorizerPlugin custom, CompletableFuture<Void> opened) {
+        Map<String, CompletionStage<Void>> ready = custom.start(node(role));
         List<CompletableFuture<Void>> each = new ArrayList<>();
         for (Listener listener : config.servedListeners()) {
             if (config.listeners().isController(listener) == (role == ListenerRole.CONTROLLER)) {
@@ -182,7 +190,7 @@ public final class AuthorizerPart implements NodePart {
                         stage.thenRun(() -> network.serve(listener.name()))
                                 .toCompletableFuture()
                                 .exceptionally(failure -> {
-                                    throw neverReady(listener, failure);
+                                    throw readinessFailure(listener, failure);
                                 }));
             }
         }
@@ -198,31 +206,35 @@ public final class AuthorizerPart implements NodePart {
                         });
     }
 
-    private StartFailedException neverReady(Listener listener, Throwable failure) {
+    private StartFailedException readinessFailure(Listener listener, Throwable failure) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
         return new StartFailedException(
-                named() + " failed to become ready for listener " + listener.name() + ": " + line(cause),
+                settingText()
+                        + " failed to become ready for listener "
+                        + listener.name()
+                        + ": "
+                        + singleLine(cause),
                 failure);
     }
 
-    private static String line(Throwable thrown) {
+    private static String singleLine(Throwable thrown) {
         return thrown.toString().replaceAll("\\s*\\R\\s*", " ");
     }
 
-    private String named() {
+    private String settingText() {
         return SecuritySettings.AUTHORIZER_CLASS_NAME
                 + "="
                 + config.get(SecuritySettings.AUTHORIZER_CLASS_NAME);
     }
 
-    private PluggedAuthorizer.Node node(ListenerRole role) {
+    private AuthorizerPlugin.Node node(ListenerRole role) {
         var listeners = config.listeners();
         List<String> early = config.get(NodeSettings.EARLY_START_LISTENERS);
         List<Listener> advertised =
                 role == ListenerRole.CONTROLLER
                         ? listeners.advertisedController()
                         : listeners.advertisedBroker();
-        return new PluggedAuthorizer.Node(
+        return new AuthorizerPlugin.Node(
                 clusterId,
                 config.nodeId(),
                 AdvertisedListeners.resolve(advertised, network),
@@ -231,6 +243,6 @@ public final class AuthorizerPart implements NodePart {
 
     @Override
     public void close(Shutdown shutdown) {
-        workers.values().forEach(pool -> pool.close(WorkerPool.OTHERS_MS_MAX));
+        workers.values().forEach(pool -> pool.close(WorkerPool.CLOSE_TIMEOUT_MS));
     }
 }

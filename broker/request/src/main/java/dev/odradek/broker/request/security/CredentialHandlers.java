@@ -13,8 +13,8 @@ public record CredentialHandlers(NodeContext node, ControllerChannels controller
 
     @Override
     public List<RequestHandler<?, ?>> handlers() {
-        List<RequestHandler<?, ?>> handlers = new ArrayList<>(LateLoginHandler.all());
-        handlers.addAll(DelegationTokenHandler.all(controller.settled()));
+        List<RequestHandler<?, ?>> handlers = new ArrayList<>(UnexpectedSaslHandler.all());
+        handlers.addAll(DelegationTokenHandler.all(controller.awaitingApplied()));
         handlers.add(new DescribeUserScramCredentialsHandler(node::image));
         return handlers;
     }

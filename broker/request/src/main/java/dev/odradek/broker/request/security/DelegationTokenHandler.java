@@ -1,11 +1,11 @@
 package dev.odradek.broker.request.security;
 
 import dev.odradek.broker.dispatch.ConnectionState;
-import dev.odradek.broker.dispatch.HandlerBefore;
+import dev.odradek.broker.dispatch.DelegatingHandler;
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.forward.ControllerChannel;
 import dev.odradek.broker.forward.ForwardedHandler;
 import dev.odradek.controller.security.TokenControl;
@@ -27,14 +27,15 @@ import java.util.List;
 ///
 /// Source: KIP-48; Kafka 4.3.1 KafkaApis and ControllerApis.
 ///
-/// @param handler forwards the request to the controller
+/// @param delegate forwards the request to the controller
 /// @param <Q> the request type
 /// @param <R> the response type
 public record DelegationTokenHandler<Q extends Message, R extends Message>(
-        RequestHandler<Q, R> handler, Refusal<Q, R> refusal) implements HandlerBefore<Q, R> {
+        RequestHandler<Q, R> delegate, ErrorResponseFactory<Q, R> errorResponse)
+        implements DelegatingHandler<Q, R> {
 
     /// Builds the response for a client that may not send token requests.
-    interface Refusal<Q, R> {
+    interface ErrorResponseFactory<Q, R> {
         R of(RequestContext context, Q request);
     }
 
@@ -42,18 +43,18 @@ public record DelegationTokenHandler<Q extends Message, R extends Message>(
     public static List<RequestHandler<?, ?>> all(ControllerChannel controller) {
         short error = ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.code();
         return List.of(
-                before(
+                guarded(
                         Apis.CREATE_DELEGATION_TOKEN,
                         controller,
-                        DelegationTokenHandler::refusedToken),
-                before(
+                        DelegationTokenHandler::createTokenError),
+                guarded(
                         Apis.RENEW_DELEGATION_TOKEN,
                         controller,
                         (_, _) ->
                                 new RenewDelegationTokenResponse()
                                         .errorCode(error)
                                         .expiryTimestampMs(-1)),
-                before(
+                guarded(
                         Apis.EXPIRE_DELEGATION_TOKEN,
                         controller,
                         (_, _) ->
@@ -62,16 +63,16 @@ public record DelegationTokenHandler<Q extends Message, R extends Message>(
                                         .expiryTimestampMs(-1)));
     }
 
-    private static <Q extends Message, R extends Message> RequestHandler<Q, R> before(
-            Api<Q, R> api, ControllerChannel controller, Refusal<Q, R> refusal) {
+    private static <Q extends Message, R extends Message> RequestHandler<Q, R> guarded(
+            Api<Q, R> api, ControllerChannel controller, ErrorResponseFactory<Q, R> errorResponse) {
         return new DelegationTokenHandler<>(
                 new ForwardedHandler<>(api, EnumSet.allOf(ListenerRole.class), controller),
-                refusal);
+                errorResponse);
     }
 
-    private static CreateDelegationTokenResponse refusedToken(
+    private static CreateDelegationTokenResponse createTokenError(
             RequestContext context, CreateDelegationTokenRequest request) {
-        return TokenControl.refused(
+        return TokenControl.errorResponse(
                 request,
                 context.principal(),
                 context.apiVersion(),
@@ -86,15 +87,15 @@ public record DelegationTokenHandler<Q extends Message, R extends Message>(
         ConnectionState connection = context.connection();
         boolean hasCertificate = connection.tls() != null && !client.equals(Principal.ANONYMOUS);
         return !client.isByToken()
-                && (connection.isForwarded() || connection.hasLoggedIn() || hasCertificate);
+                && (connection.isForwarded() || connection.isSaslAuthenticated() || hasCertificate);
     }
 
     @Override
-    public void handle(RequestContext context, Q request, Reply<R> reply) {
+    public void handle(RequestContext context, Q request, Responder<R> reply) {
         if (isAllowed(context)) {
-            handler.handle(context, request, reply);
+            delegate.handle(context, request, reply);
         } else {
-            reply.send(refusal.of(context, request));
+            reply.send(errorResponse.of(context, request));
         }
     }
 }

@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.security;
 
 import dev.odradek.broker.dispatch.ListenerRole;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.controller.security.AclControl;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.wire.Api;
@@ -22,7 +22,9 @@ public final class DescribeAclsHandler
     public interface Source {
         /// @param role the role of the listener that received the request
         void describe(
-                ListenerRole role, DescribeAclsRequest request, Reply<DescribeAclsResponse> reply);
+                ListenerRole role,
+                DescribeAclsRequest request,
+                Responder<DescribeAclsResponse> reply);
     }
 
     public DescribeAclsHandler(Source source) {
@@ -51,7 +53,7 @@ public final class DescribeAclsHandler
     public void handle(
             RequestContext context,
             DescribeAclsRequest request,
-            Reply<DescribeAclsResponse> reply) {
+            Responder<DescribeAclsResponse> reply) {
         source.describe(context.role(), request, reply);
     }
 }

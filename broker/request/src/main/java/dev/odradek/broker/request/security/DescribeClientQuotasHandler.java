@@ -1,8 +1,8 @@
 package dev.odradek.broker.request.security;
 
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.controller.config.QuotaControl;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.wire.Api;
@@ -29,7 +29,7 @@ public final class DescribeClientQuotasHandler
     public void handle(
             RequestContext context,
             DescribeClientQuotasRequest request,
-            Reply<DescribeClientQuotasResponse> reply) {
+            Responder<DescribeClientQuotasResponse> reply) {
         ClusterImage now = image.get();
         reply.build(
                 now.clientQuotas().size(), () -> reply.send(QuotaControl.describe(now, request)));

@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.security;
 
 import dev.odradek.base.task.WorkerPool;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.DelegationToken;
 import dev.odradek.metadata.TokenSecret;
@@ -47,7 +47,7 @@ public final class DescribeDelegationTokenHandler
     public void handle(
             RequestContext context,
             DescribeDelegationTokenRequest request,
-            Reply<DescribeDelegationTokenResponse> reply) {
+            Responder<DescribeDelegationTokenResponse> reply) {
         var response = new DescribeDelegationTokenResponse();
         TokenSecret key = secret;
         if (!DelegationTokenHandler.isAllowed(context)) {
@@ -75,7 +75,7 @@ public final class DescribeDelegationTokenHandler
                                         new Principal(owner.principalType(), owner.principalName()))
                                 .toList();
         for (DelegationToken token : image.get().tokens().values()) {
-            if (owners == null || owners.stream().anyMatch(token::concerns)) {
+            if (owners == null || owners.stream().anyMatch(token::isVisibleTo)) {
                 response.tokens().add(described(token, version, key));
             }
         }

@@ -1,8 +1,8 @@
 package dev.odradek.broker.request.security;
 
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.controller.security.ScramControl;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.wire.Api;
@@ -31,7 +31,7 @@ public final class DescribeUserScramCredentialsHandler
     public void handle(
             RequestContext context,
             DescribeUserScramCredentialsRequest request,
-            Reply<DescribeUserScramCredentialsResponse> reply) {
+            Responder<DescribeUserScramCredentialsResponse> reply) {
         ClusterImage now = image.get();
         reply.build(now.scram().size(), () -> reply.send(ScramControl.describe(now, request)));
     }

@@ -8,8 +8,8 @@ import dev.odradek.broker.metadata.MetadataPublisher;
 import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.security.assembly.SecurityPlugins;
-import dev.odradek.broker.security.quota.AskedQuotas;
 import dev.odradek.broker.security.quota.ClientQuotas;
+import dev.odradek.broker.security.quota.QuotaCallbackCache;
 import dev.odradek.broker.security.quota.QuotaGauges;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,11 +26,12 @@ public final class QuotasPart implements NodePart {
         this.quotas = new ClientQuotas(clock, node.config(), callback(node, plugins));
     }
 
-    private static @Nullable AskedQuotas callback(NodeContext node, SecurityPlugins plugins) {
+    private static @Nullable QuotaCallbackCache callback(
+            NodeContext node, SecurityPlugins plugins) {
         if (node.config().get(QuotaSettings.CLIENT_QUOTA_CALLBACK_CLASS) == null) {
             return null;
         }
-        return new AskedQuotas(
+        return new QuotaCallbackCache(
                 plugins.quotas(node.config(), node.clusterId()),
                 node.clock(),
                 node.tasks().pool("quota", node.threads().blockingHandlerWork()));
@@ -42,7 +43,7 @@ public final class QuotasPart implements NodePart {
 
     /// Queries the callback, if there is one, before requests reach the controller in this process.
     public ControllerChannel guard(ControllerChannel controller) {
-        return quotas.areAsked() ? new QuotaController(controller, quotas) : controller;
+        return quotas.hasCallback() ? new QuotaController(controller, quotas) : controller;
     }
 
     @Override

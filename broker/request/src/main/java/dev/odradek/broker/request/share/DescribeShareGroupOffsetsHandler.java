@@ -3,9 +3,9 @@ package dev.odradek.broker.request.share;
 import dev.odradek.broker.coordinator.ClusterTopics;
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
 import dev.odradek.broker.coordinator.EndOffsets;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.partition.OffsetQuery;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.wire.Api;
@@ -51,20 +51,20 @@ public final class DescribeShareGroupOffsetsHandler
     private final ClusterTopics topics;
     private final ShareStates states;
     private final EndOffsets endOffsets;
-    private final BooleanSupplier isServed;
+    private final BooleanSupplier isEnabled;
 
-    /// @param isServed whether share groups are currently enabled in the cluster
+    /// @param isEnabled whether share groups are currently enabled in the cluster
     public DescribeShareGroupOffsetsHandler(
             CoordinatorRuntime<?> groups,
             ClusterTopics topics,
             ShareStates states,
             EndOffsets endOffsets,
-            BooleanSupplier isServed) {
+            BooleanSupplier isEnabled) {
         this.groups = groups;
         this.topics = topics;
         this.states = states;
         this.endOffsets = endOffsets;
-        this.isServed = isServed;
+        this.isEnabled = isEnabled;
     }
 
     @Override
@@ -76,23 +76,23 @@ public final class DescribeShareGroupOffsetsHandler
     public void handle(
             RequestContext context,
             DescribeShareGroupOffsetsRequest request,
-            Reply<DescribeShareGroupOffsetsResponse> reply) {
-        if (!isServed.getAsBoolean()) {
+            Responder<DescribeShareGroupOffsetsResponse> reply) {
+        if (!isEnabled.getAsBoolean()) {
             reply.send(
                     api().errorReply(request, context.apiVersion(), ErrorCode.UNSUPPORTED_VERSION));
             return;
         }
-        List<DescribeShareGroupOffsetsRequestGroup> asked = request.groups();
-        var described = new DescribeShareGroupOffsetsResponseGroup[asked.size()];
-        var missing = new AtomicInteger(asked.size());
-        if (asked.isEmpty()) {
+        List<DescribeShareGroupOffsetsRequestGroup> requested = request.groups();
+        var described = new DescribeShareGroupOffsetsResponseGroup[requested.size()];
+        var missing = new AtomicInteger(requested.size());
+        if (requested.isEmpty()) {
             reply.send(new DescribeShareGroupOffsetsResponse());
         }
-        for (int i = 0; i < asked.size(); i++) {
+        for (int i = 0; i < requested.size(); i++) {
             int index = i;
             findPartitions(
                     context,
-                    asked.get(i),
+                    requested.get(i),
                     group ->
                             findOffsets(
                                     group,
@@ -113,28 +113,29 @@ public final class DescribeShareGroupOffsetsHandler
     /// group.
     private void findPartitions(
             RequestContext context,
-            DescribeShareGroupOffsetsRequestGroup asked,
+            DescribeShareGroupOffsetsRequestGroup requested,
             Consumer<DescribeShareGroupOffsetsResponseGroup> then) {
-        List<DescribeShareGroupOffsetsRequestTopic> named = asked.topics();
+        List<DescribeShareGroupOffsetsRequestTopic> named = requested.topics();
         if (named == null) {
-            var request = new DescribeShareGroupOffsetsRequest().groups(List.of(asked));
-            groups.ask(api(), context, request, answer -> then.accept(answer.groups().getFirst()));
+            var request = new DescribeShareGroupOffsetsRequest().groups(List.of(requested));
+            groups.submit(
+                    api(), context, request, result -> then.accept(result.groups().getFirst()));
             return;
         }
-        var group = new DescribeShareGroupOffsetsResponseGroup().groupId(asked.groupId());
+        var group = new DescribeShareGroupOffsetsResponseGroup().groupId(requested.groupId());
         for (DescribeShareGroupOffsetsRequestTopic topic : named) {
-            var answer =
+            var result =
                     new DescribeShareGroupOffsetsResponseTopic()
                             .topicName(topic.topicName())
                             .topicId(topics.idOf(topic.topicName()));
             for (int partition : topic.partitions()) {
-                answer.partitions()
+                result.partitions()
                         .add(
                                 new DescribeShareGroupOffsetsResponsePartition()
                                         .partitionIndex(partition)
                                         .startOffset(UNKNOWN));
             }
-            group.topics().add(answer);
+            group.topics().add(result);
         }
         then.accept(group);
     }
@@ -142,22 +143,23 @@ public final class DescribeShareGroupOffsetsHandler
     /// Fills in the start offsets. A partition without state keeps an unknown offset, which is not
     /// an error.
     private void findOffsets(DescribeShareGroupOffsetsResponseGroup group, Runnable then) {
-        var wanted = new LinkedHashMap<Uuid, Set<Integer>>();
+        var existing = new LinkedHashMap<Uuid, Set<Integer>>();
         for (DescribeShareGroupOffsetsResponseTopic topic : group.topics()) {
             for (DescribeShareGroupOffsetsResponsePartition partition : topic.partitions()) {
                 // Skip unknown partitions, for which a share state request would retry until it
                 // times out.
                 if (topics.hasPartition(topic.topicName(), partition.partitionIndex())) {
-                    wanted.computeIfAbsent(topic.topicId(), _ -> new LinkedHashSet<>())
+                    existing.computeIfAbsent(topic.topicId(), _ -> new LinkedHashSet<>())
                             .add(partition.partitionIndex());
                 }
             }
         }
         var request = new ReadShareGroupStateSummaryRequest().groupId(group.groupId());
-        wanted.forEach((id, partitions) -> {
-            var asked = new ReadStateSummaryData().topicId(id);
-            partitions.forEach(each -> asked.partitions().add(new PartitionData().partition(each)));
-            request.topics().add(asked);
+        existing.forEach((id, partitions) -> {
+            var requested = new ReadStateSummaryData().topicId(id);
+            partitions.forEach(
+                    each -> requested.partitions().add(new PartitionData().partition(each)));
+            request.topics().add(requested);
         });
         if (request.topics().isEmpty()) {
             then.run();
@@ -181,9 +183,10 @@ public final class DescribeShareGroupOffsetsHandler
         }
         var read = new HashMap<TopicPartition, Integer>();
         for (DescribeShareGroupOffsetsResponseTopic topic : group.topics()) {
-            Map<Integer, PartitionResult> ofTopic = known.getOrDefault(topic.topicId(), Map.of());
+            Map<Integer, PartitionResult> topicStates =
+                    known.getOrDefault(topic.topicId(), Map.of());
             for (DescribeShareGroupOffsetsResponsePartition partition : topic.partitions()) {
-                PartitionResult state = ofTopic.get(partition.partitionIndex());
+                PartitionResult state = topicStates.get(partition.partitionIndex());
                 if (state != null) {
                     partition.startOffset(state.startOffset()).leaderEpoch(state.leaderEpoch());
                     if (state.startOffset() != UNKNOWN

@@ -1,6 +1,6 @@
 package dev.odradek.broker.request.share;
 
-import dev.odradek.broker.dispatch.FetchRights;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.request.CurrentLeaders;
 import dev.odradek.broker.share.ShareFetchService;
@@ -18,14 +18,14 @@ public final class ShareAcknowledgeHandler
         extends ShareMemberHandler<ShareAcknowledgeRequest, ShareAcknowledgeResponse> {
     private final ShareFetchService fetches;
 
-    /// @param rights returns the read permissions of a member
-    /// @param isServed whether share groups are currently enabled in the cluster
+    /// @param permissions returns the read permissions of a member
+    /// @param isEnabled whether share groups are currently enabled in the cluster
     public ShareAcknowledgeHandler(
             ShareFetchService fetches,
             CurrentLeaders leaders,
-            BiFunction<RequestContext, ShareAcknowledgeRequest, FetchRights> rights,
-            BooleanSupplier isServed) {
-        super(leaders, rights, isServed);
+            BiFunction<RequestContext, ShareAcknowledgeRequest, FetchAuthorization> permissions,
+            BooleanSupplier isEnabled) {
+        super(leaders, permissions, isEnabled);
         this.fetches = fetches;
     }
 
@@ -35,26 +35,26 @@ public final class ShareAcknowledgeHandler
     }
 
     @Override
-    Asking asking(ShareAcknowledgeRequest request) {
-        return new Asking(request.groupId(), request.memberId());
+    MemberIdentity identity(ShareAcknowledgeRequest request) {
+        return new MemberIdentity(request.groupId(), request.memberId());
     }
 
     @Override
-    void ask(
+    void process(
             RequestContext context,
             ShareAcknowledgeRequest request,
             String groupId,
             String memberId,
-            FetchRights allowed,
-            Consumer<ShareAcknowledgeResponse> answer) {
-        fetches.acknowledge(context, request, groupId, memberId, allowed, answer::accept);
+            FetchAuthorization allowed,
+            Consumer<ShareAcknowledgeResponse> onResponse) {
+        fetches.acknowledge(context, request, groupId, memberId, allowed, onResponse::accept);
     }
 
     @Override
-    void addLeaders(ShareAcknowledgeResponse response, LeadersElsewhere found) {
+    void addLeaders(ShareAcknowledgeResponse response, LeaderHints found) {
         for (var topic : response.responses()) {
             for (var partition : topic.partitions()) {
-                if (LeadersElsewhere.isWanted(partition.errorCode())) {
+                if (LeaderHints.includesLeader(partition.errorCode())) {
                     var leader = found.of(topic.topicId(), partition.partitionIndex());
                     partition.currentLeader().leaderId(leader.id()).leaderEpoch(leader.epoch());
                 }

@@ -1,6 +1,6 @@
 package dev.odradek.broker.request.share;
 
-import dev.odradek.broker.dispatch.FetchRights;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.request.CurrentLeaders;
 import dev.odradek.broker.share.ShareFetchService;
@@ -18,14 +18,14 @@ public final class ShareFetchHandler
         extends ShareMemberHandler<ShareFetchRequest, ShareFetchResponse> {
     private final ShareFetchService fetches;
 
-    /// @param rights returns the read permissions of a member
-    /// @param isServed whether share groups are currently enabled in the cluster
+    /// @param permissions returns the read permissions of a member
+    /// @param isEnabled whether share groups are currently enabled in the cluster
     public ShareFetchHandler(
             ShareFetchService fetches,
             CurrentLeaders leaders,
-            BiFunction<RequestContext, ShareFetchRequest, FetchRights> rights,
-            BooleanSupplier isServed) {
-        super(leaders, rights, isServed);
+            BiFunction<RequestContext, ShareFetchRequest, FetchAuthorization> permissions,
+            BooleanSupplier isEnabled) {
+        super(leaders, permissions, isEnabled);
         this.fetches = fetches;
     }
 
@@ -35,26 +35,26 @@ public final class ShareFetchHandler
     }
 
     @Override
-    Asking asking(ShareFetchRequest request) {
-        return new Asking(request.groupId(), request.memberId());
+    MemberIdentity identity(ShareFetchRequest request) {
+        return new MemberIdentity(request.groupId(), request.memberId());
     }
 
     @Override
-    void ask(
+    void process(
             RequestContext context,
             ShareFetchRequest request,
             String groupId,
             String memberId,
-            FetchRights allowed,
-            Consumer<ShareFetchResponse> answer) {
-        fetches.fetch(context, request, groupId, memberId, allowed, answer::accept);
+            FetchAuthorization allowed,
+            Consumer<ShareFetchResponse> onResponse) {
+        fetches.fetch(context, request, groupId, memberId, allowed, onResponse::accept);
     }
 
     @Override
-    void addLeaders(ShareFetchResponse response, LeadersElsewhere found) {
+    void addLeaders(ShareFetchResponse response, LeaderHints found) {
         for (var topic : response.responses()) {
             for (var partition : topic.partitions()) {
-                if (LeadersElsewhere.isWanted(partition.errorCode())) {
+                if (LeaderHints.includesLeader(partition.errorCode())) {
                     var leader = found.of(topic.topicId(), partition.partitionIndex());
                     partition.currentLeader().leaderId(leader.id()).leaderEpoch(leader.epoch());
                 }

@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.share;
 
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.groups.share.ShareGroupHeartbeat;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
@@ -17,12 +17,12 @@ import java.util.function.BooleanSupplier;
 public final class ShareGroupHeartbeatHandler
         implements RequestHandler<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse> {
     private final CoordinatorRuntime<?> groups;
-    private final BooleanSupplier isServed;
+    private final BooleanSupplier isEnabled;
 
-    /// @param isServed whether share groups are currently enabled in the cluster
-    public ShareGroupHeartbeatHandler(CoordinatorRuntime<?> groups, BooleanSupplier isServed) {
+    /// @param isEnabled whether share groups are currently enabled in the cluster
+    public ShareGroupHeartbeatHandler(CoordinatorRuntime<?> groups, BooleanSupplier isEnabled) {
         this.groups = groups;
-        this.isServed = isServed;
+        this.isEnabled = isEnabled;
     }
 
     @Override
@@ -34,18 +34,18 @@ public final class ShareGroupHeartbeatHandler
     public void handle(
             RequestContext context,
             ShareGroupHeartbeatRequest request,
-            Reply<ShareGroupHeartbeatResponse> reply) {
-        ShareGroupHeartbeatResponse refusal =
-                isServed.getAsBoolean()
+            Responder<ShareGroupHeartbeatResponse> reply) {
+        ShareGroupHeartbeatResponse rejection =
+                isEnabled.getAsBoolean()
                         ? ShareGroupHeartbeat.checkRequest(request)
                         : api().errorReply(
                                         request,
                                         context.apiVersion(),
                                         ErrorCode.UNSUPPORTED_VERSION);
-        if (refusal != null) {
-            reply.send(refusal);
+        if (rejection != null) {
+            reply.send(rejection);
         } else {
-            groups.ask(Apis.SHARE_GROUP_HEARTBEAT, context, request, reply::send);
+            groups.submit(Apis.SHARE_GROUP_HEARTBEAT, context, request, reply::send);
         }
     }
 }

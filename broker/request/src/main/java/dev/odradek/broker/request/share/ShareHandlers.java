@@ -12,7 +12,7 @@ import dev.odradek.broker.node.NodeContext;
 import dev.odradek.broker.node.NodePart;
 import dev.odradek.broker.replica.ReplicationPart;
 import dev.odradek.broker.request.CurrentLeaders;
-import dev.odradek.broker.request.group.DescribedKind;
+import dev.odradek.broker.request.group.GroupDescribeApi;
 import dev.odradek.broker.request.group.GroupDescribeHandler;
 import dev.odradek.broker.security.acl.Authorization;
 import dev.odradek.broker.share.ShareDeliveryPart;
@@ -41,16 +41,16 @@ public record ShareHandlers(
                 () -> cluster.image().features().level(Feature.SHARE_VERSION) > 0;
         return List.of(
                 new ShareGroupHeartbeatHandler(groups, isEnabled),
-                new GroupDescribeHandler<>(groups, isEnabled, DescribedKind.SHARE),
+                new GroupDescribeHandler<>(groups, isEnabled, GroupDescribeApi.SHARE),
                 new ShareFetchHandler(
                         delivery.service(),
                         leaders,
-                        authorization.fetchRights(Apis.SHARE_FETCH),
+                        authorization.fetchPermissions(Apis.SHARE_FETCH),
                         isEnabled),
                 new ShareAcknowledgeHandler(
                         delivery.service(),
                         leaders,
-                        authorization.fetchRights(Apis.SHARE_ACKNOWLEDGE),
+                        authorization.fetchPermissions(Apis.SHARE_ACKNOWLEDGE),
                         isEnabled),
                 new DescribeShareGroupOffsetsHandler(
                         groups,

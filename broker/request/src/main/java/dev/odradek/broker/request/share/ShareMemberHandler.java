@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.share;
 
-import dev.odradek.broker.dispatch.FetchRights;
-import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.request.CurrentLeaders;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Message;
@@ -16,67 +16,67 @@ import org.jspecify.annotations.Nullable;
 abstract class ShareMemberHandler<Q extends Message, R extends Message>
         implements RequestHandler<Q, R> {
     /// A member ID is a UUID in text form.
-    private static final int MEMBER_ID_LENGTH_MAX = 36;
+    private static final int MAX_MEMBER_ID_LENGTH = 36;
 
     private final CurrentLeaders leaders;
-    private final BiFunction<RequestContext, Q, FetchRights> rights;
-    private final BooleanSupplier isServed;
+    private final BiFunction<RequestContext, Q, FetchAuthorization> permissions;
+    private final BooleanSupplier isEnabled;
 
-    /// @param rights returns the read permissions of a member
-    /// @param isServed whether share groups are currently enabled in the cluster
+    /// @param permissions returns the read permissions of a member
+    /// @param isEnabled whether share groups are currently enabled in the cluster
     ShareMemberHandler(
             CurrentLeaders leaders,
-            BiFunction<RequestContext, Q, FetchRights> rights,
-            BooleanSupplier isServed) {
+            BiFunction<RequestContext, Q, FetchAuthorization> permissions,
+            BooleanSupplier isEnabled) {
         this.leaders = leaders;
-        this.rights = rights;
-        this.isServed = isServed;
+        this.permissions = permissions;
+        this.isEnabled = isEnabled;
     }
 
     /// The group and member IDs of a request, which may be absent.
-    record Asking(@Nullable String groupId, @Nullable String memberId) {}
+    record MemberIdentity(@Nullable String groupId, @Nullable String memberId) {}
 
-    abstract Asking asking(Q request);
+    abstract MemberIdentity identity(Q request);
 
     /// Passes the request to [dev.odradek.broker.share.ShareFetchService].
-    abstract void ask(
+    abstract void process(
             RequestContext context,
             Q request,
             String groupId,
             String memberId,
-            FetchRights allowed,
-            Consumer<R> answer);
+            FetchAuthorization allowed,
+            Consumer<R> onResponse);
 
     /// Adds the current leaders of the partitions that this broker does not lead (KIP-951).
-    abstract void addLeaders(R response, LeadersElsewhere found);
+    abstract void addLeaders(R response, LeaderHints found);
 
     @Override
-    public final void handle(RequestContext context, Q request, Reply<R> reply) {
-        Asking asking = asking(request);
-        String groupId = asking.groupId();
-        String memberId = asking.memberId();
-        if (!isServed.getAsBoolean()) {
-            refuse(context, request, reply, ErrorCode.UNSUPPORTED_VERSION);
+    public final void handle(RequestContext context, Q request, Responder<R> reply) {
+        MemberIdentity identity = identity(request);
+        String groupId = identity.groupId();
+        String memberId = identity.memberId();
+        if (!isEnabled.getAsBoolean()) {
+            reject(context, request, reply, ErrorCode.UNSUPPORTED_VERSION);
         } else if (groupId == null
                 || memberId == null
                 || memberId.isEmpty()
-                || memberId.length() > MEMBER_ID_LENGTH_MAX) {
-            refuse(context, request, reply, ErrorCode.INVALID_REQUEST);
+                || memberId.length() > MAX_MEMBER_ID_LENGTH) {
+            reject(context, request, reply, ErrorCode.INVALID_REQUEST);
         } else {
-            ask(
+            process(
                     context,
                     request,
                     groupId,
                     memberId,
-                    rights.apply(context, request),
+                    permissions.apply(context, request),
                     response -> {
-                        addLeaders(response, new LeadersElsewhere(leaders, context.listener()));
+                        addLeaders(response, new LeaderHints(leaders, context.listener()));
                         reply.send(response);
                     });
         }
     }
 
-    private void refuse(RequestContext context, Q request, Reply<R> reply, ErrorCode error) {
+    private void reject(RequestContext context, Q request, Responder<R> reply, ErrorCode error) {
         reply.send(api().errorReply(request, context.apiVersion(), error));
     }
 }

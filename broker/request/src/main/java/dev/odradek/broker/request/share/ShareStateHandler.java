@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.share;
 
 import dev.odradek.broker.coordinator.ShareCoordinator;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.groups.sharestate.ShareStateApi;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.Message;
@@ -29,7 +29,7 @@ public final class ShareStateHandler<Q extends Message, R extends Message>
     }
 
     @Override
-    public void handle(RequestContext context, Q request, Reply<R> reply) {
-        coordinator.ask(api, request, reply::send);
+    public void handle(RequestContext context, Q request, Responder<R> reply) {
+        coordinator.submit(api, request, reply::send);
     }
 }

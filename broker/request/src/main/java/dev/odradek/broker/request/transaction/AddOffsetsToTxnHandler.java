@@ -4,9 +4,9 @@ import dev.odradek.broker.coordinator.ClusterTopics;
 import dev.odradek.broker.coordinator.CoordinatorDirectory;
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
 import dev.odradek.broker.coordinator.CoordinatorType;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.AddOffsetsToTxnRequest;
@@ -40,9 +40,9 @@ public final class AddOffsetsToTxnHandler
     public void handle(
             RequestContext context,
             AddOffsetsToTxnRequest request,
-            Reply<AddOffsetsToTxnResponse> reply) {
+            Responder<AddOffsetsToTxnResponse> reply) {
         if (topics.hasPartition(CoordinatorType.GROUP.topic(), 0)) {
-            transactions.ask(api(), context, request, reply::send);
+            transactions.submit(api(), context, request, reply::send);
         } else {
             directory.createTopic(CoordinatorType.GROUP);
             reply.send(

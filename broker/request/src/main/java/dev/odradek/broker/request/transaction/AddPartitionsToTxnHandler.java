@@ -2,9 +2,9 @@ package dev.odradek.broker.request.transaction;
 
 import dev.odradek.broker.coordinator.ClusterTopics;
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.AddPartitionsToTxnMessages;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
@@ -37,10 +37,10 @@ public final class AddPartitionsToTxnHandler
     public void handle(
             RequestContext context,
             AddPartitionsToTxnRequest request,
-            Reply<AddPartitionsToTxnResponse> reply) {
+            Responder<AddPartitionsToTxnResponse> reply) {
         if (context.apiVersion() < AddPartitionsToTxnMessages.FROM_BROKERS_SINCE) {
-            if (areThere(AddPartitionsToTxnMessages.partitions(request.v3AndBelowTopics()))) {
-                transactions.ask(api(), context, request, reply::send);
+            if (allExist(AddPartitionsToTxnMessages.partitions(request.v3AndBelowTopics()))) {
+                transactions.submit(api(), context, request, reply::send);
             } else {
                 reply.send(unknown(context, request));
             }
@@ -50,14 +50,14 @@ public final class AddPartitionsToTxnHandler
         List<AddPartitionsToTxnRequest> known = new ArrayList<>();
         for (AddPartitionsToTxnTransaction each : request.transactions()) {
             var part = new AddPartitionsToTxnRequest().transactions(List.of(each));
-            if (areThere(AddPartitionsToTxnMessages.partitions(each.topics()))) {
+            if (allExist(AddPartitionsToTxnMessages.partitions(each.topics()))) {
                 known.add(part);
             } else {
                 response.resultsByTransaction()
                         .addAll(unknown(context, part).resultsByTransaction());
             }
         }
-        transactions.askEach(
+        transactions.submitEach(
                 api(),
                 context,
                 known,
@@ -68,11 +68,11 @@ public final class AddPartitionsToTxnHandler
                 });
     }
 
-    private boolean areThere(List<TopicPartition> partitions) {
-        return partitions.stream().allMatch(this::isThere);
+    private boolean allExist(List<TopicPartition> partitions) {
+        return partitions.stream().allMatch(this::exists);
     }
 
-    private boolean isThere(TopicPartition partition) {
+    private boolean exists(TopicPartition partition) {
         return topics.hasPartition(partition.topic(), partition.partition());
     }
 
@@ -82,7 +82,7 @@ public final class AddPartitionsToTxnHandler
                 request,
                 context.apiVersion(),
                 partition ->
-                        isThere(partition)
+                        exists(partition)
                                 ? ErrorCode.OPERATION_NOT_ATTEMPTED
                                 : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     }

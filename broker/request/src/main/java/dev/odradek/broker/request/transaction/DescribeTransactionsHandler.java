@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.transaction;
 
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeTransactionsRequest;
@@ -28,12 +28,12 @@ public final class DescribeTransactionsHandler
     public void handle(
             RequestContext context,
             DescribeTransactionsRequest request,
-            Reply<DescribeTransactionsResponse> reply) {
+            Responder<DescribeTransactionsResponse> reply) {
         var parts =
                 request.transactionalIds().stream()
                         .map(id -> new DescribeTransactionsRequest().transactionalIds(List.of(id)))
                         .toList();
-        transactions.askEach(
+        transactions.submitEach(
                 api(),
                 context,
                 parts,

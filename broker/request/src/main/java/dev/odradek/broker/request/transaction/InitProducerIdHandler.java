@@ -2,9 +2,9 @@ package dev.odradek.broker.request.transaction;
 
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
 import dev.odradek.broker.coordinator.cluster.ProducerIds;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
@@ -32,14 +32,14 @@ public final class InitProducerIdHandler
     public void handle(
             RequestContext context,
             InitProducerIdRequest request,
-            Reply<InitProducerIdResponse> reply) {
+            Responder<InitProducerIdResponse> reply) {
         // The producer ID and epoch must be both set or both absent (KIP-360).
         if ((request.producerId() == -1) != (request.producerEpoch() == -1)) {
             reply.send(failed(ErrorCode.INVALID_REQUEST));
             return;
         }
         if (request.transactionalId() != null) {
-            transactions.ask(api(), context, request, reply::send);
+            transactions.submit(api(), context, request, reply::send);
             return;
         }
         producerIds.next((producerId, error) ->

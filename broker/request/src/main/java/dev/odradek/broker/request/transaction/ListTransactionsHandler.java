@@ -1,9 +1,9 @@
 package dev.odradek.broker.request.transaction;
 
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
@@ -29,8 +29,8 @@ public final class ListTransactionsHandler
     public void handle(
             RequestContext context,
             ListTransactionsRequest request,
-            Reply<ListTransactionsResponse> reply) {
-        transactions.askAll(
+            Responder<ListTransactionsResponse> reply) {
+        transactions.submitToAll(
                 api(),
                 context,
                 request,

@@ -5,9 +5,9 @@ import dev.odradek.broker.coordinator.ClusterTopics;
 import dev.odradek.broker.coordinator.CoordinatorRuntime;
 import dev.odradek.broker.coordinator.TransactionSupport;
 import dev.odradek.broker.coordinator.TransactionalWrite;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.request.produce.TransactionVerifier;
@@ -61,10 +61,11 @@ public final class TxnOffsetCommitHandler
     public void handle(
             RequestContext context,
             TxnOffsetCommitRequest request,
-            Reply<TxnOffsetCommitResponse> reply) {
-        Map<String, TxnOffsetCommitResponseTopic> answered = takeUnknown(request);
+            Responder<TxnOffsetCommitResponse> reply) {
+        Map<String, TxnOffsetCommitResponseTopic> topicResponses = removeUnknownPartitions(request);
         if (request.topics().isEmpty()) {
-            reply.send(new TxnOffsetCommitResponse().topics(new ArrayList<>(answered.values())));
+            reply.send(
+                    new TxnOffsetCommitResponse().topics(new ArrayList<>(topicResponses.values())));
             return;
         }
         commit(
@@ -73,7 +74,7 @@ public final class TxnOffsetCommitHandler
                 response -> {
                     for (TxnOffsetCommitResponseTopic topic : response.topics()) {
                         topic.partitions().forEach(each -> forVersion(each, context.apiVersion()));
-                        answered.merge(
+                        topicResponses.merge(
                                 topic.name(),
                                 topic,
                                 (a, b) -> {
@@ -81,13 +82,14 @@ public final class TxnOffsetCommitHandler
                                     return a;
                                 });
                     }
-                    reply.send(response.topics(new ArrayList<>(answered.values())));
+                    reply.send(response.topics(new ArrayList<>(topicResponses.values())));
                 });
     }
 
     /// Removes the partitions that do not exist from the request, and returns them as error entries
     /// for the response.
-    private Map<String, TxnOffsetCommitResponseTopic> takeUnknown(TxnOffsetCommitRequest request) {
+    private Map<String, TxnOffsetCommitResponseTopic> removeUnknownPartitions(
+            TxnOffsetCommitRequest request) {
         var unknown = new LinkedHashMap<String, TxnOffsetCommitResponseTopic>();
         for (TxnOffsetCommitRequestTopic topic : request.topics()) {
             topic.partitions()
@@ -117,17 +119,17 @@ public final class TxnOffsetCommitHandler
             RequestContext context,
             TxnOffsetCommitRequest request,
             Consumer<TxnOffsetCommitResponse> onResponse) {
-        Consumer<ErrorCode> refuse =
+        Consumer<ErrorCode> reject =
                 error -> onResponse.accept(api().errorReply(request, context.apiVersion(), error));
         String groupId = request.groupId();
         if (groupId.isEmpty()) {
-            refuse.accept(ErrorCode.INVALID_GROUP_ID);
+            reject.accept(ErrorCode.INVALID_GROUP_ID);
             return;
         }
         int index = groups.partitionFor(groupId);
         if (!(lookup.find(Uuid.ZERO, InternalTopics.GROUP_OFFSETS, index, false)
                 instanceof PartitionLookup.Found(Partition partition))) {
-            refuse.accept(ErrorCode.NOT_COORDINATOR);
+            reject.accept(ErrorCode.NOT_COORDINATOR);
             return;
         }
         long producerId = request.producerId();
@@ -139,10 +141,10 @@ public final class TxnOffsetCommitHandler
                 context.loop(),
                 starts -> {
                     for (VerificationStart start : starts.values()) {
-                        if (start instanceof VerificationStart.Refused(var refusal)) {
-                            refuse.accept(AppendErrors.toClient(refusal.error()));
+                        if (start instanceof VerificationStart.Rejected(var rejection)) {
+                            reject.accept(AppendErrors.toClient(rejection.error()));
                         } else {
-                            groups.askInTransaction(
+                            groups.submitInTransaction(
                                     api(),
                                     context,
                                     request,

@@ -4,9 +4,9 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.broker.coordinator.MarkerAppender;
 import dev.odradek.broker.coordinator.TransactionEnd;
-import dev.odradek.broker.dispatch.Reply;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.partition.CommitWaiter;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ErrorCode;
@@ -61,8 +61,8 @@ public final class WriteTxnMarkersHandler
     public void handle(
             RequestContext context,
             WriteTxnMarkersRequest request,
-            Reply<WriteTxnMarkersResponse> reply) {
-        var answer = new Answer(context, reply);
+            Responder<WriteTxnMarkersResponse> reply) {
+        var result = new DelayedResponse(context, reply);
         for (WritableTxnMarker marker : request.markers()) {
             var end =
                     new TransactionEnd(
@@ -72,93 +72,96 @@ public final class WriteTxnMarkersHandler
                             marker.transactionVersion());
             for (WritableTxnMarkerTopic topic : marker.topics()) {
                 for (int index : topic.partitionIndexes()) {
-                    Answer.Written written = answer.await(end, topic.name(), index);
-                    written.abandon =
+                    DelayedResponse.PendingMarker pending = result.await(end, topic.name(), index);
+                    pending.abandon =
                             markers.append(
                                     context.loop(),
                                     end,
                                     new TopicPartition(topic.name(), index),
-                                    written);
+                                    pending);
                 }
             }
         }
-        answer.allStarted();
+        result.allStarted();
     }
 
     /// The response to one request. It is sent when the last marker is replicated, or on timeout.
     @OwnedBy("the connection's event loop")
-    private final class Answer {
+    private final class DelayedResponse {
         private final RequestContext context;
-        private final Reply<WriteTxnMarkersResponse> reply;
+        private final Responder<WriteTxnMarkersResponse> reply;
         private final Map<Long, Map<String, WritableTxnMarkerTopicResult>> results =
                 new LinkedHashMap<>();
-        private final Set<Written> waiting = new LinkedHashSet<>();
+        private final Set<PendingMarker> waiting = new LinkedHashSet<>();
         private @Nullable ScheduledTask timer;
         private boolean started;
 
-        Answer(RequestContext context, Reply<WriteTxnMarkersResponse> reply) {
+        DelayedResponse(RequestContext context, Responder<WriteTxnMarkersResponse> reply) {
             this.context = context;
             this.reply = reply;
         }
 
         /// A marker that is being written or replicated.
-        private final class Written implements CommitWaiter {
+        private final class PendingMarker implements CommitWaiter {
             private final WritableTxnMarkerPartitionResult result;
             private Runnable abandon = () -> {};
 
-            Written(WritableTxnMarkerPartitionResult result) {
+            PendingMarker(WritableTxnMarkerPartitionResult result) {
                 this.result = result;
             }
 
             @Override
-            public void onDecided(ErrorCode error) {
+            public void onComplete(ErrorCode error) {
                 if (context.loop().isOwner()) {
-                    decided(this, error);
+                    completeMarker(this, error);
                     return;
                 }
-                if (!context.loop().tryExecute(() -> decided(this, error))) {
-                    log.debug("Dropped a WriteTxnMarkers result for {} because its event loop has" + " shut down", context.connection());
+                if (!context.loop().tryExecute(() -> completeMarker(this, error))) {
+                    log.debug(
+                            "Dropped a WriteTxnMarkers result for {} because its event loop has"
+                                    + " shut down",
+                            context.connection());
                 }
             }
         }
 
-        Written await(TransactionEnd end, String topic, int index) {
+        PendingMarker await(TransactionEnd end, String topic, int index) {
             var result = new WritableTxnMarkerPartitionResult().partitionIndex(index);
             results.computeIfAbsent(end.producerId(), _ -> new LinkedHashMap<>())
                     .computeIfAbsent(topic, name -> new WritableTxnMarkerTopicResult().name(name))
                     .partitions()
                     .add(result);
-            var written = new Written(result);
-            waiting.add(written);
-            return written;
+            var pending = new PendingMarker(result);
+            waiting.add(pending);
+            return pending;
         }
 
         void allStarted() {
             started = true;
             if (waiting.isEmpty()) {
-                answer();
+                respond();
             } else {
-                timer = context.loop().schedule(timeoutMs, this::giveUp);
+                timer = context.loop().schedule(timeoutMs, this::onTimeout);
             }
         }
 
-        private void decided(Written written, ErrorCode error) {
-            if (waiting.remove(written)) {
-                written.result.errorCode(error.code());
+        private void completeMarker(PendingMarker pending, ErrorCode error) {
+            if (waiting.remove(pending)) {
+                pending.result.errorCode(error.code());
                 if (started && waiting.isEmpty()) {
-                    answer();
+                    respond();
                 }
             }
         }
 
-        private void giveUp() {
-            for (Written written : List.copyOf(waiting)) {
-                written.abandon.run();
-                decided(written, ErrorCode.REQUEST_TIMED_OUT);
+        private void onTimeout() {
+            for (PendingMarker pending : List.copyOf(waiting)) {
+                pending.abandon.run();
+                completeMarker(pending, ErrorCode.REQUEST_TIMED_OUT);
             }
         }
 
-        private void answer() {
+        private void respond() {
             if (timer != null) {
                 timer.cancel();
             }

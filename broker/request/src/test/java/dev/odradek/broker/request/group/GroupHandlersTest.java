@@ -80,11 +80,12 @@ class GroupHandlersTest {
                 }
             };
     private final List<CoordinatorType> created = new ArrayList<>();
-    private CoordinatorDirectory.Located located = new CoordinatorDirectory.Located.NoTopic();
+    private CoordinatorDirectory.LookupResult located =
+            new CoordinatorDirectory.LookupResult.NoTopic();
     private final CoordinatorDirectory directory =
             new CoordinatorDirectory() {
                 @Override
-                public Located locate(CoordinatorType type, int partition, String listener) {
+                public LookupResult locate(CoordinatorType type, int partition, String listener) {
                     return located;
                 }
 
@@ -112,7 +113,7 @@ class GroupHandlersTest {
     @Test
     void aGroupIsFoundWhereItsPartitionIsLed() {
         located =
-                new CoordinatorDirectory.Located.At(
+                new CoordinatorDirectory.LookupResult.Found(
                         new CoordinatorDirectory.Endpoint(7, "host", 9092));
 
         var found = find(6, 0).coordinators().getFirst();

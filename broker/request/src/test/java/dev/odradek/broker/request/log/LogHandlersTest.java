@@ -134,7 +134,7 @@ class LogHandlersTest {
                         new dev.odradek.wire.TopicPartition("compacted", 0),
                         COMPACTED_ID,
                         compacts);
-        var compacted = new Partition(ReplicaContext.alone(BROKER, logs.clock()), log);
+        var compacted = new Partition(ReplicaContext.standalone(BROKER, logs.clock()), log);
         compacted.apply(registration(BROKER, 0, List.of(1), List.of(1)));
         partitions.add(compacted);
 

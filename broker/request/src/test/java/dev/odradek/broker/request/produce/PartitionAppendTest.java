@@ -62,7 +62,7 @@ class PartitionAppendTest {
                     @Override
                     void onEnded(Partition target, BatchAppender.Result outcome, long nanos) {
                         endings.add(
-                                outcome instanceof BatchAppender.Refused refused
+                                outcome instanceof BatchAppender.Rejected refused
                                         ? refused.error()
                                         : ErrorCode.NONE);
                     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.TestLogs;
-import dev.odradek.broker.request.produce.RefusedBatches.Arrival;
+import dev.odradek.broker.request.produce.RejectedBatches.IncomingBatch;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.record.BatchLayout;
@@ -20,11 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 class RefusedBatchesTest {
     private static final ErrorCode WHY = ErrorCode.NOT_ENOUGH_REPLICAS;
 
-    private final RefusedBatches refused = new RefusedBatches();
+    private final RejectedBatches refused = new RejectedBatches();
     private TestLogs logs;
     private Partition partition;
 
-    private static Arrival arrival(int epoch, int sequence) {
+    private static IncomingBatch arrival(int epoch, int sequence) {
         var header =
                 Unpooled.buffer()
                         .writeZero(BatchLayout.HEADER_BYTES)
@@ -32,11 +32,11 @@ class RefusedBatchesTest {
                         .setLong(BatchLayout.PRODUCER_ID_AT, 7)
                         .setShort(BatchLayout.PRODUCER_EPOCH_AT, epoch)
                         .setInt(BatchLayout.BASE_SEQUENCE_AT, sequence);
-        return Objects.requireNonNull(RefusedBatches.arrival("topic", 0, header));
+        return Objects.requireNonNull(RejectedBatches.arrival("topic", 0, header));
     }
 
-    private ErrorCode refusalBefore(Arrival arrival) {
-        return refused.refusalBefore(arrival, partition.log());
+    private ErrorCode refusalBefore(IncomingBatch arrival) {
+        return refused.earlierRejection(arrival, partition.log());
     }
 
     @BeforeEach
@@ -74,7 +74,7 @@ class RefusedBatchesTest {
         assertThat(refusalBefore(arrival(1, 3))).isEqualTo(ErrorCode.NONE);
 
         refused.add(arrival(1, 0), WHY);
-        for (int i = 0; i < RefusedBatches.BEHIND_MAX; i++) {
+        for (int i = 0; i < RejectedBatches.MAX_LATER_BATCHES; i++) {
             assertThat(refusalBefore(arrival(1, 3))).isEqualTo(WHY);
         }
         assertThat(refusalBefore(arrival(1, 3))).isEqualTo(ErrorCode.NONE);
@@ -103,7 +103,7 @@ class RefusedBatchesTest {
         records.setByte(BatchLayout.MAGIC_AT, BatchLayout.MAGIC);
         records.setLong(BatchLayout.PRODUCER_ID_AT, BatchLayout.NO_PRODUCER_ID);
 
-        assertThat(RefusedBatches.arrival("topic", 0, records)).isNull();
-        assertThat(RefusedBatches.arrival("topic", 0, null)).isNull();
+        assertThat(RejectedBatches.arrival("topic", 0, records)).isNull();
+        assertThat(RejectedBatches.arrival("topic", 0, null)).isNull();
     }
 }

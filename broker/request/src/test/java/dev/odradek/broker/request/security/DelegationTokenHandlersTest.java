@@ -79,7 +79,7 @@ class DelegationTokenHandlersTest {
     private <Q extends Message, R extends Message> R ask(
             Principal who, RequestHandler<Q, R> handler, int version, Q request) {
         var connection = new TestConnection(tasks, ListenerRole.BROKER);
-        connection.state().loggedIn(who);
+        connection.state().saslAuthenticated(who);
         return connection.ask(handler, version, request);
     }
 

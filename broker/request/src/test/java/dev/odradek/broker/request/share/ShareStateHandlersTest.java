@@ -45,7 +45,7 @@ class ShareStateHandlersTest {
         R response =
                 connection.ask(
                         new ShareStateHandler<>(api, shares), api.api().highestVersion(), request);
-        return api.answers(response).stream().map(part -> api.error(part.content())).toList();
+        return api.results(response).stream().map(part -> api.error(part.content())).toList();
     }
 
     private static InitializeShareGroupStateRequest.PartitionData begin(int partition) {
@@ -109,8 +109,9 @@ class ShareStateHandlersTest {
         var directory =
                 new CoordinatorDirectory() {
                     @Override
-                    public Located locate(CoordinatorType type, int partition, String listener) {
-                        return new Located.At(new Endpoint(7, "host", 9092));
+                    public LookupResult locate(
+                            CoordinatorType type, int partition, String listener) {
+                        return new LookupResult.Found(new Endpoint(7, "host", 9092));
                     }
 
                     @Override

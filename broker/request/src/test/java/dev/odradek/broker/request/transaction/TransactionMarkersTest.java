@@ -105,7 +105,7 @@ class TransactionMarkersTest {
         partitions.add(followed);
         offsets =
                 new Partition(
-                        ReplicaContext.alone(BROKER, logs.clock()),
+                        ReplicaContext.standalone(BROKER, logs.clock()),
                         logs.logs.create(GROUPS, GROUPS_ID, LogConfig.defaults()));
         partitions.add(offsets);
         lead(0);
@@ -355,7 +355,7 @@ class TransactionMarkersTest {
 
     @Test
     void markersForGroupsThatAreNotLedHereAreSentElsewhere() {
-        groups.resign(0);
+        groups.onResignation(0);
         tasks.runDue();
 
         assertThat(errors(write(marker(PRODUCER, 0, true, GROUPS))))

@@ -34,7 +34,8 @@ class AskedQuotasTest {
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
     private final PerClient plugged = new PerClient();
-    private final AskedQuotas asked = new AskedQuotas(plugged, clock, tasks.pool("quota", 2));
+    private final QuotaCallbackCache asked =
+            new QuotaCallbackCache(plugged, clock, tasks.pool("quota", 2));
     private final ClientQuotas quotas =
             new ClientQuotas(
                     clock,
@@ -43,13 +44,15 @@ class AskedQuotasTest {
     private final TestConnection broker = new TestConnection(tasks, ListenerRole.BROKER);
 
     /// Gives each client id a quota of its own.
-    private static final class PerClient implements PluggedQuotas {
-        private final List<PrincipalBuilder.@Nullable Built> seen = new ArrayList<>();
+    private static final class PerClient implements QuotaCallbackPlugin {
+        private final List<PrincipalBuilder.@Nullable CustomPrincipal> seen = new ArrayList<>();
         private boolean isBroken;
 
         @Override
         public @Nullable Map<QuotaKind, Limit> limits(
-                Principal principal, PrincipalBuilder.@Nullable Built built, String clientId) {
+                Principal principal,
+                PrincipalBuilder.@Nullable CustomPrincipal built,
+                String clientId) {
             seen.add(built);
             var limit = new Limit(Map.of("client-id", clientId), QUOTA);
             return isBroken ? null : Map.of(QuotaKind.PRODUCE, limit, QuotaKind.MUTATION, limit);
@@ -67,7 +70,7 @@ class AskedQuotasTest {
     private int produce(String clientId, int sizeBytes) {
         Charge charge = quotas.begin(from(clientId), new ProduceRequest(), sizeBytes);
         tasks.runDue();
-        return charge.answered(new ProduceResponse());
+        return charge.completed(new ProduceResponse());
     }
 
     @Test
@@ -117,11 +120,11 @@ class AskedQuotasTest {
 
     @Test
     void nothingIsKeptOfWhoHasNotLoggedIn() {
-        broker.state().awaitsLogin(true);
+        broker.state().awaitsAuthentication(true);
         assertThat(quotas.begin(from("app"), new ProduceRequest(), 1)).isSameAs(Charge.NONE);
         assertThat(asked.clientCount()).isZero();
 
-        broker.state().awaitsLogin(false);
+        broker.state().awaitsAuthentication(false);
         assertThat(quotas.begin(from("app"), new ProduceRequest(), 1)).isNotSameAs(Charge.NONE);
     }
 
@@ -129,8 +132,8 @@ class AskedQuotasTest {
     @Test
     void changesOfTopicsWaitForTheFirstAnswer() {
         var alice = new Principal("User", "alice");
-        var built = new PrincipalBuilder.Built(alice, new Object(), new byte[0]);
-        broker.state().builtAs(built);
+        var built = new PrincipalBuilder.CustomPrincipal(alice, new Object(), new byte[0]);
+        broker.state().setCustomPrincipal(built);
         broker.state().principal(alice);
         List<MutationQuota> found = new ArrayList<>();
         RequestContext context = from("new");

@@ -27,23 +27,25 @@ final class AclIndex {
 
     private record Owner(Principal principal, ResourceType resource) {}
 
-    private final Map<Owner, Patterns<List<AclEntry>>> byOwner = new ConcurrentHashMap<>();
+    private final Map<Owner, ResourcePatternMap<List<AclEntry>>> byOwner =
+            new ConcurrentHashMap<>();
 
     /// The number of ACLs per resource pattern, across all principals.
-    private final Map<ResourceType, Patterns<Integer>> counts = new ConcurrentHashMap<>();
+    private final Map<ResourceType, ResourcePatternMap<Integer>> counts = new ConcurrentHashMap<>();
 
     /// Applies an ACL change. A concurrent lookup returns a result that is valid either before or
     /// after the change, because DENY entries are added first and removed last.
-    void change(Collection<AclEntry> added, Collection<AclEntry> removed) {
+    void update(Collection<AclEntry> added, Collection<AclEntry> removed) {
         added.stream().sorted(DENIALS_FIRST).forEach(this::add);
         removed.stream().sorted(DENIALS_FIRST.reversed()).forEach(this::remove);
     }
 
     private void add(AclEntry entry) {
-        counts.computeIfAbsent(ResourceType.of(entry.resourceType()), _ -> new Patterns<>())
-                .change(entry, count -> count == null ? 1 : count + 1);
-        byOwner.computeIfAbsent(owner(entry), _ -> new Patterns<>())
-                .change(
+        counts.computeIfAbsent(
+                        ResourceType.of(entry.resourceType()), _ -> new ResourcePatternMap<>())
+                .update(entry, count -> count == null ? 1 : count + 1);
+        byOwner.computeIfAbsent(owner(entry), _ -> new ResourcePatternMap<>())
+                .update(
                         entry,
                         before -> {
                             var now = new ArrayList<>(before == null ? List.of() : before);
@@ -53,21 +55,21 @@ final class AclIndex {
     }
 
     private void remove(AclEntry entry) {
-        Patterns<Integer> all = counts.get(ResourceType.of(entry.resourceType()));
+        ResourcePatternMap<Integer> all = counts.get(ResourceType.of(entry.resourceType()));
         if (all != null) {
-            all.change(entry, count -> count == null || count == 1 ? null : count - 1);
+            all.update(entry, count -> count == null || count == 1 ? null : count - 1);
         }
         Owner owner = owner(entry);
-        Patterns<List<AclEntry>> own = byOwner.get(owner);
-        if (own != null) {
-            own.change(
+        ResourcePatternMap<List<AclEntry>> patterns = byOwner.get(owner);
+        if (patterns != null) {
+            patterns.update(
                     entry,
                     before -> {
                         var now = new ArrayList<>(before == null ? List.of() : before);
                         now.remove(entry);
                         return now.isEmpty() ? null : now;
                     });
-            if (own.isEmpty()) {
+            if (patterns.isEmpty()) {
                 byOwner.remove(owner);
             }
         }
@@ -87,13 +89,13 @@ final class AclIndex {
             String name) {
         AclEntry allowing = null;
         for (Principal each : List.of(principal, EVERYONE)) {
-            Patterns<List<AclEntry>> own = byOwner.get(new Owner(each, resource));
-            if (own == null) {
+            ResourcePatternMap<List<AclEntry>> patterns = byOwner.get(new Owner(each, resource));
+            if (patterns == null) {
                 continue;
             }
-            for (List<AclEntry> entries : own.of(name)) {
+            for (List<AclEntry> entries : patterns.matching(name)) {
                 for (AclEntry entry : entries) {
-                    if (isFor(entry, client) && covers(entry, operation)) {
+                    if (matchesHost(entry, client) && covers(entry, operation)) {
                         if (isDenial(entry)) {
                             return entry;
                         }
@@ -106,51 +108,53 @@ final class AclIndex {
     }
 
     /// Whether any ACL exists for the resource, for any principal.
-    boolean isAbout(ResourceType resource, String name) {
-        Patterns<Integer> all = counts.get(resource);
-        return all != null && !all.of(name).isEmpty();
+    boolean hasAcls(ResourceType resource, String name) {
+        ResourcePatternMap<Integer> all = counts.get(resource);
+        return all != null && !all.matching(name).isEmpty();
     }
 
     static boolean isDenial(AclEntry entry) {
         return entry.permissionType() != PermissionType.ALLOW.code();
     }
 
-    private static boolean isFor(AclEntry entry, InetAddress client) {
+    private static boolean matchesHost(AclEntry entry, InetAddress client) {
         return entry.host().equals(AclEntry.WILDCARD)
                 || entry.host().equals(client.getHostAddress());
     }
 
     /// Allowing READ, WRITE, DELETE or ALTER implies DESCRIBE. Denying them does not deny DESCRIBE.
-    private static boolean covers(AclEntry entry, AclOperation asked) {
-        AclOperation said = AclOperation.of(entry.operation());
-        if (said == AclOperation.ALL || said == asked) {
+    private static boolean covers(AclEntry entry, AclOperation requested) {
+        AclOperation aclOperation = AclOperation.of(entry.operation());
+        if (aclOperation == AclOperation.ALL || aclOperation == requested) {
             return true;
         }
         return !isDenial(entry)
-                && switch (asked) {
+                && switch (requested) {
                     case DESCRIBE ->
-                            said == AclOperation.READ
-                                    || said == AclOperation.WRITE
-                                    || said == AclOperation.DELETE
-                                    || said == AclOperation.ALTER;
-                    case DESCRIBE_CONFIGS -> said == AclOperation.ALTER_CONFIGS;
+                            aclOperation == AclOperation.READ
+                                    || aclOperation == AclOperation.WRITE
+                                    || aclOperation == AclOperation.DELETE
+                                    || aclOperation == AclOperation.ALTER;
+                    case DESCRIBE_CONFIGS -> aclOperation == AclOperation.ALTER_CONFIGS;
                     default -> false;
                 };
     }
 
     /// Whether the ACLs allow the operation on at least one resource of the type, including
     /// resources that do not exist yet. Source: Kafka Authorizer.authorizeByResourceType.
-    boolean allowsSome(
+    boolean allowsAny(
             Principal principal, InetAddress client, AclOperation operation, ResourceType type) {
         Set<String> allowedNames = new HashSet<>();
         Set<String> allowedPrefixes = new HashSet<>();
         Set<String> deniedNames = new HashSet<>();
         Set<String> deniedPrefixes = new HashSet<>();
         for (Principal each : List.of(principal, EVERYONE)) {
-            Patterns<List<AclEntry>> own = byOwner.get(new Owner(each, type));
-            if (own != null) {
-                sort(own.literal(), client, operation, allowedNames, deniedNames);
-                sort(own.prefixed(), client, operation, allowedPrefixes, deniedPrefixes);
+            ResourcePatternMap<List<AclEntry>> patterns = byOwner.get(new Owner(each, type));
+            if (patterns != null) {
+                partitionByPermission(
+                        patterns.literal(), client, operation, allowedNames, deniedNames);
+                partitionByPermission(
+                        patterns.prefixed(), client, operation, allowedPrefixes, deniedPrefixes);
             }
         }
         if (deniedNames.contains(AclEntry.WILDCARD)) {
@@ -161,10 +165,10 @@ final class AclIndex {
         }
         allowedNames.removeAll(deniedNames);
         allowedNames.addAll(allowedPrefixes);
-        return allowedNames.stream().anyMatch(name -> !beginsWithAny(name, deniedPrefixes));
+        return allowedNames.stream().anyMatch(name -> !startsWithAny(name, deniedPrefixes));
     }
 
-    private static void sort(
+    private static void partitionByPermission(
             Map<String, List<AclEntry>> patterns,
             InetAddress client,
             AclOperation operation,
@@ -172,15 +176,16 @@ final class AclIndex {
             Set<String> denied) {
         patterns.forEach((name, entries) -> {
             for (AclEntry entry : entries) {
-                AclOperation said = AclOperation.of(entry.operation());
-                if (isFor(entry, client) && (said == AclOperation.ALL || said == operation)) {
+                AclOperation aclOperation = AclOperation.of(entry.operation());
+                if (matchesHost(entry, client)
+                        && (aclOperation == AclOperation.ALL || aclOperation == operation)) {
                     (isDenial(entry) ? denied : allowed).add(name);
                 }
             }
         });
     }
 
-    private static boolean beginsWithAny(String name, Set<String> prefixes) {
+    private static boolean startsWithAny(String name, Set<String> prefixes) {
         for (int length = 1; length <= name.length(); length++) {
             if (prefixes.contains(name.substring(0, length))) {
                 return true;

@@ -5,9 +5,13 @@ import dev.odradek.metadata.ResourceType;
 
 /// An operation on one resource, to be authorized.
 ///
-/// @param mentions the number of times that the request references the resource
+/// @param referenceCount the number of times that the request references the resource
 public record Action(
-        AclOperation operation, ResourceType resource, String name, Purpose purpose, int mentions) {
+        AclOperation operation,
+        ResourceType resource,
+        String name,
+        Purpose purpose,
+        int referenceCount) {
     /// The reason for the check, which determines the log level of the result. Source: Kafka's
     /// Action.logIfAllowed and logIfDenied.
     public enum Purpose {

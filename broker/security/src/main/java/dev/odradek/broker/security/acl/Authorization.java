@@ -1,7 +1,7 @@
 package dev.odradek.broker.security.acl;
 
 import dev.odradek.base.task.WorkerPool;
-import dev.odradek.broker.dispatch.FetchRights;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
@@ -21,7 +21,8 @@ import java.util.function.Supplier;
 /// Applies the authorizer of a node to the requests of its clients.
 ///
 /// A custom authorizer may block, so event loops call the methods that query it only through
-/// [#run]. Methods that return permissions throw [Authorizer.NoAnswerException] if it fails.
+/// [#run]. Methods that return permissions throw [Authorizer.AuthorizerFailedException] if it
+/// fails.
 public sealed interface Authorization permits EnforcedAuthorization, NoAuthorization {
     /// For a node without an authorizer: allows everything, wraps no handler and loads no rules.
     Authorization NONE = new NoAuthorization();
@@ -73,8 +74,8 @@ public sealed interface Authorization permits EnforcedAuthorization, NoAuthoriza
 
     /// Returns the function that gives each Fetch, ShareFetch or ShareAcknowledge request its
     /// permissions to read partitions.
-    <Q extends Message, R extends Message> BiFunction<RequestContext, Q, FetchRights> fetchRights(
-            Api<Q, R> api);
+    <Q extends Message, R extends Message>
+            BiFunction<RequestContext, Q, FetchAuthorization> fetchPermissions(Api<Q, R> api);
 
     /// The subset of `topics` that the sender of a ConsumerGroupHeartbeat may describe.
     Set<String> describable(RequestContext context, Set<String> topics);
@@ -90,7 +91,7 @@ public sealed interface Authorization permits EnforcedAuthorization, NoAuthoriza
             RequestContext context, AclOperation operation, ResourceType resource, String name);
 
     /// Whether an HTTP client may apply an operation to any resource of a type.
-    boolean allowsSome(RequestContext context, AclOperation operation, ResourceType resource);
+    boolean allowsAny(RequestContext context, AclOperation operation, ResourceType resource);
 
     /// Returns the elements on whose resource an HTTP client may perform the operation, in their
     /// original order.
@@ -102,5 +103,5 @@ public sealed interface Authorization permits EnforcedAuthorization, NoAuthoriza
             Function<T, String> name);
 
     /// A counter that increases whenever permissions at the listeners of a role may have changed.
-    long changes(ListenerRole role);
+    long changeCount(ListenerRole role);
 }

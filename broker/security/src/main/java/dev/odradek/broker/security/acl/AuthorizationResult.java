@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 /// @param <R> the response
 public interface AuthorizationResult<R extends Message> {
     /// The error response if the whole request is rejected; null if the handler is to be called.
-    @Nullable R refusal();
+    @Nullable R errorResponse();
 
     /// Whether the handler's response can be sent as it is, without [#complete].
-    boolean isWhole();
+    boolean isComplete();
 
     /// Adds the errors of rejected resources to the handler's response, and removes what the client
     /// may not see. May query the authorizer.

@@ -1,11 +1,11 @@
 package dev.odradek.broker.security.acl;
 
 import dev.odradek.base.logging.BugLog;
-import dev.odradek.broker.dispatch.FrameReading;
-import dev.odradek.broker.dispatch.HandlerBefore;
-import dev.odradek.broker.dispatch.Reply;
+import dev.odradek.broker.dispatch.DelegatingHandler;
+import dev.odradek.broker.dispatch.FrameProgress;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.wire.codec.MalformedMessageException;
 import dev.odradek.wire.codec.Message;
 import java.util.concurrent.atomic.AtomicReference;
@@ -17,25 +17,34 @@ import org.slf4j.LoggerFactory;
 /// An authorizer that may block is called on a worker thread, both before the handler runs and when
 /// the response must be completed.
 record AuthorizedHandler<Q extends Message, R extends Message>(
-        RequestHandler<Q, R> handler, EnforcedAuthorization authorization)
-        implements HandlerBefore<Q, R> {
+        RequestHandler<Q, R> delegate, EnforcedAuthorization authorization)
+        implements DelegatingHandler<Q, R> {
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(AuthorizedHandler.class));
 
     @Override
-    public void handle(RequestContext context, Q request, Reply<R> reply) {
-        Aside aside = authorization.aside(context.role());
-        if (aside == null || !authorization.isAsked(context.role(), api())) {
-            goOn(context, request, reply, check(context, request));
+    public void handle(RequestContext context, Q request, Responder<R> reply) {
+        BlockingAuthorizerQueue queue = authorization.queue(context.role());
+        if (queue == null || !authorization.checksBeforeHandling(context.role(), api())) {
+            proceed(context, request, reply, check(context, request));
             return;
         }
         var checked = new AtomicReference<CheckedRequest<Q, R>>();
-        aside.ask(
+        queue.submit(
                 context.connection(),
-                () -> guard(context, request, reply, () -> checked.set(check(context, request))),
+                () ->
+                        runGuarded(
+                                context,
+                                request,
+                                reply,
+                                () -> checked.set(check(context, request))),
                 () -> {
                     CheckedRequest<Q, R> found = checked.get();
                     if (found != null) {
-                        guard(context, request, reply, () -> goOn(context, request, reply, found));
+                        runGuarded(
+                                context,
+                                request,
+                                reply,
+                                () -> proceed(context, request, reply, found));
                     }
                 });
     }
@@ -44,29 +53,31 @@ record AuthorizedHandler<Q extends Message, R extends Message>(
         return authorization.check(context.role(), api(), context, request);
     }
 
-    private void goOn(
-            RequestContext context, Q request, Reply<R> reply, CheckedRequest<Q, R> checked) {
-        R refusal = checked.refusal();
-        if (refusal == null) {
-            handler.handle(
+    private void proceed(
+            RequestContext context, Q request, Responder<R> reply, CheckedRequest<Q, R> checked) {
+        R errorResponse = checked.errorResponse();
+        if (errorResponse == null) {
+            delegate.handle(
                     context.authorizedAgainst(checked.cluster().image()),
                     request,
-                    checked.isWhole() ? reply : completed(context, request, checked, reply));
+                    checked.isComplete()
+                            ? reply
+                            : completingReply(context, request, checked, reply));
         } else if (failure(request, context.apiVersion()) == null) {
             reply.closeConnection("authorization failed for a request that expects no response");
         } else {
-            reply.send(refusal);
+            reply.send(errorResponse);
         }
     }
 
     /// Runs `work` and responds with an error if it throws, because no caller would handle the
     /// exception.
-    private void guard(RequestContext context, Q request, Reply<R> reply, Runnable work) {
+    private void runGuarded(RequestContext context, Q request, Responder<R> reply, Runnable work) {
         try {
             work.run();
         } catch (MalformedMessageException e) {
             reply.closeConnection(api().key() + ": " + e.getMessage());
-        } catch (Authorizer.NoAnswerException _) {
+        } catch (Authorizer.AuthorizerFailedException _) {
             fail(context, request, reply);
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
             bugs.report(
@@ -77,7 +88,7 @@ record AuthorizedHandler<Q extends Message, R extends Message>(
         }
     }
 
-    private void fail(RequestContext context, Q request, Reply<R> reply) {
+    private void fail(RequestContext context, Q request, Responder<R> reply) {
         R response = failure(request, context.apiVersion());
         if (response == null) {
             reply.closeConnection("the request failed");
@@ -86,17 +97,17 @@ record AuthorizedHandler<Q extends Message, R extends Message>(
         }
     }
 
-    private Reply<R> completed(
-            RequestContext context, Q request, CheckedRequest<Q, R> checked, Reply<R> reply) {
-        return new Reply<>() {
+    private Responder<R> completingReply(
+            RequestContext context, Q request, CheckedRequest<Q, R> checked, Responder<R> reply) {
+        return new Responder<>() {
             @Override
             public void send(R response) {
-                Aside aside = authorization.aside(context.role());
-                if (aside == null) {
+                BlockingAuthorizerQueue queue = authorization.queue(context.role());
+                if (queue == null) {
                     reply.send(checked.complete(response));
                 } else {
-                    aside.run(() ->
-                            guard(
+                    queue.run(() ->
+                            runGuarded(
                                     context,
                                     request,
                                     reply,
@@ -105,13 +116,14 @@ record AuthorizedHandler<Q extends Message, R extends Message>(
             }
 
             @Override
-            public FrameReading frameReading() {
-                return reply.frameReading();
+            public FrameProgress frameProgress() {
+                return reply.frameProgress();
             }
 
             @Override
-            public void none() {
-                reply.closeConnection("authorization failed for part of a request that expects no response");
+            public void sendNothing() {
+                reply.closeConnection(
+                        "authorization failed for part of a request that expects no response");
             }
 
             @Override

@@ -30,16 +30,16 @@ import java.util.function.ToIntFunction;
 /// applies to the resource; those that the client may not perform are removed here.
 final class AuthorizedOperations {
     /// The value of these fields if the client did not request authorized operations.
-    private static final int UNASKED = Integer.MIN_VALUE;
+    private static final int OMITTED = Integer.MIN_VALUE;
 
     private AuthorizedOperations() {}
 
-    static void ofMetadata(CheckedRequest<MetadataRequest, MetadataResponse> request) {
+    static void filterMetadata(CheckedRequest<MetadataRequest, MetadataResponse> request) {
         MetadataRequest message = request.message();
         if (message.includeClusterAuthorizedOperations()) {
             request.onResponse(response ->
                     response.clusterAuthorizedOperations(
-                            ofCluster(request, response.clusterAuthorizedOperations())));
+                            filterCluster(request, response.clusterAuthorizedOperations())));
         }
         if (message.includeTopicAuthorizedOperations()) {
             request.onResponse(response ->
@@ -48,7 +48,7 @@ final class AuthorizedOperations {
                                 String name = topic.name();
                                 if (name != null) {
                                     topic.topicAuthorizedOperations(
-                                            of(
+                                            filter(
                                                     request,
                                                     TOPIC,
                                                     name,
@@ -58,41 +58,44 @@ final class AuthorizedOperations {
         }
     }
 
-    static void ofCluster(CheckedRequest<DescribeClusterRequest, DescribeClusterResponse> request) {
+    static void filterCluster(
+            CheckedRequest<DescribeClusterRequest, DescribeClusterResponse> request) {
         if (request.message().includeClusterAuthorizedOperations()) {
             request.onResponse(response ->
                     response.clusterAuthorizedOperations(
-                            ofCluster(request, response.clusterAuthorizedOperations())));
+                            filterCluster(request, response.clusterAuthorizedOperations())));
         }
     }
 
-    private static int ofCluster(CheckedRequest<?, ?> request, int operations) {
-        if (operations == UNASKED) {
-            return UNASKED;
+    private static int filterCluster(CheckedRequest<?, ?> request, int operations) {
+        if (operations == OMITTED) {
+            return OMITTED;
         }
-        return request.may(DESCRIBE, CLUSTER, CLUSTER_NAME)
-                ? request.allowed(operations, CLUSTER, CLUSTER_NAME)
+        return request.isAllowed(DESCRIBE, CLUSTER, CLUSTER_NAME)
+                ? request.allowedOperations(operations, CLUSTER, CLUSTER_NAME)
                 : 0;
     }
 
-    static void ofTopics(CheckedRequest<?, ?> request, DescribeTopicPartitionsResponse response) {
+    static void filterTopics(
+            CheckedRequest<?, ?> request, DescribeTopicPartitionsResponse response) {
         response.topics()
                 .forEach(topic -> {
                     String name = topic.name();
                     if (name != null) {
                         topic.topicAuthorizedOperations(
-                                of(request, TOPIC, name, topic.topicAuthorizedOperations()));
+                                filter(request, TOPIC, name, topic.topicAuthorizedOperations()));
                     }
                 });
     }
 
-    private static int of(
+    private static int filter(
             CheckedRequest<?, ?> request, ResourceType type, String name, int operations) {
-        return operations == UNASKED ? UNASKED : request.allowed(operations, type, name);
+        return operations == OMITTED ? OMITTED : request.allowedOperations(operations, type, name);
     }
 
-    static void ofGroups(CheckedRequest<DescribeGroupsRequest, DescribeGroupsResponse> request) {
-        ofGroups(
+    static void filterGroups(
+            CheckedRequest<DescribeGroupsRequest, DescribeGroupsResponse> request) {
+        filterGroups(
                 request,
                 request.message().includeAuthorizedOperations(),
                 DescribeGroupsResponse::groups,
@@ -101,9 +104,9 @@ final class AuthorizedOperations {
                 DescribeGroupsResponse.DescribedGroup::authorizedOperations);
     }
 
-    static void ofShareGroups(
+    static void filterShareGroups(
             CheckedRequest<ShareGroupDescribeRequest, ShareGroupDescribeResponse> request) {
-        ofGroups(
+        filterGroups(
                 request,
                 request.message().includeAuthorizedOperations(),
                 ShareGroupDescribeResponse::groups,
@@ -112,9 +115,9 @@ final class AuthorizedOperations {
                 ShareGroupDescribeResponse.DescribedGroup::authorizedOperations);
     }
 
-    static void ofConsumerGroups(
+    static void filterConsumerGroups(
             CheckedRequest<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse> request) {
-        ofGroups(
+        filterGroups(
                 request,
                 request.message().includeAuthorizedOperations(),
                 ConsumerGroupDescribeResponse::groups,
@@ -123,9 +126,9 @@ final class AuthorizedOperations {
                 ConsumerGroupDescribeResponse.DescribedGroup::authorizedOperations);
     }
 
-    static void ofStreamsGroups(
+    static void filterStreamsGroups(
             CheckedRequest<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse> request) {
-        ofGroups(
+        filterGroups(
                 request,
                 request.message().includeAuthorizedOperations(),
                 StreamsGroupDescribeResponse::groups,
@@ -134,20 +137,20 @@ final class AuthorizedOperations {
                 StreamsGroupDescribeResponse.DescribedGroup::authorizedOperations);
     }
 
-    private static <R extends Message, G> void ofGroups(
+    private static <R extends Message, G> void filterGroups(
             CheckedRequest<?, R> request,
-            boolean isAsked,
+            boolean isRequested,
             Function<R, List<G>> groups,
             Function<G, String> groupId,
             ToIntFunction<G> operations,
             ObjIntConsumer<G> allowed) {
-        if (isAsked) {
+        if (isRequested) {
             request.onResponse(response ->
                     groups.apply(response)
                             .forEach(group ->
                                     allowed.accept(
                                             group,
-                                            of(
+                                            filter(
                                                     request,
                                                     GROUP,
                                                     groupId.apply(group),

@@ -8,26 +8,26 @@ import java.util.List;
 /// Decides whether a client may perform an action. Called concurrently by many threads, including
 /// event loops unless [#mayBlock()] returns true.
 public interface Authorizer {
-    /// @throws NoAnswerException if the authorizer cannot decide
+    /// @throws AuthorizerFailedException if the authorizer cannot decide
     boolean allows(Client client, Action action);
 
     /// Returns one result per action, in the same order.
     ///
-    /// @throws NoAnswerException if the authorizer cannot decide
+    /// @throws AuthorizerFailedException if the authorizer cannot decide
     default List<Boolean> allows(Client client, List<Action> actions) {
-        List<Boolean> answers = new ArrayList<>(actions.size());
-        actions.forEach(action -> answers.add(allows(client, action)));
-        return answers;
+        List<Boolean> results = new ArrayList<>(actions.size());
+        actions.forEach(action -> results.add(allows(client, action)));
+        return results;
     }
 
     /// Whether the client may perform the operation on at least one resource of the type, existing
     /// or not.
     ///
-    /// @throws NoAnswerException if the authorizer cannot decide
-    boolean allowsSome(Client client, AclOperation operation, ResourceType resource);
+    /// @throws AuthorizerFailedException if the authorizer cannot decide
+    boolean allowsAny(Client client, AclOperation operation, ResourceType resource);
 
     /// A counter that increases whenever a result may have changed.
-    long changes();
+    long changeCount();
 
     /// Whether calls may block. If so, event loops must not call this authorizer, and callers
     /// should batch many actions into one call.
@@ -36,17 +36,17 @@ public interface Authorizer {
     }
 
     /// Thrown if the authorizer cannot decide. The client's request fails.
-    class NoAnswerException extends RuntimeException {
+    class AuthorizerFailedException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         /// @param message a description for operators; the cause has already been logged
-        public NoAnswerException(String message) {
+        public AuthorizerFailedException(String message) {
             super(message, null, false, false);
         }
     }
 
     /// Thrown if the ACLs have not been loaded yet. The client should retry.
-    final class NotReadyException extends NoAnswerException {
+    final class NotReadyException extends AuthorizerFailedException {
         private static final long serialVersionUID = 1;
 
         NotReadyException() {

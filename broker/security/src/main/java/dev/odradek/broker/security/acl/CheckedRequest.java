@@ -31,11 +31,11 @@ final class CheckedRequest<Q extends Message, R extends Message> implements Auth
     private final Authorizer authorizer;
     private final Client client;
     private final Cluster cluster;
-    private List<Consumer<R>> additions = List.of();
-    private @Nullable R refusal;
+    private List<Consumer<R>> responseCallbacks = List.of();
+    private @Nullable R errorResponse;
 
     /// Results of batched authorizer calls, made ahead of the individual checks.
-    private Map<Action, Boolean> foreseen = Map.of();
+    private Map<Action, Boolean> cachedResults = Map.of();
 
     /// The cluster state that rules need in addition to permissions.
     ///
@@ -62,34 +62,35 @@ final class CheckedRequest<Q extends Message, R extends Message> implements Auth
     void check(List<Rule<Q, R>> rules) {
         try {
             for (Rule<Q, R> rule : rules) {
-                if (refusal == null && rule.concerns(version) && !isWaived(rule)) {
+                if (errorResponse == null && rule.appliesTo(version) && !isWaived(rule)) {
                     rule.check().of(this);
                 }
             }
-        } catch (Authorizer.NoAnswerException _) {
-            refuse(ErrorCode.UNKNOWN_SERVER_ERROR);
+        } catch (Authorizer.AuthorizerFailedException _) {
+            reject(ErrorCode.UNKNOWN_SERVER_ERROR);
         }
     }
 
     private boolean isWaived(Rule<Q, R> rule) {
         AclOperation instead = rule.orOnCluster();
         return instead != null
-                && may(instead, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME, Purpose.FILTER);
+                && isAllowed(
+                        instead, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME, Purpose.FILTER);
     }
 
     @Override
-    public @Nullable R refusal() {
-        return refusal;
+    public @Nullable R errorResponse() {
+        return errorResponse;
     }
 
     @Override
-    public boolean isWhole() {
-        return additions.isEmpty();
+    public boolean isComplete() {
+        return responseCallbacks.isEmpty();
     }
 
     @Override
     public R complete(R response) {
-        additions.forEach(addition -> addition.accept(response));
+        responseCallbacks.forEach(callback -> callback.accept(response));
         return response;
     }
 
@@ -111,68 +112,68 @@ final class CheckedRequest<Q extends Message, R extends Message> implements Auth
         return cluster;
     }
 
-    boolean may(AclOperation operation, ResourceType resource, String name) {
-        return may(operation, resource, name, Purpose.ACCESS);
+    boolean isAllowed(AclOperation operation, ResourceType resource, String name) {
+        return isAllowed(operation, resource, name, Purpose.ACCESS);
     }
 
-    boolean may(AclOperation operation, ResourceType resource, String name, Purpose purpose) {
+    boolean isAllowed(AclOperation operation, ResourceType resource, String name, Purpose purpose) {
         var action = new Action(operation, resource, name, purpose);
-        Boolean known = foreseen.get(action);
+        Boolean known = cachedResults.get(action);
         return known == null ? authorizer.allows(client, action) : known;
     }
 
     /// Authorizes all elements of a list in one call, if the authorizer may block, and caches the
-    /// results for [#may].
+    /// results for [#isAllowed].
     ///
-    /// @param naming returns the resource name of an element, or null if it has none
-    <I> void foresee(
+    /// @param resourceName returns the resource name of an element, or null if it has none
+    <I> void preauthorize(
             AclOperation operation,
             ResourceType resource,
             Purpose purpose,
             List<I> elements,
-            Function<I, @Nullable String> naming) {
+            Function<I, @Nullable String> resourceName) {
         if (!authorizer.mayBlock() || elements.size() < 2) {
             return;
         }
-        Map<String, Integer> mentions = new LinkedHashMap<>();
+        Map<String, Integer> referenceCounts = new LinkedHashMap<>();
         for (I element : elements) {
-            String name = naming.apply(element);
+            String name = resourceName.apply(element);
             if (name != null) {
-                mentions.merge(name, 1, Integer::sum);
+                referenceCounts.merge(name, 1, Integer::sum);
             }
         }
-        List<Action> actions = new ArrayList<>(mentions.size());
-        mentions.forEach((name, count) ->
+        List<Action> actions = new ArrayList<>(referenceCounts.size());
+        referenceCounts.forEach((name, count) ->
                 actions.add(new Action(operation, resource, name, purpose, count)));
-        List<Boolean> answers = authorizer.allows(client, actions);
-        foreseen = new HashMap<>(foreseen);
+        List<Boolean> results = authorizer.allows(client, actions);
+        cachedResults = new HashMap<>(cachedResults);
         for (int i = 0; i < actions.size(); i++) {
             String name = actions.get(i).name();
-            foreseen.put(new Action(operation, resource, name, purpose), answers.get(i));
+            cachedResults.put(new Action(operation, resource, name, purpose), results.get(i));
         }
     }
 
-    boolean maySome(AclOperation operation, ResourceType resource) {
-        return authorizer.allowsSome(client, operation, resource);
+    boolean isAllowedOnAny(AclOperation operation, ResourceType resource) {
+        return authorizer.allowsAny(client, operation, resource);
     }
 
     /// Returns the subset of the operations that the client may perform.
     ///
     /// @param operations a bit set in which bit `n` represents the operation with code `n`
-    int allowed(int operations, ResourceType resource, String name) {
+    int allowedOperations(int operations, ResourceType resource, String name) {
         List<Action> actions = new ArrayList<>(Integer.bitCount(operations));
-        for (int left = operations; left != 0; left &= left - 1) {
-            var operation = AclOperation.of(Integer.numberOfTrailingZeros(left));
+        for (int remaining = operations; remaining != 0; remaining &= remaining - 1) {
+            var operation = AclOperation.of(Integer.numberOfTrailingZeros(remaining));
             actions.add(new Action(operation, resource, name, Purpose.DESCRIPTION));
         }
-        List<Boolean> answers = authorizer.allows(client, actions);
-        int allowed = 0;
+        List<Boolean> results = authorizer.allows(client, actions);
+        int allowedOperations = 0;
         for (int i = 0; i < actions.size(); i++) {
-            if (answers.get(i)) {
-                allowed |= 1 << actions.get(i).operation().code();
+            if (results.get(i)) {
+                allowedOperations |= 1 << actions.get(i).operation().code();
             }
         }
-        return allowed;
+        return allowedOperations;
     }
 
     /// Returns the name of a topic in a request whose version determines whether topics are
@@ -193,23 +194,23 @@ final class CheckedRequest<Q extends Message, R extends Message> implements Auth
         return topic == null ? null : topic.name();
     }
 
-    void refuse(ErrorCode error) {
-        refusal = complete(refused(error));
+    void reject(ErrorCode error) {
+        errorResponse = complete(buildErrorResponse(error));
     }
 
     /// Returns the error response for the current content of the request.
-    R refused(ErrorCode error) {
+    R buildErrorResponse(ErrorCode error) {
         return api.errorReply(message, version, error);
     }
 
-    void answerWith(R response) {
-        refusal = response;
+    void respondWith(R response) {
+        errorResponse = response;
     }
 
-    void onResponse(Consumer<R> addition) {
-        if (additions.isEmpty()) {
-            additions = new ArrayList<>(2);
+    void onResponse(Consumer<R> callback) {
+        if (responseCallbacks.isEmpty()) {
+            responseCallbacks = new ArrayList<>(2);
         }
-        additions.add(addition);
+        responseCallbacks.add(callback);
     }
 }

@@ -19,11 +19,11 @@ final class ClusterRules {
         // Brokers and replicas.
         table.broker(
                 Apis.DESCRIBE_CLUSTER,
-                Rule.of(DESCRIBE, CLUSTER, Effect.LEFT_OUT, AuthorizedOperations::ofCluster));
+                Rule.of(DESCRIBE, CLUSTER, Effect.FILTER, AuthorizedOperations::filterCluster));
         table.controller(
                 Apis.DESCRIBE_CLUSTER,
                 cluster(ALTER),
-                Rule.of(DESCRIBE, CLUSTER, Effect.LEFT_OUT, AuthorizedOperations::ofCluster));
+                Rule.of(DESCRIBE, CLUSTER, Effect.FILTER, AuthorizedOperations::filterCluster));
         table.broker(Apis.DESCRIBE_LOG_DIRS, cluster(DESCRIBE));
         table.broker(Apis.ALTER_REPLICA_LOG_DIRS, cluster(ALTER));
         table.controller(Apis.ELECT_LEADERS, cluster(ALTER));

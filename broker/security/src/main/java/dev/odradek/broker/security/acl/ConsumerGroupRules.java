@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Rules for consumer groups (KIP-848). Source: Kafka 4.3.1 KafkaApis.
 final class ConsumerGroupRules {
     /// The error message for a group that is hidden from the client.
-    static final String HIDDEN =
+    static final String UNAUTHORIZED_TOPICS_MESSAGE =
             "The group has described topic(s) that the client is not authorized to describe.";
 
     private ConsumerGroupRules() {}
@@ -34,7 +34,7 @@ final class ConsumerGroupRules {
                         DESCRIBE,
                         TOPIC,
                         Effect.REQUEST,
-                        q -> subscribed(q, q.message().subscribedTopicNames())));
+                        q -> checkSubscribedTopics(q, q.message().subscribedTopicNames())));
         table.broker(
                 Apis.CONSUMER_GROUP_DESCRIBE,
                 each(
@@ -43,28 +43,28 @@ final class ConsumerGroupRules {
                         ConsumerGroupDescribeRequest::groupIds,
                         id -> id,
                         ConsumerGroupDescribeResponse::groups),
-                Rule.of(DESCRIBE, GROUP, Effect.LEFT_OUT, AuthorizedOperations::ofConsumerGroups),
-                Rule.of(DESCRIBE, TOPIC, Effect.EACH, ConsumerGroupRules::assigned));
+                Rule.of(DESCRIBE, GROUP, Effect.FILTER, AuthorizedOperations::filterConsumerGroups),
+                Rule.of(DESCRIBE, TOPIC, Effect.EACH, ConsumerGroupRules::checkAssignedTopics));
     }
 
     /// Rejects the whole request if the client may not describe one of the subscribed topics.
     ///
     /// @param names null if the heartbeat contains no topic names
-    static void subscribed(CheckedRequest<?, ?> request, @Nullable List<String> names) {
+    static void checkSubscribedTopics(CheckedRequest<?, ?> request, @Nullable List<String> names) {
         if (names == null) {
             return;
         }
-        request.foresee(DESCRIBE, TOPIC, Purpose.ACCESS, names, name -> name);
+        request.preauthorize(DESCRIBE, TOPIC, Purpose.ACCESS, names, name -> name);
         for (String name : names) {
-            if (!request.may(DESCRIBE, TOPIC, name)) {
-                request.refuse(TOPIC.refusal());
+            if (!request.isAllowed(DESCRIBE, TOPIC, name)) {
+                request.reject(TOPIC.authorizationError());
                 return;
             }
         }
     }
 
     /// Hides a group entirely if its members are assigned a topic that the client may not describe.
-    private static void assigned(
+    private static void checkAssignedTopics(
             CheckedRequest<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse> request) {
         DescribedGroups.hide(
                 request,
@@ -73,8 +73,8 @@ final class ConsumerGroupRules {
                 group ->
                         new DescribedGroup()
                                 .groupId(group.groupId())
-                                .errorCode(TOPIC.refusal().code())
-                                .errorMessage(HIDDEN));
+                                .errorCode(TOPIC.authorizationError().code())
+                                .errorMessage(UNAUTHORIZED_TOPICS_MESSAGE));
     }
 
     private static Stream<String> topics(DescribedGroup group) {

@@ -27,9 +27,9 @@ final class DescribedGroups {
         request.onResponse(response -> {
             List<G> described = groups.apply(response);
             List<String> all = described.stream().flatMap(topics).distinct().toList();
-            request.foresee(DESCRIBE, TOPIC, Purpose.ACCESS, all, name -> name);
+            request.preauthorize(DESCRIBE, TOPIC, Purpose.ACCESS, all, name -> name);
             described.replaceAll(group ->
-                    topics.apply(group).allMatch(name -> request.may(DESCRIBE, TOPIC, name))
+                    topics.apply(group).allMatch(name -> request.isAllowed(DESCRIBE, TOPIC, name))
                             ? group
                             : hidden.apply(group));
         });

@@ -1,7 +1,7 @@
 package dev.odradek.broker.security.acl;
 
 import dev.odradek.base.task.WorkerPool;
-import dev.odradek.broker.dispatch.FetchRights;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
@@ -38,7 +38,8 @@ final class EnforcedAuthorization implements Authorization {
     private final Function<ListenerRole, Authorizer> authorizers;
 
     /// Queues by the role of the client's listener; empty if the authorizer never blocks.
-    private final Map<ListenerRole, Aside> asides = new EnumMap<>(ListenerRole.class);
+    private final Map<ListenerRole, BlockingAuthorizerQueue> queues =
+            new EnumMap<>(ListenerRole.class);
 
     private final Supplier<ClusterImage> image;
     private final BooleanSupplier createsTopics;
@@ -49,7 +50,7 @@ final class EnforcedAuthorization implements Authorization {
             Supplier<ClusterImage> image,
             BooleanSupplier createsTopics) {
         this.authorizers = authorizers;
-        workers.forEach((role, pool) -> asides.put(role, new Aside(pool)));
+        workers.forEach((role, pool) -> queues.put(role, new BlockingAuthorizerQueue(pool)));
         this.image = image;
         this.createsTopics = createsTopics;
     }
@@ -73,23 +74,23 @@ final class EnforcedAuthorization implements Authorization {
     }
 
     /// The queue for calls of a blocking authorizer; null if the authorizer never blocks.
-    @Nullable Aside aside(ListenerRole role) {
-        return asides.get(role);
+    @Nullable BlockingAuthorizerQueue queue(ListenerRole role) {
+        return queues.get(role);
     }
 
     /// Whether requests of an API are authorized before the handler runs, rather than only by the
     /// handler.
-    boolean isAsked(ListenerRole role, Api<?, ?> api) {
+    boolean checksBeforeHandling(ListenerRole role, Api<?, ?> api) {
         return Rules.of(role, api).stream().anyMatch(Rule::isChecked);
     }
 
     @Override
     public void run(ListenerRole role, Runnable task) {
-        Aside aside = asides.get(role);
-        if (aside == null) {
+        BlockingAuthorizerQueue queue = queues.get(role);
+        if (queue == null) {
             task.run();
         } else {
-            aside.run(task);
+            queue.run(task);
         }
     }
 
@@ -103,14 +104,14 @@ final class EnforcedAuthorization implements Authorization {
 
     @Override
     public <Q extends Message, R extends Message>
-            BiFunction<RequestContext, Q, FetchRights> fetchRights(Api<Q, R> api) {
+            BiFunction<RequestContext, Q, FetchAuthorization> fetchPermissions(Api<Q, R> api) {
         int topicIdsSince = api.key() == ApiKey.FETCH ? FETCH_IDS_SINCE : 0;
         return (context, message) ->
                 new FetchAccess(
                         request(ListenerRole.BROKER, api, context, message),
                         topicIdsSince,
-                        changes(ListenerRole.BROKER),
-                        asides.get(ListenerRole.BROKER));
+                        changeCount(ListenerRole.BROKER),
+                        queues.get(ListenerRole.BROKER));
     }
 
     @Override
@@ -140,9 +141,9 @@ final class EnforcedAuthorization implements Authorization {
     }
 
     @Override
-    public boolean allowsSome(
+    public boolean allowsAny(
             RequestContext context, AclOperation operation, ResourceType resource) {
-        return authorizer(context).allowsSome(Client.of(context, HTTP_API), operation, resource);
+        return authorizer(context).allowsAny(Client.of(context, HTTP_API), operation, resource);
     }
 
     @Override
@@ -156,8 +157,8 @@ final class EnforcedAuthorization implements Authorization {
     }
 
     @Override
-    public long changes(ListenerRole role) {
-        return authorizers.apply(role).changes();
+    public long changeCount(ListenerRole role) {
+        return authorizers.apply(role).changeCount();
     }
 
     private boolean allowsOnCluster(

@@ -1,7 +1,7 @@
 package dev.odradek.broker.security.acl;
 
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.FetchKey;
-import dev.odradek.broker.dispatch.FetchRights;
 import dev.odradek.metadata.AclOperation;
 import dev.odradek.metadata.ResourceType;
 import dev.odradek.wire.ErrorCode;
@@ -14,75 +14,80 @@ import org.jspecify.annotations.Nullable;
 
 /// The read permissions of one fetch request. A consumer is authorized per topic, a follower for
 /// all partitions or none. Each resource is checked once, regardless of its number of partitions.
-final class FetchAccess implements FetchRights {
+final class FetchAccess implements FetchAuthorization {
     private final CheckedRequest<?, ?> request;
     private final int topicIdsSince;
     private final long changes;
-    private final @Nullable Aside aside;
+    private final @Nullable BlockingAuthorizerQueue queue;
 
     /// The authorization result by resource name: NONE if reading is allowed, otherwise the error.
-    private final Map<String, ErrorCode> known = new HashMap<>();
+    private final Map<String, ErrorCode> results = new HashMap<>();
 
     /// The last resource that was looked up before its result was available.
-    private @Nullable String missing;
+    private @Nullable String lastUnresolved;
 
     /// @param topicIdsSince the first version of the request that identifies topics by ID
-    /// @param aside runs the authorizer calls; null if the authorizer never blocks
+    /// @param queue runs the authorizer calls; null if the authorizer never blocks
     FetchAccess(
-            CheckedRequest<?, ?> request, int topicIdsSince, long changes, @Nullable Aside aside) {
+            CheckedRequest<?, ?> request,
+            int topicIdsSince,
+            long changes,
+            @Nullable BlockingAuthorizerQueue queue) {
         this.topicIdsSince = topicIdsSince;
         this.request = request;
         this.changes = changes;
-        this.aside = aside;
+        this.queue = queue;
     }
 
     @Override
-    public long changes() {
+    public long changeCount() {
         return changes;
     }
 
     @Override
-    public ErrorCode refusal(FetchKey partition, boolean isFollower) {
+    public ErrorCode authorizationError(FetchKey partition, boolean isFollower) {
         String name = resource(partition, isFollower);
         if (name == null) {
             return ErrorCode.UNKNOWN_TOPIC_ID;
         }
-        ErrorCode answer = known.get(name);
-        if (answer == null && aside == null) {
-            ask(List.of(name), isFollower);
-            answer = known.get(name);
+        ErrorCode result = results.get(name);
+        if (result == null && queue == null) {
+            authorizeAsync(List.of(name), isFollower);
+            result = results.get(name);
         }
-        if (answer == null) {
-            missing = name;
-            throw UnknownYetException.INSTANCE;
+        if (result == null) {
+            lastUnresolved = name;
+            throw AuthorizationPendingException.INSTANCE;
         }
-        return answer;
+        return result;
     }
 
     @Override
-    public void ask(List<FetchKey> partitions, boolean isFollower, Runnable onAnswer) {
+    public void authorizeAsync(List<FetchKey> partitions, boolean isFollower, Runnable onComplete) {
         List<String> names = new ArrayList<>(partitions.size() + 1);
         for (FetchKey partition : partitions) {
             String name = resource(partition, isFollower);
-            if (name != null && !known.containsKey(name)) {
+            if (name != null && !results.containsKey(name)) {
                 names.add(name);
             }
         }
-        if (missing != null && !known.containsKey(missing) && !names.contains(missing)) {
-            names.add(missing);
+        if (lastUnresolved != null
+                && !results.containsKey(lastUnresolved)
+                && !names.contains(lastUnresolved)) {
+            names.add(lastUnresolved);
         }
-        Runnable question =
+        Runnable task =
                 () -> {
                     try {
-                        ask(names, isFollower);
+                        authorizeAsync(names, isFollower);
                     } finally {
-                        onAnswer.run();
+                        onComplete.run();
                     }
                 };
-        if (aside == null) {
-            question.run();
+        if (queue == null) {
+            task.run();
         } else {
-            aside.run(question);
+            queue.run(task);
         }
     }
 
@@ -94,21 +99,21 @@ final class FetchAccess implements FetchRights {
     }
 
     /// @param names the resource name of each partition
-    private void ask(List<String> names, boolean isFollower) {
+    private void authorizeAsync(List<String> names, boolean isFollower) {
         AclOperation operation = isFollower ? AclOperation.CLUSTER_ACTION : AclOperation.READ;
         ResourceType type = isFollower ? ResourceType.CLUSTER : ResourceType.TOPIC;
         // This error remains in place if the authorizer fails for any reason.
-        names.forEach(name -> known.put(name, ErrorCode.UNKNOWN_SERVER_ERROR));
+        names.forEach(name -> results.put(name, ErrorCode.UNKNOWN_SERVER_ERROR));
         try {
-            request.foresee(operation, type, Action.Purpose.ACCESS, names, name -> name);
+            request.preauthorize(operation, type, Action.Purpose.ACCESS, names, name -> name);
             for (String name : Set.copyOf(names)) {
-                known.put(
+                results.put(
                         name,
-                        request.may(operation, type, name)
+                        request.isAllowed(operation, type, name)
                                 ? ErrorCode.NONE
                                 : ErrorCode.TOPIC_AUTHORIZATION_FAILED);
             }
-        } catch (Authorizer.NoAnswerException _) {
+        } catch (Authorizer.AuthorizerFailedException _) {
             // The cause has already been logged.
         }
     }

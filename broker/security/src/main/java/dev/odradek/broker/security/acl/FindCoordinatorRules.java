@@ -39,14 +39,15 @@ final class FindCoordinatorRules {
                         DESCRIBE,
                         GROUP,
                         FindCoordinatorRequest::coordinatorKeys,
-                        (asked, key) -> asked.message().keyType() == GROUP_COORDINATOR ? key : null,
+                        (checked, key) ->
+                                checked.message().keyType() == GROUP_COORDINATOR ? key : null,
                         FindCoordinatorResponse::coordinators),
                 eachWithin(
                         DESCRIBE,
                         TRANSACTIONAL_ID,
                         FindCoordinatorRequest::coordinatorKeys,
-                        (asked, key) ->
-                                asked.message().keyType() == TRANSACTION_COORDINATOR ? key : null,
+                        (checked, key) ->
+                                checked.message().keyType() == TRANSACTION_COORDINATOR ? key : null,
                         FindCoordinatorResponse::coordinators),
                 since(
                         SHARE_COORDINATORS_SINCE,

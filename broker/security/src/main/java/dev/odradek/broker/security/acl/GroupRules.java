@@ -1,7 +1,7 @@
 package dev.odradek.broker.security.acl;
 
 import static dev.odradek.broker.security.acl.Rule.each;
-import static dev.odradek.broker.security.acl.Rule.leftOut;
+import static dev.odradek.broker.security.acl.Rule.filterResponse;
 import static dev.odradek.broker.security.acl.Rule.orOnCluster;
 import static dev.odradek.broker.security.acl.Rule.request;
 import static dev.odradek.metadata.AclOperation.DELETE;
@@ -38,12 +38,12 @@ final class GroupRules {
                         DescribeGroupsRequest::groups,
                         id -> id,
                         DescribeGroupsResponse::groups),
-                Rule.of(DESCRIBE, GROUP, Effect.LEFT_OUT, AuthorizedOperations::ofGroups));
+                Rule.of(DESCRIBE, GROUP, Effect.FILTER, AuthorizedOperations::filterGroups));
         table.broker(
                 Apis.LIST_GROUPS,
                 orOnCluster(
                         DESCRIBE,
-                        leftOut(
+                        filterResponse(
                                 DESCRIBE,
                                 GROUP,
                                 ListGroupsResponse::groups,

@@ -1,6 +1,6 @@
 package dev.odradek.broker.security.acl;
 
-import dev.odradek.broker.dispatch.FetchRights;
+import dev.odradek.broker.dispatch.FetchAuthorization;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
@@ -39,8 +39,8 @@ final class NoAuthorization implements Authorization {
 
     @Override
     public <Q extends Message, R extends Message>
-            BiFunction<RequestContext, Q, FetchRights> fetchRights(Api<Q, R> api) {
-        return (_, _) -> FetchRights.ALL;
+            BiFunction<RequestContext, Q, FetchAuthorization> fetchPermissions(Api<Q, R> api) {
+        return (_, _) -> FetchAuthorization.ALLOW_ALL;
     }
 
     @Override
@@ -65,7 +65,7 @@ final class NoAuthorization implements Authorization {
     }
 
     @Override
-    public boolean allowsSome(
+    public boolean allowsAny(
             RequestContext context, AclOperation operation, ResourceType resource) {
         return true;
     }
@@ -81,18 +81,18 @@ final class NoAuthorization implements Authorization {
     }
 
     @Override
-    public long changes(ListenerRole role) {
+    public long changeCount(ListenerRole role) {
         return 0;
     }
 
     private record Allowed<R extends Message>() implements AuthorizationResult<R> {
         @Override
-        public @Nullable R refusal() {
+        public @Nullable R errorResponse() {
             return null;
         }
 
         @Override
-        public boolean isWhole() {
+        public boolean isComplete() {
             return true;
         }
 

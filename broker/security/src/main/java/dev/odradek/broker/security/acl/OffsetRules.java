@@ -48,8 +48,8 @@ final class OffsetRules {
                         READ,
                         TOPIC,
                         OffsetCommitRequest::topics,
-                        (asked, topic) ->
-                                asked.topicName(
+                        (checked, topic) ->
+                                checked.topicName(
                                         OFFSET_COMMIT_IDS_SINCE, topic.topicId(), topic.name()),
                         OffsetCommitResponse::topics));
         table.broker(
@@ -71,10 +71,10 @@ final class OffsetRules {
                                 OffsetFetchResponse::topics)),
                 before(
                         MANY_GROUPS_SINCE,
-                        Rule.of(DESCRIBE, TOPIC, Effect.LEFT_OUT, OffsetRules::allTopics)),
+                        Rule.of(DESCRIBE, TOPIC, Effect.FILTER, OffsetRules::filterAllTopics)),
                 since(
                         MANY_GROUPS_SINCE,
-                        Rule.of(DESCRIBE, TOPIC, Effect.EACH, OffsetRules::topicsOfGroups)));
+                        Rule.of(DESCRIBE, TOPIC, Effect.EACH, OffsetRules::checkTopicsOfGroups)));
         table.broker(
                 Apis.OFFSET_DELETE,
                 request(DELETE, GROUP, OffsetDeleteRequest::groupId),
@@ -87,19 +87,20 @@ final class OffsetRules {
     }
 
     /// Filters the response to a single-group request for the offsets of all topics.
-    private static void allTopics(CheckedRequest<OffsetFetchRequest, OffsetFetchResponse> request) {
+    private static void filterAllTopics(
+            CheckedRequest<OffsetFetchRequest, OffsetFetchResponse> request) {
         if (request.message().topics() == null) {
             request.onResponse(response ->
-                    response.topics().removeIf(topic -> !isSeen(request, topic.name())));
+                    response.topics().removeIf(topic -> !isVisible(request, topic.name())));
         }
     }
 
-    private static boolean isSeen(CheckedRequest<?, ?> request, String topic) {
-        return request.may(DESCRIBE, TOPIC, topic, Purpose.FILTER);
+    private static boolean isVisible(CheckedRequest<?, ?> request, String topic) {
+        return request.isAllowed(DESCRIBE, TOPIC, topic, Purpose.FILTER);
     }
 
     /// Authorizes the topics of each group in a multi-group request.
-    private static void topicsOfGroups(
+    private static void checkTopicsOfGroups(
             CheckedRequest<OffsetFetchRequest, OffsetFetchResponse> request) {
         var changes = new HashMap<String, Consumer<OffsetFetchResponseGroup>>();
         for (OffsetFetchRequestGroup group : request.message().groups()) {
@@ -107,52 +108,53 @@ final class OffsetRules {
             if (topics == null) {
                 changes.merge(
                         group.groupId(),
-                        answer -> answer.topics().removeIf(t -> !isSeen(request, t.name())),
+                        groupResponse ->
+                                groupResponse.topics().removeIf(t -> !isVisible(request, t.name())),
                         Consumer::andThen);
                 continue;
             }
-            List<OffsetFetchResponseTopics> refused = new ArrayList<>();
+            List<OffsetFetchResponseTopics> denied = new ArrayList<>();
             topics.removeIf(topic -> {
                 String name =
                         request.topicName(OFFSET_FETCH_IDS_SINCE, topic.topicId(), topic.name());
-                if (name == null || request.may(DESCRIBE, TOPIC, name)) {
+                if (name == null || request.isAllowed(DESCRIBE, TOPIC, name)) {
                     return false;
                 }
-                refused.add(refusal(topic));
+                denied.add(errorEntry(topic));
                 return true;
             });
-            if (!refused.isEmpty()) {
+            if (!denied.isEmpty()) {
                 changes.merge(
                         group.groupId(),
-                        answer -> answer.topics().addAll(refused),
+                        groupResponse -> groupResponse.topics().addAll(denied),
                         Consumer::andThen);
             }
         }
         if (!changes.isEmpty()) {
-            request.onResponse(response -> change(response, changes));
+            request.onResponse(response -> applyChange(response, changes));
         }
     }
 
-    private static void change(
+    private static void applyChange(
             OffsetFetchResponse response, Map<String, Consumer<OffsetFetchResponseGroup>> changes) {
-        for (OffsetFetchResponseGroup answer : response.groups()) {
-            Consumer<OffsetFetchResponseGroup> change = changes.get(answer.groupId());
-            if (change != null && answer.errorCode() == ErrorCode.NONE.code()) {
-                change.accept(answer);
+        for (OffsetFetchResponseGroup groupResponse : response.groups()) {
+            Consumer<OffsetFetchResponseGroup> applyChange = changes.get(groupResponse.groupId());
+            if (applyChange != null && groupResponse.errorCode() == ErrorCode.NONE.code()) {
+                applyChange.accept(groupResponse);
             }
         }
     }
 
-    private static OffsetFetchResponseTopics refusal(OffsetFetchRequestTopics topic) {
-        var refused = new OffsetFetchResponseTopics().name(topic.name()).topicId(topic.topicId());
+    private static OffsetFetchResponseTopics errorEntry(OffsetFetchRequestTopics topic) {
+        var denied = new OffsetFetchResponseTopics().name(topic.name()).topicId(topic.topicId());
         for (int partition : topic.partitionIndexes()) {
-            refused.partitions()
+            denied.partitions()
                     .add(
                             new OffsetFetchResponsePartitions()
                                     .partitionIndex(partition)
                                     .committedOffset(-1)
-                                    .errorCode(TOPIC.refusal().code()));
+                                    .errorCode(TOPIC.authorizationError().code()));
         }
-        return refused;
+        return denied;
     }
 }

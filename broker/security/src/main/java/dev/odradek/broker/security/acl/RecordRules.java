@@ -45,8 +45,8 @@ final class RecordRules {
                         WRITE,
                         TOPIC,
                         ProduceRequest::topicData,
-                        (asked, topic) ->
-                                asked.topicName(PRODUCE_IDS_SINCE, topic.topicId(), topic.name()),
+                        (checked, topic) ->
+                                checked.topicName(PRODUCE_IDS_SINCE, topic.topicId(), topic.name()),
                         ProduceResponse::responses));
         // A fetch session reads partitions that its request does not name, so FetchAccess checks
         // each
@@ -95,7 +95,10 @@ final class RecordRules {
                         READ,
                         TOPIC,
                         DescribeProducersRequest::topics,
-                        topic -> TopicNames.fault(topic.name()).isPresent() ? null : topic.name(),
+                        topic ->
+                                TopicNames.validationError(topic.name()).isPresent()
+                                        ? null
+                                        : topic.name(),
                         DescribeProducersResponse::topics));
     }
 }

@@ -36,7 +36,7 @@ record Rule<Q extends Message, R extends Message>(
         /// Each denied resource in the request gets its own error.
         EACH,
         /// The denied resource is omitted from the response.
-        LEFT_OUT
+        FILTER
     }
 
     interface Check<Q extends Message, R extends Message> {
@@ -45,12 +45,12 @@ record Rule<Q extends Message, R extends Message>(
 
     /// Returns the name of the resource that a request or element refers to, or null if the rule
     /// does not apply to it.
-    interface Naming<T> {
+    interface ResourceNameFunction<T> {
         @Nullable String of(T named);
     }
 
-    /// Like [Naming], for names that depend on the request as well as on the element.
-    interface NamingWithin<Q extends Message, R extends Message, I> {
+    /// Like [ResourceNameFunction], for names that depend on the request as well as on the element.
+    interface ContextualNameFunction<Q extends Message, R extends Message, I> {
         @Nullable String of(CheckedRequest<Q, R> request, I named);
     }
 
@@ -81,15 +81,15 @@ record Rule<Q extends Message, R extends Message>(
 
     /// Returns a rule that authorizes the whole request against one resource.
     static <Q extends Message, R extends Message> Rule<Q, R> request(
-            AclOperation operation, ResourceType resource, Naming<Q> naming) {
+            AclOperation operation, ResourceType resource, ResourceNameFunction<Q> resourceName) {
         return of(
                 operation,
                 resource,
                 Effect.REQUEST,
                 request -> {
-                    String name = naming.of(request.message());
-                    if (name != null && !request.may(operation, resource, name)) {
-                        request.refuse(resource.refusal());
+                    String name = resourceName.of(request.message());
+                    if (name != null && !request.isAllowed(operation, resource, name)) {
+                        request.reject(resource.authorizationError());
                     }
                 });
     }
@@ -102,92 +102,99 @@ record Rule<Q extends Message, R extends Message>(
     /// Returns a rule that authorizes each element of a list against its own resource.
     ///
     /// @param elements returns the list in the request
-    /// @param answers returns the list in the response that has one element per request element
+    /// @param responseElements returns the list in the response that has one element per request
+    ///   element
     static <Q extends Message, R extends Message, I, O> Rule<Q, R> each(
             AclOperation operation,
             ResourceType resource,
             Function<Q, @Nullable List<I>> elements,
-            Naming<I> naming,
-            Function<R, List<O>> answers) {
+            ResourceNameFunction<I> resourceName,
+            Function<R, List<O>> responseElements) {
         return eachWithin(
-                operation, resource, elements, (_, element) -> naming.of(element), answers);
+                operation,
+                resource,
+                elements,
+                (_, element) -> resourceName.of(element),
+                responseElements);
     }
 
     static <Q extends Message, R extends Message, I, O> Rule<Q, R> eachWithin(
             AclOperation operation,
             ResourceType resource,
             Function<Q, @Nullable List<I>> elements,
-            NamingWithin<Q, R, I> naming,
-            Function<R, List<O>> answers) {
+            ContextualNameFunction<Q, R, I> resourceName,
+            Function<R, List<O>> responseElements) {
         return of(
                 operation,
                 resource,
                 Effect.EACH,
                 request -> {
-                    List<I> asked = elements.apply(request.message());
-                    if (asked == null) {
+                    List<I> requested = elements.apply(request.message());
+                    if (requested == null) {
                         return;
                     }
-                    request.foresee(
+                    request.preauthorize(
                             operation,
                             resource,
                             Purpose.ACCESS,
-                            asked,
-                            element -> naming.of(request, element));
-                    List<I> refused = List.of();
-                    for (I element : asked) {
-                        String name = naming.of(request, element);
-                        if (name != null && !request.may(operation, resource, name)) {
-                            refused = refused.isEmpty() ? new ArrayList<>() : refused;
-                            refused.add(element);
+                            requested,
+                            element -> resourceName.of(request, element));
+                    List<I> denied = List.of();
+                    for (I element : requested) {
+                        String name = resourceName.of(request, element);
+                        if (name != null && !request.isAllowed(operation, resource, name)) {
+                            denied = denied.isEmpty() ? new ArrayList<>() : denied;
+                            denied.add(element);
                         }
                     }
-                    if (!refused.isEmpty()) {
-                        takeOut(request, resource, asked, refused, answers);
+                    if (!denied.isEmpty()) {
+                        removeDenied(request, resource, requested, denied, responseElements);
                     }
                 });
     }
 
     /// Removes the denied elements from the request, and adds the errors that a request with only
     /// those elements would get to the response.
-    private static <Q extends Message, R extends Message, I, O> void takeOut(
+    private static <Q extends Message, R extends Message, I, O> void removeDenied(
             CheckedRequest<Q, R> request,
             ResourceType resource,
-            List<I> asked,
-            List<I> refused,
-            Function<R, List<O>> answers) {
-        Set<I> isRefused = Collections.newSetFromMap(new IdentityHashMap<>());
-        isRefused.addAll(refused);
-        List<I> left = new ArrayList<>(asked);
-        left.removeIf(isRefused::contains);
-        asked.clear();
-        asked.addAll(refused);
-        List<O> errors = answers.apply(request.refused(resource.refusal()));
-        asked.clear();
-        asked.addAll(left);
-        request.onResponse(response -> answers.apply(response).addAll(errors));
+            List<I> requested,
+            List<I> denied,
+            Function<R, List<O>> responseElements) {
+        Set<I> deniedSet = Collections.newSetFromMap(new IdentityHashMap<>());
+        deniedSet.addAll(denied);
+        List<I> remaining = new ArrayList<>(requested);
+        remaining.removeIf(deniedSet::contains);
+        requested.clear();
+        requested.addAll(denied);
+        List<O> errors =
+                responseElements.apply(request.buildErrorResponse(resource.authorizationError()));
+        requested.clear();
+        requested.addAll(remaining);
+        request.onResponse(response -> responseElements.apply(response).addAll(errors));
     }
 
     /// Returns a rule that removes the resources that the client is not authorized for from a list
     /// in the response.
-    static <Q extends Message, R extends Message, O> Rule<Q, R> leftOut(
+    static <Q extends Message, R extends Message, O> Rule<Q, R> filterResponse(
             AclOperation operation,
             ResourceType resource,
-            Function<R, List<O>> answers,
-            Naming<O> naming) {
+            Function<R, List<O>> responseElements,
+            ResourceNameFunction<O> resourceName) {
         return of(
                 operation,
                 resource,
-                Effect.LEFT_OUT,
+                Effect.FILTER,
                 request ->
                         request.onResponse(response -> {
-                            List<O> listed = answers.apply(response);
-                            request.foresee(
-                                    operation, resource, Purpose.FILTER, listed, naming::of);
+                            List<O> listed = responseElements.apply(response);
+                            request.preauthorize(
+                                    operation, resource, Purpose.FILTER, listed, resourceName::of);
                             listed.removeIf(each -> {
-                                String name = naming.of(each);
+                                String name = resourceName.of(each);
                                 return name != null
-                                        && !request.may(operation, resource, name, Purpose.FILTER);
+                                        && !request.isAllowed(
+                                                operation, resource, name, Purpose.FILTER);
                             });
                         }));
     }
@@ -229,7 +236,7 @@ record Rule<Q extends Message, R extends Message>(
                 rule.check);
     }
 
-    boolean concerns(int version) {
+    boolean appliesTo(int version) {
         return version >= since && version <= until;
     }
 }

@@ -51,7 +51,8 @@ final class Rules {
             ListenerRole role, Api<Q, R> api) {
         List<? extends Rule<?, ?>> rules = TABLE.rows(role).get(api.key());
         if (rules == null && !TABLE.rows(CONTROLLER).containsKey(api.key())) {
-            throw new IllegalStateException("No authorization rules are defined for " + api + " on " + role);
+            throw new IllegalStateException(
+                    "No authorization rules are defined for " + api + " on " + role);
         }
         return rules == null ? List.of() : (List<Rule<Q, R>>) rules;
     }

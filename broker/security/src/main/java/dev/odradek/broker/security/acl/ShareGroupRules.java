@@ -46,7 +46,9 @@ final class ShareGroupRules {
                         DESCRIBE,
                         TOPIC,
                         Effect.REQUEST,
-                        q -> ConsumerGroupRules.subscribed(q, q.message().subscribedTopicNames())));
+                        q ->
+                                ConsumerGroupRules.checkSubscribedTopics(
+                                        q, q.message().subscribedTopicNames())));
         table.broker(
                 Apis.SHARE_GROUP_DESCRIBE,
                 each(
@@ -55,8 +57,8 @@ final class ShareGroupRules {
                         ShareGroupDescribeRequest::groupIds,
                         id -> id,
                         ShareGroupDescribeResponse::groups),
-                Rule.of(DESCRIBE, GROUP, Effect.LEFT_OUT, AuthorizedOperations::ofShareGroups),
-                Rule.of(DESCRIBE, TOPIC, Effect.EACH, ShareGroupRules::assigned));
+                Rule.of(DESCRIBE, GROUP, Effect.FILTER, AuthorizedOperations::filterShareGroups),
+                Rule.of(DESCRIBE, TOPIC, Effect.EACH, ShareGroupRules::checkAssignedTopics));
         table.broker(
                 Apis.DESCRIBE_SHARE_GROUP_OFFSETS,
                 each(
@@ -65,7 +67,7 @@ final class ShareGroupRules {
                         DescribeShareGroupOffsetsRequest::groups,
                         group -> group.groupId(),
                         DescribeShareGroupOffsetsResponse::groups),
-                Rule.of(DESCRIBE, TOPIC, Effect.EACH, ShareGroupRules::topicsOfGroups));
+                Rule.of(DESCRIBE, TOPIC, Effect.EACH, ShareGroupRules::checkTopicsOfGroups));
         table.broker(
                 Apis.ALTER_SHARE_GROUP_OFFSETS,
                 request(READ, GROUP, AlterShareGroupOffsetsRequest::groupId),
@@ -94,7 +96,7 @@ final class ShareGroupRules {
     }
 
     /// Hides a group entirely if its members are assigned a topic that the client may not describe.
-    private static void assigned(
+    private static void checkAssignedTopics(
             CheckedRequest<ShareGroupDescribeRequest, ShareGroupDescribeResponse> request) {
         DescribedGroups.hide(
                 request,
@@ -103,8 +105,8 @@ final class ShareGroupRules {
                 group ->
                         new DescribedGroup()
                                 .groupId(group.groupId())
-                                .errorCode(TOPIC.refusal().code())
-                                .errorMessage(ConsumerGroupRules.HIDDEN));
+                                .errorCode(TOPIC.authorizationError().code())
+                                .errorMessage(ConsumerGroupRules.UNAUTHORIZED_TOPICS_MESSAGE));
     }
 
     private static Stream<String> topics(DescribedGroup group) {
@@ -115,7 +117,7 @@ final class ShareGroupRules {
 
     /// Returns an error for each denied topic that the request names. If the request is for all
     /// topics of a group, denied topics are omitted instead.
-    private static void topicsOfGroups(
+    private static void checkTopicsOfGroups(
             CheckedRequest<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>
                     request) {
         var changes = new HashMap<String, Consumer<DescribeShareGroupOffsetsResponseGroup>>();
@@ -124,51 +126,53 @@ final class ShareGroupRules {
             if (topics == null) {
                 changes.merge(
                         group.groupId(),
-                        answer ->
-                                answer.topics()
-                                        .removeIf(
-                                                t -> !request.may(DESCRIBE, TOPIC, t.topicName())),
+                        groupResponse ->
+                                groupResponse
+                                        .topics()
+                                        .removeIf(t ->
+                                                !request.isAllowed(DESCRIBE, TOPIC, t.topicName())),
                         Consumer::andThen);
                 continue;
             }
-            List<DescribeShareGroupOffsetsResponseTopic> refused = new ArrayList<>();
+            List<DescribeShareGroupOffsetsResponseTopic> denied = new ArrayList<>();
             topics.removeIf(topic -> {
-                if (request.may(DESCRIBE, TOPIC, topic.topicName())) {
+                if (request.isAllowed(DESCRIBE, TOPIC, topic.topicName())) {
                     return false;
                 }
-                refused.add(refusal(topic));
+                denied.add(errorEntry(topic));
                 return true;
             });
-            if (!refused.isEmpty()) {
+            if (!denied.isEmpty()) {
                 changes.merge(
                         group.groupId(),
-                        answer -> answer.topics().addAll(refused),
+                        groupResponse -> groupResponse.topics().addAll(denied),
                         Consumer::andThen);
             }
         }
         if (!changes.isEmpty()) {
             request.onResponse(response -> {
-                for (DescribeShareGroupOffsetsResponseGroup answer : response.groups()) {
-                    if (answer.errorCode() == ErrorCode.NONE.code()) {
-                        changes.getOrDefault(answer.groupId(), _ -> {}).accept(answer);
+                for (DescribeShareGroupOffsetsResponseGroup groupResponse : response.groups()) {
+                    if (groupResponse.errorCode() == ErrorCode.NONE.code()) {
+                        changes.getOrDefault(groupResponse.groupId(), _ -> {})
+                                .accept(groupResponse);
                     }
                 }
             });
         }
     }
 
-    private static DescribeShareGroupOffsetsResponseTopic refusal(
+    private static DescribeShareGroupOffsetsResponseTopic errorEntry(
             DescribeShareGroupOffsetsRequestTopic topic) {
-        var refused = new DescribeShareGroupOffsetsResponseTopic().topicName(topic.topicName());
+        var denied = new DescribeShareGroupOffsetsResponseTopic().topicName(topic.topicName());
         for (int partition : topic.partitions()) {
-            refused.partitions()
+            denied.partitions()
                     .add(
                             new DescribeShareGroupOffsetsResponsePartition()
                                     .partitionIndex(partition)
                                     .startOffset(-1)
-                                    .errorCode(TOPIC.refusal().code())
-                                    .errorMessage(TOPIC.refusal().message()));
+                                    .errorCode(TOPIC.authorizationError().code())
+                                    .errorMessage(TOPIC.authorizationError().message()));
         }
-        return refused;
+        return denied;
     }
 }

@@ -53,14 +53,14 @@ public final class StandardAuthorizer implements Authorizer {
                     }
                 });
         if (!added.isEmpty() || !removed.isEmpty()) {
-            acls.change(added, removed);
+            acls.update(added, removed);
             changes = image.provenance().offset();
         }
         isReady = true;
     }
 
     @Override
-    public long changes() {
+    public long changeCount() {
         return changes;
     }
 
@@ -88,7 +88,7 @@ public final class StandardAuthorizer implements Authorizer {
         if (entry != null) {
             return new Decision(!AclIndex.isDenial(entry), entry);
         }
-        return settings.allowsWithoutAcl() && !acls.isAbout(action.resource(), action.name())
+        return settings.allowsWithoutAcl() && !acls.hasAcls(action.resource(), action.name())
                 ? DEFAULT_ALLOW
                 : DEFAULT_DENY;
     }
@@ -96,10 +96,10 @@ public final class StandardAuthorizer implements Authorizer {
     /// First checks a placeholder resource name, which covers super users and principals that may
     /// use any name.
     @Override
-    public boolean allowsSome(Client client, AclOperation operation, ResourceType resource) {
+    public boolean allowsAny(Client client, AclOperation operation, ResourceType resource) {
         var any = new Action(operation, resource, "hardcode", Action.Purpose.FILTER);
         return allows(client, any)
-                || acls.allowsSome(client.principal(), client.address(), operation, resource);
+                || acls.allowsAny(client.principal(), client.address(), operation, resource);
     }
 
     /// Logs denied explicit requests at INFO, so that they are visible by default, and all other
@@ -137,7 +137,7 @@ public final class StandardAuthorizer implements Authorizer {
                         + " for request = "
                         + camelCase(client.api())
                         + " with resourceRefCount = "
-                        + action.mentions()
+                        + action.referenceCount()
                         + " based on rule "
                         + (decision.rule() instanceof AclEntry entry
                                 ? text(entry)

@@ -31,7 +31,7 @@ final class StreamsGroupRules {
         table.broker(
                 Apis.STREAMS_GROUP_HEARTBEAT,
                 request(READ, GROUP, StreamsGroupHeartbeatRequest::groupId),
-                Rule.of(DESCRIBE, TOPIC, Effect.REQUEST, StreamsGroupRules::ofTopology),
+                Rule.of(DESCRIBE, TOPIC, Effect.REQUEST, StreamsGroupRules::checkTopologyTopics),
                 // Checked by the coordinator, which knows the missing internal topics.
                 orOnCluster(CREATE, elsewhere(CREATE, TOPIC, Effect.EACH)));
         table.broker(
@@ -42,19 +42,19 @@ final class StreamsGroupRules {
                         StreamsGroupDescribeRequest::groupIds,
                         id -> id,
                         StreamsGroupDescribeResponse::groups),
-                Rule.of(DESCRIBE, GROUP, Effect.LEFT_OUT, AuthorizedOperations::ofStreamsGroups),
-                Rule.of(DESCRIBE, TOPIC, Effect.EACH, StreamsGroupRules::described));
+                Rule.of(DESCRIBE, GROUP, Effect.FILTER, AuthorizedOperations::filterStreamsGroups),
+                Rule.of(DESCRIBE, TOPIC, Effect.EACH, StreamsGroupRules::checkDescribedTopics));
     }
 
     /// Rejects the heartbeat if the client may not describe one of the topics in its topology.
-    private static void ofTopology(
+    private static void checkTopologyTopics(
             CheckedRequest<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse> request) {
-        ConsumerGroupRules.subscribed(
+        ConsumerGroupRules.checkSubscribedTopics(
                 request, List.copyOf(StreamsGroupMessages.topics(request.message())));
     }
 
     /// Hides a group entirely if its topology contains a topic that the client may not describe.
-    private static void described(
+    private static void checkDescribedTopics(
             CheckedRequest<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse> request) {
         DescribedGroups.hide(
                 request,
@@ -63,7 +63,7 @@ final class StreamsGroupRules {
                 group ->
                         new DescribedGroup()
                                 .groupId(group.groupId())
-                                .errorCode(TOPIC.refusal().code())
+                                .errorCode(TOPIC.authorizationError().code())
                                 .errorMessage(
                                         "The described group uses topics that the client is not"
                                                 + " authorized to describe."));

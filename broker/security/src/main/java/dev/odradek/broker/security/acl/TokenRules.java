@@ -30,7 +30,7 @@ final class TokenRules {
         table.controller(Apis.EXPIRE_DELEGATION_TOKEN);
         table.broker(
                 Apis.DESCRIBE_DELEGATION_TOKEN,
-                Rule.of(DESCRIBE, DELEGATION_TOKEN, Effect.LEFT_OUT, TokenRules::describe));
+                Rule.of(DESCRIBE, DELEGATION_TOKEN, Effect.FILTER, TokenRules::describe));
     }
 
     private static void create(
@@ -40,10 +40,13 @@ final class TokenRules {
         // The controller rejects an owner without a principal type.
         if (owner != null
                 && !owner.equals(client)
-                && !request.may(CREATE_TOKENS, USER, owner.toString())) {
-            request.answerWith(
-                    TokenControl.refused(
-                            request.message(), client, request.version(), USER.refusal()));
+                && !request.isAllowed(CREATE_TOKENS, USER, owner.toString())) {
+            request.respondWith(
+                    TokenControl.errorResponse(
+                            request.message(),
+                            client,
+                            request.version(),
+                            USER.authorizationError()));
         }
     }
 
@@ -54,13 +57,16 @@ final class TokenRules {
         // metadata image.
         var tokens = request.cluster().image().tokens();
         request.onResponse(response ->
-                response.tokens().removeIf(token -> !isSeen(request, tokens.get(token.tokenId()))));
+                response.tokens()
+                        .removeIf(token -> !isVisible(request, tokens.get(token.tokenId()))));
     }
 
-    private static boolean isSeen(CheckedRequest<?, ?> request, @Nullable DelegationToken token) {
+    private static boolean isVisible(
+            CheckedRequest<?, ?> request, @Nullable DelegationToken token) {
         return token != null
-                && (token.concerns(request.client().principal())
-                        || request.may(DESCRIBE, DELEGATION_TOKEN, token.tokenId(), Purpose.FILTER)
-                        || request.may(DESCRIBE_TOKENS, USER, token.owner(), Purpose.FILTER));
+                && (token.isVisibleTo(request.client().principal())
+                        || request.isAllowed(
+                                DESCRIBE, DELEGATION_TOKEN, token.tokenId(), Purpose.FILTER)
+                        || request.isAllowed(DESCRIBE_TOKENS, USER, token.owner(), Purpose.FILTER));
     }
 }

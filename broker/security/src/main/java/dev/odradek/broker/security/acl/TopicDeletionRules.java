@@ -72,15 +72,15 @@ final class TopicDeletionRules {
 
     private static @Nullable DeletableTopicResult byName(
             CheckedRequest<?, ?> request, String name) {
-        if (!request.may(DESCRIBE, TOPIC, name)) {
-            return error(name, Uuid.ZERO, TOPIC.refusal());
+        if (!request.isAllowed(DESCRIBE, TOPIC, name)) {
+            return error(name, Uuid.ZERO, TOPIC.authorizationError());
         }
-        if (request.may(DELETE, TOPIC, name)) {
+        if (request.isAllowed(DELETE, TOPIC, name)) {
             return null;
         }
         return request.cluster().image().topics().topic(name) == null
                 ? unknown(name, Uuid.ZERO, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
-                : error(name, Uuid.ZERO, TOPIC.refusal());
+                : error(name, Uuid.ZERO, TOPIC.authorizationError());
     }
 
     private static @Nullable DeletableTopicResult byId(CheckedRequest<?, ?> request, Uuid id) {
@@ -88,11 +88,11 @@ final class TopicDeletionRules {
         if (name == null) {
             return unknown(null, id, ErrorCode.UNKNOWN_TOPIC_ID);
         }
-        if (request.may(DELETE, TOPIC, name)) {
+        if (request.isAllowed(DELETE, TOPIC, name)) {
             return null;
         }
-        boolean mayKnowName = request.may(DESCRIBE, TOPIC, name, Purpose.FILTER);
-        return error(mayKnowName ? name : null, id, TOPIC.refusal());
+        boolean canDescribe = request.isAllowed(DESCRIBE, TOPIC, name, Purpose.FILTER);
+        return error(canDescribe ? name : null, id, TOPIC.authorizationError());
     }
 
     private static DeletableTopicResult invalid(DeleteTopicState topic, String message) {

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 /// Rules for describing, creating and expanding topics. A response never reveals whether a topic
 /// exists that the client may not describe.
 final class TopicRules {
-    private static final short REFUSED = TOPIC.refusal().code();
-    private static final int CHOICE_SINCE = 4;
+    private static final short AUTHORIZATION_FAILED = TOPIC.authorizationError().code();
+    private static final int ALLOW_AUTO_CREATION_SINCE = 4;
 
     private TopicRules() {}
 
@@ -49,7 +49,7 @@ final class TopicRules {
                 Rule.of(DESCRIBE, TOPIC, Effect.EACH, TopicRules::describe),
                 orOnCluster(
                         CREATE, Rule.of(CREATE, TOPIC, Effect.EACH, TopicRules::createOnFirstUse)),
-                Rule.of(DESCRIBE, CLUSTER, Effect.LEFT_OUT, AuthorizedOperations::ofMetadata));
+                Rule.of(DESCRIBE, CLUSTER, Effect.FILTER, AuthorizedOperations::filterMetadata));
         table.broker(
                 Apis.DESCRIBE_TOPIC_PARTITIONS,
                 Rule.of(DESCRIBE, TOPIC, Effect.EACH, TopicRules::describePartitions));
@@ -66,7 +66,7 @@ final class TopicRules {
                                                 ? null
                                                 : topic.name(),
                                 CreateTopicsResponse::topics)),
-                Rule.of(DESCRIBE_CONFIGS, TOPIC, Effect.LEFT_OUT, TopicRules::describeCreated));
+                Rule.of(DESCRIBE_CONFIGS, TOPIC, Effect.FILTER, TopicRules::describeCreated));
         table.controller(
                 Apis.CREATE_PARTITIONS,
                 each(
@@ -84,31 +84,33 @@ final class TopicRules {
         if (topics == null || (topics.isEmpty() && request.version() == 0)) {
             request.onResponse(response -> {
                 List<MetadataResponseTopic> listed = response.topics();
-                request.foresee(
+                request.preauthorize(
                         DESCRIBE, TOPIC, Purpose.FILTER, listed, MetadataResponseTopic::name);
                 listed.removeIf(topic -> {
                     String name = topic.name();
-                    return name != null && !request.may(DESCRIBE, TOPIC, name, Purpose.FILTER);
+                    return name != null
+                            && !request.isAllowed(DESCRIBE, TOPIC, name, Purpose.FILTER);
                 });
             });
         } else {
-            request.foresee(DESCRIBE, TOPIC, Purpose.ACCESS, topics, topic -> name(request, topic));
-            takeOut(request, topics, name -> request.may(DESCRIBE, TOPIC, name));
+            request.preauthorize(
+                    DESCRIBE, TOPIC, Purpose.ACCESS, topics, topic -> name(request, topic));
+            removeDenied(request, topics, name -> request.isAllowed(DESCRIBE, TOPIC, name));
         }
     }
 
     private static void createOnFirstUse(
             CheckedRequest<MetadataRequest, MetadataResponse> request) {
         List<MetadataRequestTopic> topics = request.message().topics();
-        boolean isCreated =
+        boolean autoCreates =
                 request.cluster().createsTopics()
-                        && (request.version() < CHOICE_SINCE
+                        && (request.version() < ALLOW_AUTO_CREATION_SINCE
                                 || request.message().allowAutoTopicCreation());
-        if (topics != null && isCreated) {
-            takeOut(
+        if (topics != null && autoCreates) {
+            removeDenied(
                     request,
                     topics,
-                    name -> exists(request, name) || request.may(CREATE, TOPIC, name));
+                    name -> exists(request, name) || request.isAllowed(CREATE, TOPIC, name));
         }
     }
 
@@ -121,32 +123,32 @@ final class TopicRules {
         return request.cluster().image().topics().topic(name) != null;
     }
 
-    private static void takeOut(
+    private static void removeDenied(
             CheckedRequest<MetadataRequest, MetadataResponse> request,
             List<MetadataRequestTopic> topics,
             Predicate<String> isAllowed) {
-        Set<MetadataResponseTopic> refused = new LinkedHashSet<>();
+        Set<MetadataResponseTopic> denied = new LinkedHashSet<>();
         topics.removeIf(topic -> {
             String name = name(request, topic);
             if (name == null || isAllowed.test(name)) {
                 return false;
             }
-            refused.add(
+            denied.add(
                     new MetadataResponseTopic()
                             .name(topic.name())
                             .topicId(topic.topicId())
-                            .errorCode(REFUSED));
+                            .errorCode(AUTHORIZATION_FAILED));
             return true;
         });
-        if (refused.isEmpty()) {
+        if (denied.isEmpty()) {
             return;
         }
         if (topics.isEmpty() && request.version() == 0) {
             // In version 0, the handler treats an empty list as a request for all topics.
-            request.onResponse(
-                    response -> response.topics().removeIf(topic -> topic.errorCode() != REFUSED));
+            request.onResponse(response ->
+                    response.topics().removeIf(topic -> topic.errorCode() != AUTHORIZATION_FAILED));
         }
-        request.onResponse(response -> response.topics().addAll(refused));
+        request.onResponse(response -> response.topics().addAll(denied));
     }
 
     // DescribeTopicPartitions.
@@ -168,33 +170,36 @@ final class TopicRules {
                 isAll
                         ? request.cluster().image().topics().byName().tailMap(first, true).keySet()
                         : named.tailSet(first);
-        List<DescribeTopicPartitionsRequest.TopicRequest> seen = new ArrayList<>();
-        List<DescribeTopicPartitionsResponseTopic> refused = new ArrayList<>();
+        List<DescribeTopicPartitionsRequest.TopicRequest> visible = new ArrayList<>();
+        List<DescribeTopicPartitionsResponseTopic> denied = new ArrayList<>();
         for (String name : names) {
-            if (seen.size() > Math.max(message.responsePartitionLimit(), 1)) {
-                break; // There are more topics than fit in one page, so the response will end with a cursor.
+            if (visible.size() > Math.max(message.responsePartitionLimit(), 1)) {
+                break; // There are more topics than fit in one page, so the response will end with
+                       // a cursor.
             }
-            if (request.may(DESCRIBE, TOPIC, name, isAll ? Purpose.FILTER : Purpose.ACCESS)) {
-                seen.add(new DescribeTopicPartitionsRequest.TopicRequest().name(name));
+            if (request.isAllowed(DESCRIBE, TOPIC, name, isAll ? Purpose.FILTER : Purpose.ACCESS)) {
+                visible.add(new DescribeTopicPartitionsRequest.TopicRequest().name(name));
             } else if (!isAll) {
-                refused.add(
-                        new DescribeTopicPartitionsResponseTopic().name(name).errorCode(REFUSED));
+                denied.add(
+                        new DescribeTopicPartitionsResponseTopic()
+                                .name(name)
+                                .errorCode(AUTHORIZATION_FAILED));
             }
         }
-        if (seen.isEmpty()) {
-            var nothing = new DescribeTopicPartitionsResponse();
-            nothing.topics().addAll(refused);
-            request.answerWith(nothing);
+        if (visible.isEmpty()) {
+            var emptyResponse = new DescribeTopicPartitionsResponse();
+            emptyResponse.topics().addAll(denied);
+            request.respondWith(emptyResponse);
             return;
         }
-        message.topics(seen);
-        String next = seen.getFirst().name();
+        message.topics(visible);
+        String next = visible.getFirst().name();
         if (cursor != null && !next.equals(first)) {
             cursor.topicName(next).partitionIndex(0);
         }
         request.onResponse(response -> {
-            AuthorizedOperations.ofTopics(request, response);
-            response.topics().addAll(refused);
+            AuthorizedOperations.filterTopics(request, response);
+            response.topics().addAll(denied);
         });
     }
 
@@ -206,14 +211,15 @@ final class TopicRules {
             CheckedRequest<CreateTopicsRequest, CreateTopicsResponse> request) {
         request.onResponse(response -> {
             for (CreatableTopicResult topic : response.topics()) {
-                if (topic.errorCode() == REFUSED) {
+                if (topic.errorCode() == AUTHORIZATION_FAILED) {
                     topic.errorMessage("Authorization failed.");
                 } else if (topic.errorCode() == ErrorCode.NONE.code()
-                        && !request.may(DESCRIBE_CONFIGS, TOPIC, topic.name(), Purpose.FILTER)) {
+                        && !request.isAllowed(
+                                DESCRIBE_CONFIGS, TOPIC, topic.name(), Purpose.FILTER)) {
                     topic.numPartitions(-1)
                             .replicationFactor((short) -1)
                             .configs(List.of())
-                            .topicConfigErrorCode(REFUSED);
+                            .topicConfigErrorCode(AUTHORIZATION_FAILED);
                 }
             }
         });

@@ -3,7 +3,7 @@ package dev.odradek.broker.security.acl;
 import static dev.odradek.broker.security.acl.Rule.before;
 import static dev.odradek.broker.security.acl.Rule.cluster;
 import static dev.odradek.broker.security.acl.Rule.each;
-import static dev.odradek.broker.security.acl.Rule.leftOut;
+import static dev.odradek.broker.security.acl.Rule.filterResponse;
 import static dev.odradek.broker.security.acl.Rule.orOnCluster;
 import static dev.odradek.broker.security.acl.Rule.request;
 import static dev.odradek.broker.security.acl.Rule.since;
@@ -97,10 +97,10 @@ final class TransactionRules {
                         DescribeTransactionsRequest::transactionalIds,
                         id -> id,
                         DescribeTransactionsResponse::transactionStates),
-                Rule.of(DESCRIBE, TOPIC, Effect.LEFT_OUT, TransactionRules::describedTopics));
+                Rule.of(DESCRIBE, TOPIC, Effect.FILTER, TransactionRules::describedTopics));
         table.broker(
                 Apis.LIST_TRANSACTIONS,
-                leftOut(
+                filterResponse(
                         DESCRIBE,
                         TRANSACTIONAL_ID,
                         ListTransactionsResponse::transactionStates,
@@ -110,32 +110,32 @@ final class TransactionRules {
     /// Permission to write to any topic implies permission to write idempotently (KIP-679).
     private static void idempotentProducer(
             CheckedRequest<InitProducerIdRequest, InitProducerIdResponse> request) {
-        if (request.message().transactionalId() == null && !request.maySome(WRITE, TOPIC)) {
-            request.refuse(CLUSTER.refusal());
+        if (request.message().transactionalId() == null && !request.isAllowedOnAny(WRITE, TOPIC)) {
+            request.reject(CLUSTER.authorizationError());
         }
     }
 
     /// Partitions are added atomically: if one topic is denied, no partition is added.
     private static void addPartitions(
             CheckedRequest<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse> request) {
-        Set<String> refused = new HashSet<>();
+        Set<String> denied = new HashSet<>();
         for (AddPartitionsToTxnTopic topic : request.message().v3AndBelowTopics()) {
             if (InternalTopics.isInternal(topic.name())
-                    || !request.may(WRITE, TOPIC, topic.name())) {
-                refused.add(topic.name());
+                    || !request.isAllowed(WRITE, TOPIC, topic.name())) {
+                denied.add(topic.name());
             }
         }
-        if (refused.isEmpty()) {
+        if (denied.isEmpty()) {
             return;
         }
         var topics = request.cluster().image().topics();
-        request.answerWith(
+        request.respondWith(
                 AddPartitionsToTxnMessages.response(
                         request.message(),
                         request.version(),
                         partition -> {
-                            if (refused.contains(partition.topic())) {
-                                return TOPIC.refusal();
+                            if (denied.contains(partition.topic())) {
+                                return TOPIC.authorizationError();
                             }
                             return topics.partition(partition.topic(), partition.partition())
                                             == null
@@ -151,7 +151,7 @@ final class TransactionRules {
                         .forEach(state ->
                                 state.topics()
                                         .removeIf(topic ->
-                                                !request.may(
+                                                !request.isAllowed(
                                                         DESCRIBE,
                                                         TOPIC,
                                                         topic.topic(),

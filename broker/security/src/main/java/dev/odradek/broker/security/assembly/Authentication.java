@@ -8,8 +8,7 @@ import java.util.function.Supplier;
 
 /// Assembles the authentication of a node: the principal builders and SASL mechanisms of its
 /// listeners, and its own credentials for other nodes.
-public record Authentication(NodePrincipals principals, NodeLogins logins)
-        implements AutoCloseable {
+public record Authentication(NodePrincipals principals, NodeSasl logins) implements AutoCloseable {
 
     /// Installs an authenticator in `dispatcher` for each listener that needs one.
     ///
@@ -25,8 +24,8 @@ public record Authentication(NodePrincipals principals, NodeLogins logins)
             RequestDispatcher dispatcher) {
         plugins.addSecurityProviders(config);
         var principals = new NodePrincipals(config, environment, plugins, dispatcher);
-        var logins = NodeLogins.of(config, environment, plugins, clusterId, image, principals);
-        dispatcher.authenticate(principals.authenticators(logins.clients()));
+        var logins = NodeSasl.of(config, environment, plugins, clusterId, image, principals);
+        dispatcher.installAuthenticators(principals.authenticators(logins.clients()));
         return new Authentication(principals, logins);
     }
 

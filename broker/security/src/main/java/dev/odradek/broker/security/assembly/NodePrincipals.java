@@ -6,8 +6,8 @@ import dev.odradek.broker.config.Listener;
 import dev.odradek.broker.config.NodeEnvironment;
 import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.broker.dispatch.Authenticator;
-import dev.odradek.broker.dispatch.NamedClients;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
+import dev.odradek.broker.dispatch.PrincipalBuilderAuthenticators;
 import dev.odradek.broker.dispatch.RequestDispatcher;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// The custom principal builders of a node's listeners.
 public final class NodePrincipals implements AutoCloseable {
     /// The minimum number of principals that can be built concurrently.
-    private static final int WORKERS_MIN = 8;
+    private static final int MIN_WORKERS = 8;
 
-    private final Map<String, NamedClients> named = new HashMap<>();
+    private final Map<String, PrincipalBuilderAuthenticators> named = new HashMap<>();
     private final @Nullable WorkerPool workers;
 
     /// @throws dev.odradek.broker.config.setting.InvalidSettingException if a builder class cannot
@@ -28,14 +28,14 @@ public final class NodePrincipals implements AutoCloseable {
             NodeEnvironment environment,
             SecurityPlugins plugins,
             RequestDispatcher dispatcher) {
-        int threads = Math.max(WORKERS_MIN, environment.threads(config).networkWork());
+        int threads = Math.max(MIN_WORKERS, environment.threads(config).networkWork());
         WorkerPool pool = null;
         for (Listener listener : config.servedListeners()) {
-            if (config.hasOwnPrincipals(listener.name())) {
+            if (config.hasCustomPrincipalBuilder(listener.name())) {
                 pool = pool == null ? environment.tasks().pool("principal", threads) : pool;
                 named.put(
                         listener.name(),
-                        new NamedClients(
+                        new PrincipalBuilderAuthenticators(
                                 plugins.principalBuilder(config, listener.name()),
                                 dispatcher,
                                 pool,
@@ -47,30 +47,31 @@ public final class NodePrincipals implements AutoCloseable {
     }
 
     /// Returns null if the listener has no custom principal builder.
-    public @Nullable NamedClients clients(String listener) {
+    public @Nullable PrincipalBuilderAuthenticators clients(String listener) {
         return named.get(listener);
     }
 
     /// Returns null if the listener has no custom principal builder.
     public @Nullable PrincipalBuilder builder(String listener) {
-        NamedClients clients = named.get(listener);
+        PrincipalBuilderAuthenticators clients = named.get(listener);
         return clients == null ? null : clients.builder();
     }
 
     /// Returns the authenticator factories by listener name.
     ///
-    /// @param logins the SASL authenticators, which take precedence and call the principal builder
-    ///   themselves
-    Map<String, Authenticator.Factory> authenticators(Map<String, Authenticator.Factory> logins) {
+    /// @param saslAuthenticators the SASL authenticators, which take precedence and call the
+    ///   principal builder themselves
+    Map<String, Authenticator.Factory> authenticators(
+            Map<String, Authenticator.Factory> saslAuthenticators) {
         Map<String, Authenticator.Factory> all = new HashMap<>(named);
-        all.putAll(logins);
+        all.putAll(saslAuthenticators);
         return all;
     }
 
     @Override
     public void close() {
         if (workers != null) {
-            workers.close(WorkerPool.OTHERS_MS_MAX);
+            workers.close(WorkerPool.CLOSE_TIMEOUT_MS);
         }
     }
 }

@@ -3,10 +3,10 @@ package dev.odradek.broker.security.assembly;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
-import dev.odradek.broker.security.acl.PluggedAuthorizer;
-import dev.odradek.broker.security.quota.PluggedQuotas;
-import dev.odradek.broker.security.sasl.PluggedSasl;
-import dev.odradek.broker.security.tls.PluggedEngines;
+import dev.odradek.broker.security.acl.AuthorizerPlugin;
+import dev.odradek.broker.security.quota.QuotaCallbackPlugin;
+import dev.odradek.broker.security.sasl.CustomSasl;
+import dev.odradek.broker.security.tls.TlsEnginePlugin;
 import dev.odradek.broker.security.tls.TlsSettings;
 
 /// Loads the custom classes that a node's security settings name. Each method throws an
@@ -17,11 +17,11 @@ public interface SecurityPlugins {
 
     PrincipalBuilder principalBuilder(BrokerConfig config, String listener);
 
-    PluggedSasl sasl(BrokerConfig config);
+    CustomSasl sasl(BrokerConfig config);
 
-    PluggedEngines tlsEngines(BrokerConfig config, TlsSettings settings);
+    TlsEnginePlugin tlsEngines(BrokerConfig config, TlsSettings settings);
 
-    PluggedAuthorizer authorizer(BrokerConfig config, ListenerRole role);
+    AuthorizerPlugin authorizer(BrokerConfig config, ListenerRole role);
 
-    PluggedQuotas quotas(BrokerConfig config, String clusterId);
+    QuotaCallbackPlugin quotas(BrokerConfig config, String clusterId);
 }

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 /// Charges one request to the quotas of its client.
 final class ClientCharge implements RequestQuotas.Charge {
     private static final double PERCENT_PER_NANO = 100 / 1e9;
-    private static final long NOT_YET = -1;
+    private static final long UNSET = -1;
 
     private final Clock clock;
     private final Map<QuotaKind, Allowance> allowances;
     private final int producedBytes;
     private final long startedNanos;
-    private volatile long handlerNanos = NOT_YET;
+    private volatile long handlerNanos = UNSET;
 
     /// @param producedBytes the size of a Produce request; 0 for other requests
     ClientCharge(Clock clock, Map<QuotaKind, Allowance> allowances, int producedBytes) {
@@ -34,35 +34,35 @@ final class ClientCharge implements RequestQuotas.Charge {
     }
 
     @Override
-    public void worked(long nanos) {
+    public void recordWork(long nanos) {
         long before = handlerNanos;
-        if (before != NOT_YET) {
+        if (before != UNSET) {
             handlerNanos = before + nanos;
         }
     }
 
     @Override
-    public int answered(@Nullable Message response) {
+    public int completed(@Nullable Message response) {
         long now = clock.nanoTime();
         if (response == null) {
             return count(QuotaKind.PRODUCE, producedBytes, now);
         }
-        long nanos = handlerNanos == NOT_YET ? now - startedNanos : handlerNanos;
-        int forTime = count(QuotaKind.REQUEST, nanos * PERCENT_PER_NANO, now);
-        int forBytes =
+        long nanos = handlerNanos == UNSET ? now - startedNanos : handlerNanos;
+        int requestThrottleMs = count(QuotaKind.REQUEST, nanos * PERCENT_PER_NANO, now);
+        int bandwidthThrottleMs =
                 switch (response) {
                     case FetchResponse fetched -> count(QuotaKind.FETCH, recordBytes(fetched), now);
                     case ShareFetchResponse fetched ->
                             count(QuotaKind.FETCH, recordBytes(fetched), now);
                     default -> count(QuotaKind.PRODUCE, producedBytes, now);
                 };
-        return Math.max(forTime, forBytes);
+        return Math.max(requestThrottleMs, bandwidthThrottleMs);
     }
 
     /// A request that uses none of a shared quota is not throttled for other clients' usage.
     private int count(QuotaKind kind, double amount, long nowNanos) {
         Allowance allowance = allowances.get(kind);
-        return allowance == null || amount == 0 ? 0 : allowance.count(amount, nowNanos);
+        return allowance == null || amount == 0 ? 0 : allowance.record(amount, nowNanos);
     }
 
     private static long recordBytes(FetchResponse response) {

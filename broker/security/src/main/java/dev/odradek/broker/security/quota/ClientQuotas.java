@@ -32,17 +32,17 @@ import org.jspecify.annotations.Nullable;
 /// Source: KIP-124, KIP-219, KIP-599.
 public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCloseable {
     /// The cache must be bounded because clients choose their own client IDs.
-    private static final int CLIENTS_MAX = 10_000;
+    private static final int MAX_CLIENTS = 10_000;
 
-    private static final int REMEMBERED_ID_MAX = 256;
+    private static final int MAX_CACHED_ID_LENGTH = 256;
 
     /// A fetch is limited in size so that its throttle time is at most the window divided by this
     /// number.
     private static final int FETCHES_PER_WINDOW = 10;
 
     private final Clock clock;
-    private final @Nullable AskedQuotas asked;
-    private final UsedQuotas used;
+    private final @Nullable QuotaCallbackCache callbackCache;
+    private final QuotaUsageTracker usage;
 
     /// Null while no quota is configured.
     private volatile @Nullable Quotas quotas;
@@ -60,18 +60,19 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
         this(clock, config, null);
     }
 
-    /// @param asked the custom quota callback that replaces the quotas in the cluster metadata;
-    ///   null if there is none
-    public ClientQuotas(Clock clock, BrokerConfig config, @Nullable AskedQuotas asked) {
-        this.asked = asked;
+    /// @param callbackCache the custom quota callback that replaces the quotas in the cluster
+    ///   metadata; null if there is none
+    public ClientQuotas(
+            Clock clock, BrokerConfig config, @Nullable QuotaCallbackCache callbackCache) {
+        this.callbackCache = callbackCache;
         this.clock = clock;
-        this.used = new UsedQuotas(clock, config);
+        this.usage = new QuotaUsageTracker(clock, config);
     }
 
     /// Applies the quotas of a new metadata image. Called on the metadata queue.
     public void onImage(ImageDelta delta, ClusterImage image) {
-        if (asked != null) {
-            asked.plugged().onImage(delta, image);
+        if (callbackCache != null) {
+            callbackCache.plugin().onImage(delta, image);
             return;
         }
         if (delta.clientQuotas().isEmpty()) {
@@ -84,28 +85,28 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
                 limits.put(kind, ofKind);
             }
         }
-        quotas = limits.isEmpty() ? null : new Quotas(limits, new BoundedCache<>(CLIENTS_MAX));
-        used.forgetIdle();
+        quotas = limits.isEmpty() ? null : new Quotas(limits, new BoundedCache<>(MAX_CLIENTS));
+        usage.evictIdle();
     }
 
     @Override
     public Charge begin(RequestContext context, Message request, int sizeBytes) {
         Quotas now = quotas;
-        if ((now == null && asked == null)
-                || isOfNode(context, request)
-                || context.connection().awaitsLogin()) {
+        if ((now == null && callbackCache == null)
+                || isInterNode(context, request)
+                || context.connection().awaitsAuthentication()) {
             return Charge.NONE;
         }
         Map<QuotaKind, Allowance> allowances;
         if (now == null) {
             // The map is filled later if the callback has not returned yet.
             allowances =
-                    requireNonNull(asked)
+                    requireNonNull(callbackCache)
                             .of(
                                     context.principal(),
-                                    context.connection().built(),
+                                    context.connection().customPrincipal(),
                                     context.clientId(),
-                                    used);
+                                    usage);
         } else {
             allowances =
                     allowances(now, new Client(context.principal().name(), context.clientId()));
@@ -115,10 +116,10 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
         }
         Allowance fetch = allowances.get(QuotaKind.FETCH);
         if (fetch != null) {
-            if (request instanceof FetchRequest wanted) {
-                wanted.maxBytes(Math.min(wanted.maxBytes(), room(fetch)));
-            } else if (request instanceof ShareFetchRequest wanted) {
-                wanted.maxBytes(Math.min(wanted.maxBytes(), room(fetch)));
+            if (request instanceof FetchRequest fetchRequest) {
+                fetchRequest.maxBytes(Math.min(fetchRequest.maxBytes(), maxFetchBytes(fetch)));
+            } else if (request instanceof ShareFetchRequest fetchRequest) {
+                fetchRequest.maxBytes(Math.min(fetchRequest.maxBytes(), maxFetchBytes(fetch)));
             }
         }
         return new ClientCharge(
@@ -127,55 +128,62 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
 
     /// Returns the maximum size of a fetch, in bytes. At least one batch is always returned to the
     /// client.
-    private int room(Allowance fetch) {
+    private int maxFetchBytes(Allowance fetch) {
         return (int)
-                Math.max(1, fetch.room(used.windowMs() / FETCHES_PER_WINDOW, clock.nanoTime()));
+                Math.max(
+                        1,
+                        fetch.available(usage.windowMs() / FETCHES_PER_WINDOW, clock.nanoTime()));
     }
 
     @Override
-    public MutationQuota of(ControllerContext context, int refusalSince) {
+    public MutationQuota of(ControllerContext context, int strictSince) {
         Quotas now = quotas;
-        if ((now == null && asked == null) || context.isLocal()) {
+        if ((now == null && callbackCache == null) || context.isLocal()) {
             return MutationQuota.UNLIMITED;
         }
         Map<QuotaKind, Allowance> allowances =
                 now == null
-                        ? requireNonNull(asked).known(context.principal(), context.clientId())
+                        ? requireNonNull(callbackCache)
+                                .cached(context.principal(), context.clientId())
                         : allowances(
                                 now, new Client(context.principal().name(), context.clientId()));
         Allowance allowance = allowances.get(QuotaKind.MUTATION);
         return allowance == null
                 ? MutationQuota.UNLIMITED
-                : new ClientMutations(clock, allowance, context.apiVersion() >= refusalSince);
+                : new ClientMutationQuota(clock, allowance, context.apiVersion() >= strictSince);
     }
 
     /// Whether a custom quota callback is in use, so that [#of] knows a client's quota only after
     /// [#whenKnown].
-    public boolean areAsked() {
-        return asked != null;
+    public boolean hasCallback() {
+        return callbackCache != null;
     }
 
-    /// Runs `callback` once the client's mutation quota is known: immediately, or on a thread that may
-    /// block. Without this wait, a client that uses a new client ID for each request would never be
-    /// subject to a quota.
-    public void whenKnown(RequestContext client, Runnable then) {
-        if (asked == null) {
-            then.run();
+    /// Runs `callback` once the client's mutation quota is known: immediately, or on a thread that
+    /// may block. Without this wait, a client that uses a new client ID for each request would
+    /// never be subject to a quota.
+    public void whenKnown(RequestContext client, Runnable callback) {
+        if (callbackCache == null) {
+            callback.run();
         } else {
-            asked.whenKnown(
-                    client.principal(), client.connection().built(), client.clientId(), used, then);
+            callbackCache.whenKnown(
+                    client.principal(),
+                    client.connection().customPrincipal(),
+                    client.clientId(),
+                    usage,
+                    callback);
         }
     }
 
     @Override
     public void close() {
-        if (asked != null) {
-            asked.close();
+        if (callbackCache != null) {
+            callbackCache.close();
         }
     }
 
     /// Whether the request is inter-node traffic, which must not be throttled by client quotas.
-    private static boolean isOfNode(RequestContext context, Message request) {
+    private static boolean isInterNode(RequestContext context, Message request) {
         return context.role() == ListenerRole.CONTROLLER
                 || request instanceof WriteTxnMarkersRequest
                 || (request instanceof FetchRequest fetch
@@ -189,35 +197,35 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
         if (known != null) {
             return known;
         }
-        if (used.isFull()) {
-            Set<QuotaUse> forgotten = used.forgetIdle();
+        if (usage.isFull()) {
+            Set<QuotaUsage> evicted = usage.evictIdle();
             now.clients()
                     .removeIf(allowances ->
                             allowances.values().stream()
-                                    .map(Allowance::used)
-                                    .anyMatch(forgotten::contains));
+                                    .map(Allowance::usage)
+                                    .anyMatch(evicted::contains));
         }
         Map<QuotaKind, Allowance> found = new EnumMap<>(QuotaKind.class);
         now.limits()
                 .forEach((kind, limits) -> {
                     SharedQuota quota = limits.of(client.user(), client.id());
                     if (quota != null) {
-                        found.put(kind, used.of(quota));
+                        found.put(kind, usage.of(quota));
                     }
                 });
-        if (client.id().length() <= REMEMBERED_ID_MAX) {
+        if (client.id().length() <= MAX_CACHED_ID_LENGTH) {
             now.clients().putIfAbsent(client, found);
         }
         return found;
     }
 
     /// Returns the current usage of each quota of the given kind.
-    public List<ClientUse> uses(QuotaKind kind) {
-        return used.now(kind);
+    public List<QuotaUsageSnapshot> usageSnapshots(QuotaKind kind) {
+        return usage.now(kind);
     }
 
     /// The number of quotas whose usage is tracked; for tests.
     int limiterCount() {
-        return used.size();
+        return usage.size();
     }
 }

@@ -33,7 +33,7 @@ public final class QuotaGauges {
         for (Form form : Form.values()) {
             metrics.addAll(
                     "kafka.server:type=" + type + form.keys,
-                    new Uses(quotas, clock, kind, rate, form));
+                    new UsageMetrics(quotas, clock, kind, rate, form));
         }
     }
 
@@ -59,11 +59,11 @@ public final class QuotaGauges {
 
         /// @param user the value of the `user` key
         /// @return the values of the keys, or null if the quota's entity has another form
-        @Nullable List<String> values(ClientUse use, String user) {
-            boolean fits =
+        @Nullable List<String> values(QuotaUsageSnapshot use, String user) {
+            boolean matches =
                     use.user().isEmpty() == (this == CLIENT_ID)
                             && use.clientId().isEmpty() == (this == USER);
-            if (!fits) {
+            if (!matches) {
                 return null;
             }
             return switch (this) {
@@ -76,20 +76,20 @@ public final class QuotaGauges {
 
     /// The metrics of one quota kind and one name form. There may be thousands, so individual
     /// lookups, such as those from JMX, are served from a recent snapshot.
-    private static final class Uses implements MetricSource {
-        private static final long MOMENT_MS = 1_000;
+    private static final class UsageMetrics implements MetricSource {
+        private static final long SNAPSHOT_TTL_MS = 1_000;
 
         private final ClientQuotas quotas;
         private final Clock clock;
         private final QuotaKind kind;
         private final String rate;
         private final Form form;
-        private volatile Known known = new Known(Long.MIN_VALUE, Map.of());
+        private volatile Snapshot snapshot = new Snapshot(Long.MIN_VALUE, Map.of());
 
         /// @param untilMs the monotonic time at which the snapshot expires
-        private record Known(long untilMs, Map<List<String>, Metric> metrics) {}
+        private record Snapshot(long untilMs, Map<List<String>, Metric> metrics) {}
 
-        Uses(ClientQuotas quotas, Clock clock, QuotaKind kind, String rate, Form form) {
+        UsageMetrics(ClientQuotas quotas, Clock clock, QuotaKind kind, String rate, Form form) {
             this.quotas = quotas;
             this.clock = clock;
             this.kind = kind;
@@ -99,35 +99,37 @@ public final class QuotaGauges {
 
         @Override
         public void forEach(Visitor visitor) {
-            look().forEach((names, metric) -> visitor.metric(metric, names.toArray(String[]::new)));
+            refresh()
+                    .forEach((names, metric) ->
+                            visitor.metric(metric, names.toArray(String[]::new)));
         }
 
         @Override
         public @Nullable Metric find(List<String> names) {
-            Known recent = known;
+            Snapshot recent = snapshot;
             Map<List<String>, Metric> metrics =
-                    clock.monotonicMs() < recent.untilMs() ? recent.metrics() : look();
+                    clock.monotonicMs() < recent.untilMs() ? recent.metrics() : refresh();
             return metrics.get(names);
         }
 
-        private Map<List<String>, Metric> look() {
+        private Map<List<String>, Metric> refresh() {
             Map<List<String>, Metric> metrics = new HashMap<>();
-            for (ClientUse use : quotas.uses(kind)) {
+            for (QuotaUsageSnapshot use : quotas.usageSnapshots(kind)) {
                 // The tags of a ClientQuotaCallback are used as it returns them.
-                String user = quotas.areAsked() ? use.user() : sanitized(use.user());
+                String user = quotas.hasCallback() ? use.user() : sanitized(use.user());
                 List<String> names = form.values(use, user);
                 if (names != null) {
                     metrics.put(names, metric(use));
                 }
             }
-            known = new Known(clock.monotonicMs() + MOMENT_MS, metrics);
+            snapshot = new Snapshot(clock.monotonicMs() + SNAPSHOT_TTL_MS, metrics);
             return metrics;
         }
 
-        private Metric metric(ClientUse use) {
+        private Metric metric(QuotaUsageSnapshot use) {
             Map<String, Supplier<?>> attributes = new LinkedHashMap<>();
             attributes.put(rate, use::perSecond);
-            attributes.put("throttle-time", () -> (double) use.waitMs());
+            attributes.put("throttle-time", () -> (double) use.throttleTimeMs());
             return new Metric.Group(attributes);
         }
     }

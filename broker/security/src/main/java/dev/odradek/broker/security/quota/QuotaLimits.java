@@ -12,25 +12,25 @@ import org.jspecify.annotations.Nullable;
 /// share it. Source: Kafka 4.3.1 ClientQuotaManager.
 final class QuotaLimits {
     /// How a quota entity specifies its user or client ID.
-    private enum Naming {
+    private enum EntityMatch {
         BY_NAME,
         AS_DEFAULT,
-        NOT_AT_ALL
+        UNSPECIFIED
     }
 
     /// Entity forms in order of precedence. The first that has a quota applies.
     private static final List<Rule> PRECEDENCE =
             List.of(
-                    new Rule(Naming.BY_NAME, Naming.BY_NAME),
-                    new Rule(Naming.BY_NAME, Naming.AS_DEFAULT),
-                    new Rule(Naming.BY_NAME, Naming.NOT_AT_ALL),
-                    new Rule(Naming.AS_DEFAULT, Naming.BY_NAME),
-                    new Rule(Naming.AS_DEFAULT, Naming.AS_DEFAULT),
-                    new Rule(Naming.AS_DEFAULT, Naming.NOT_AT_ALL),
-                    new Rule(Naming.NOT_AT_ALL, Naming.BY_NAME),
-                    new Rule(Naming.NOT_AT_ALL, Naming.AS_DEFAULT));
+                    new Rule(EntityMatch.BY_NAME, EntityMatch.BY_NAME),
+                    new Rule(EntityMatch.BY_NAME, EntityMatch.AS_DEFAULT),
+                    new Rule(EntityMatch.BY_NAME, EntityMatch.UNSPECIFIED),
+                    new Rule(EntityMatch.AS_DEFAULT, EntityMatch.BY_NAME),
+                    new Rule(EntityMatch.AS_DEFAULT, EntityMatch.AS_DEFAULT),
+                    new Rule(EntityMatch.AS_DEFAULT, EntityMatch.UNSPECIFIED),
+                    new Rule(EntityMatch.UNSPECIFIED, EntityMatch.BY_NAME),
+                    new Rule(EntityMatch.UNSPECIFIED, EntityMatch.AS_DEFAULT));
 
-    private record Rule(Naming user, Naming clientId) {
+    private record Rule(EntityMatch user, EntityMatch clientId) {
         QuotaEntity entity(String userName, String id) {
             List<QuotaEntity.Part> parts = new ArrayList<>();
             add(parts, QuotaEntity.USER, user, userName);
@@ -39,9 +39,9 @@ final class QuotaLimits {
         }
 
         private static void add(
-                List<QuotaEntity.Part> parts, String type, Naming naming, String name) {
-            if (naming != Naming.NOT_AT_ALL) {
-                parts.add(new QuotaEntity.Part(type, naming == Naming.BY_NAME ? name : null));
+                List<QuotaEntity.Part> parts, String type, EntityMatch match, String name) {
+            if (match != EntityMatch.UNSPECIFIED) {
+                parts.add(new QuotaEntity.Part(type, match == EntityMatch.BY_NAME ? name : null));
             }
         }
     }
@@ -69,15 +69,15 @@ final class QuotaLimits {
     /// client ID is subject only to user quotas.
     @Nullable SharedQuota of(String user, String clientId) {
         for (Rule rule : PRECEDENCE) {
-            if (clientId.isEmpty() && rule.clientId() != Naming.NOT_AT_ALL) {
+            if (clientId.isEmpty() && rule.clientId() != EntityMatch.UNSPECIFIED) {
                 continue;
             }
             Double limit = perSecond.get(rule.entity(user, clientId));
             if (limit != null) {
                 return new SharedQuota(
                         kind,
-                        rule.user() == Naming.NOT_AT_ALL ? "" : user,
-                        rule.clientId() == Naming.NOT_AT_ALL ? "" : clientId,
+                        rule.user() == EntityMatch.UNSPECIFIED ? "" : user,
+                        rule.clientId() == EntityMatch.UNSPECIFIED ? "" : clientId,
                         limit);
             }
         }

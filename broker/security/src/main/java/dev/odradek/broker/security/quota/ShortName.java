@@ -8,12 +8,12 @@ import java.util.HexFormat;
 /// Bounds the length of cached names. Clients choose their own client IDs, which may be up to 32
 /// KiB, so a long name is replaced by its hash to limit memory use.
 final class ShortName {
-    private static final int KEPT_LENGTH_MAX = 256;
+    private static final int MAX_LENGTH = 256;
 
     private ShortName() {}
 
     static String of(String name) {
-        if (name.length() <= KEPT_LENGTH_MAX) {
+        if (name.length() <= MAX_LENGTH) {
             return name;
         }
         try {

@@ -3,9 +3,9 @@ package dev.odradek.broker.security.sasl;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.dispatch.Authenticator;
 import dev.odradek.broker.dispatch.ConnectionState;
-import dev.odradek.broker.peer.PeerLogin.Step;
+import dev.odradek.broker.peer.PeerAuthenticator.Step;
 import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
-import dev.odradek.broker.security.sasl.mechanism.NamedMechanism;
+import dev.odradek.broker.security.sasl.mechanism.PrincipalBuilderMechanism;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
 import dev.odradek.broker.security.sasl.mechanism.ServerMechanism;
 import dev.odradek.broker.security.sasl.mechanism.UserPassword;
@@ -31,9 +31,9 @@ public final class PasswordLogin {
     private static final String PLAIN = "PLAIN";
 
     /// SCRAM, the longest exchange, has two client messages.
-    private static final int TOKENS_MAX = 3;
+    private static final int MAX_TOKENS = 3;
 
-    private final SaslListener.Offer offer;
+    private final SaslListener.EnabledMechanism enabledMechanism;
     private final @Nullable ScramMechanism scram;
     private final Function<ScramKey, @Nullable ScramCredential> stored;
     private final Clock clock;
@@ -48,12 +48,12 @@ public final class PasswordLogin {
     public record Rejected(String reason) implements Result {}
 
     private PasswordLogin(
-            SaslListener.Offer offer,
+            SaslListener.EnabledMechanism enabledMechanism,
             @Nullable ScramMechanism scram,
             Function<ScramKey, @Nullable ScramCredential> stored,
             Clock clock,
             RandomGenerator random) {
-        this.offer = offer;
+        this.enabledMechanism = enabledMechanism;
         this.scram = scram;
         this.stored = stored;
         this.clock = clock;
@@ -71,12 +71,13 @@ public final class PasswordLogin {
             RandomGenerator random) {
         var logins = new ArrayList<PasswordLogin>();
         if (listener instanceof SaslListener sasl) {
-            new TreeMap<>(sasl.offers())
-                    .forEach((name, offer) -> {
+            new TreeMap<>(sasl.enabledMechanisms())
+                    .forEach((name, enabledMechanism) -> {
                         ScramMechanism scram = ScramMechanism.of(name);
                         if (scram != null || name.equals(PLAIN)) {
                             logins.add(
-                                    new PasswordLogin(offer, scram, stored, sasl.clock(), random));
+                                    new PasswordLogin(
+                                            enabledMechanism, scram, stored, sasl.clock(), random));
                         }
                     });
         }
@@ -90,25 +91,25 @@ public final class PasswordLogin {
 
     /// Verifies the password. Blocks for milliseconds, or for as long as a plug-in takes.
     public Result authenticate(ConnectionState connection, String user, String password) {
-        var who = new UserPassword(user, password);
+        var credentials = new UserPassword(user, password);
         // Read first: if the password changes during the exchange, the result is revoked.
         BooleanSupplier isUnchanged = watchStoredCredential(user);
-        ServerExchange.Verdict verdict = exchange(connection, who);
-        if (!(verdict instanceof ServerExchange.Accepted accepted)) {
+        ServerExchange.Outcome result = exchange(connection, credentials);
+        if (!(result instanceof ServerExchange.Accepted accepted)) {
             return new Rejected(
-                    verdict instanceof ServerExchange.Refused refused
+                    result instanceof ServerExchange.Rejected refused
                             ? refused.reason()
                             : "the SASL exchange did not complete");
         }
         Principal principal = accepted.principal();
-        long lifetimeMs = offer.sessionLifetimeMs(accepted, clock.wallMs());
+        long lifetimeMs = enabledMechanism.sessionLifetimeMs(accepted, clock.wallMs());
         if (isUnchanged != null) {
             return new VerifiedPassword(principal, lifetimeMs, isUnchanged, () -> true, clock);
         }
         // Only the mechanism knows these users, so it has to be given the password again.
         BooleanSupplier isStillAccepted =
                 () ->
-                        exchange(connection, who) instanceof ServerExchange.Accepted again
+                        exchange(connection, credentials) instanceof ServerExchange.Accepted again
                                 && again.principal().equals(principal);
         return new VerifiedPassword(principal, lifetimeMs, () -> true, isStillAccepted, clock);
     }
@@ -116,9 +117,9 @@ public final class PasswordLogin {
     /// Returns null unless the mechanism takes its credentials from the cluster metadata.
     private @Nullable BooleanSupplier watchStoredCredential(String user) {
         ServerMechanism server =
-                offer.mechanism() instanceof NamedMechanism named
+                enabledMechanism.mechanism() instanceof PrincipalBuilderMechanism named
                         ? named.mechanism()
-                        : offer.mechanism();
+                        : enabledMechanism.mechanism();
         if (scram == null || !(server instanceof ScramServer)) {
             return null;
         }
@@ -128,21 +129,23 @@ public final class PasswordLogin {
     }
 
     /// Runs the exchange and returns its final result, or null if it did not complete.
-    private ServerExchange.@Nullable Verdict exchange(
-            ConnectionState connection, UserPassword who) {
+    private ServerExchange.@Nullable Outcome exchange(
+            ConnectionState connection, UserPassword credentials) {
         ClientMechanism mechanism =
-                scram == null ? new PlainClient(who) : new ScramClient(scram, who, random);
+                scram == null
+                        ? new PlainClient(credentials)
+                        : new ScramClient(scram, credentials, random);
         ClientMechanism.Exchange client = mechanism.begin("");
-        ServerExchange server = offer.mechanism().begin(connection);
+        ServerExchange server = enabledMechanism.mechanism().begin(connection);
         try {
             byte[] challenge = {};
-            for (int i = 0; i < TOKENS_MAX; i++) {
+            for (int i = 0; i < MAX_TOKENS; i++) {
                 if (!(client.next(challenge) instanceof Step.Send(byte[] token))) {
                     return null;
                 }
-                ServerExchange.Verdict verdict = server.next(token);
-                if (!(verdict instanceof ServerExchange.Challenge next)) {
-                    return verdict;
+                ServerExchange.Outcome result = server.next(token);
+                if (!(result instanceof ServerExchange.Challenge next)) {
+                    return result;
                 }
                 challenge = next.token();
             }

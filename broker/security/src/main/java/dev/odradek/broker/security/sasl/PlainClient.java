@@ -1,12 +1,12 @@
 package dev.odradek.broker.security.sasl;
 
-import dev.odradek.broker.peer.PeerLogin.Step;
+import dev.odradek.broker.peer.PeerAuthenticator.Step;
 import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
 import dev.odradek.broker.security.sasl.mechanism.UserPassword;
 import java.nio.charset.StandardCharsets;
 
 /// The client side of PLAIN, which sends a single token. Source: RFC 4616.
-record PlainClient(UserPassword who) implements ClientMechanism {
+record PlainClient(UserPassword credentials) implements ClientMechanism {
     @Override
     public Exchange begin(String host) {
         return new Exchange() {
@@ -18,7 +18,7 @@ record PlainClient(UserPassword who) implements ClientMechanism {
                     return new Step.Done();
                 }
                 isSent = true;
-                String token = "\0" + who.user() + "\0" + who.password();
+                String token = "\0" + credentials.user() + "\0" + credentials.password();
                 return new Step.Send(token.getBytes(StandardCharsets.UTF_8));
             }
         };

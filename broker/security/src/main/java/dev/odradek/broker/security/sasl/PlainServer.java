@@ -19,7 +19,7 @@ final class PlainServer implements ServerMechanism, ServerExchange {
 
     /// The placeholder password of an unknown user. It is compared like any other password, and no
     /// client can send a value equal to it.
-    private static final String NOBODY = "\0";
+    private static final String UNKNOWN_USER_PASSWORD = "\0";
 
     private final Map<String, String> passwords = new HashMap<>();
 
@@ -44,36 +44,37 @@ final class PlainServer implements ServerMechanism, ServerExchange {
 
     /// @param token `[authorization id] NUL user NUL password`
     @Override
-    public Verdict next(byte[] token) {
+    public Outcome next(byte[] token) {
         String[] parts = new String(token, StandardCharsets.UTF_8).split("\0", 4);
         if (parts.length != 3) {
-            return told("Invalid SASL/PLAIN response: expected 3 tokens, got " + parts.length);
+            return rejection("Invalid SASL/PLAIN response: expected 3 tokens, got " + parts.length);
         }
         String user = parts[1];
         if (user.isEmpty()) {
-            return told("Authentication failed: username not specified");
+            return rejection("Authentication failed: username not specified");
         }
         if (parts[2].isEmpty()) {
-            return told("Authentication failed: password not specified");
+            return rejection("Authentication failed: password not specified");
         }
-        String expected = passwords.getOrDefault(user, NOBODY);
+        String expected = passwords.getOrDefault(user, UNKNOWN_USER_PASSWORD);
         if (!MessageDigest.isEqual(bytes(parts[2]), bytes(expected))) {
-            return new Refused(
+            return new Rejected(
                     "Authentication failed: Invalid username or password",
                     passwords.containsKey(user)
                             ? "invalid password for user " + LogText.quoted(user)
-                            : "unknown user: the JAAS entry has no option user_" + LogText.quoted(user));
+                            : "unknown user: the JAAS entry has no option user_"
+                                    + LogText.quoted(user));
         }
         if (!parts[0].isEmpty() && !parts[0].equals(user)) {
-            return told(
+            return rejection(
                     "Authentication failed: Client requested an authorization id that is different"
                             + " from username");
         }
         return new Accepted(new byte[0], new Principal("User", user), Accepted.NEVER);
     }
 
-    private static Refused told(String text) {
-        return new Refused(text, text);
+    private static Rejected rejection(String text) {
+        return new Rejected(text, text);
     }
 
     private static byte[] bytes(String text) {

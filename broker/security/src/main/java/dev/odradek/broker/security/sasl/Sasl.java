@@ -14,19 +14,19 @@ import dev.odradek.broker.config.table.NetworkSettings;
 import dev.odradek.broker.config.table.SaslSettings;
 import dev.odradek.broker.dispatch.Authenticator;
 import dev.odradek.broker.dispatch.PrincipalBuilder;
-import dev.odradek.broker.peer.PeerLogin;
+import dev.odradek.broker.peer.PeerAuthenticator;
 import dev.odradek.broker.security.sasl.kerberos.GssapiSetup;
 import dev.odradek.broker.security.sasl.kerberos.KerberosRules;
-import dev.odradek.broker.security.sasl.kerberos.ShortNames;
+import dev.odradek.broker.security.sasl.kerberos.KerberosShortNameMechanism;
 import dev.odradek.broker.security.sasl.mechanism.JaasConfig;
 import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
-import dev.odradek.broker.security.sasl.mechanism.NamedMechanism;
+import dev.odradek.broker.security.sasl.mechanism.PrincipalBuilderMechanism;
 import dev.odradek.broker.security.sasl.mechanism.ServerMechanism;
 import dev.odradek.broker.security.sasl.mechanism.UserPassword;
 import dev.odradek.broker.security.sasl.oauth.OAuthSetup;
+import dev.odradek.broker.security.sasl.scram.DelegationTokenCredentials;
 import dev.odradek.broker.security.sasl.scram.ScramClient;
 import dev.odradek.broker.security.sasl.scram.ScramServer;
-import dev.odradek.broker.security.sasl.scram.TokenUsers;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ScramKey;
 import dev.odradek.metadata.ScramMechanism;
@@ -46,9 +46,9 @@ public final class Sasl implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Sasl.class);
 
     /// The minimum pool size for custom classes, which may call other servers.
-    private static final int WORKERS_OF_USERS = 16;
+    private static final int PLUGIN_WORKERS = 16;
 
-    private static final int KEY_READS_MAX = 10;
+    private static final int MAX_QUEUED_KEY_READS = 10;
     private static final String PLAIN = "PLAIN";
 
     private final BrokerConfig config;
@@ -59,16 +59,16 @@ public final class Sasl implements AutoCloseable {
     private final String clusterId;
     private final Supplier<ClusterImage> image;
     private final WorkerPool workers;
-    private final Map<String, WorkerPool> workersOfUsers = new HashMap<>();
-    private final WorkerPool ownLogins;
+    private final Map<String, WorkerPool> pluginWorkers = new HashMap<>();
+    private final WorkerPool outboundWorkers;
     private final TaskQueue keyReader;
     private final GssapiSetup gssapi;
-    private final PluggedSasl plugged;
+    private final CustomSasl customSasl;
     private final Function<String, @Nullable PrincipalBuilder> builders;
 
     /// @param random must be cryptographically strong and thread-safe
     /// @param image the current metadata image; not called before the first connection is accepted
-    /// @param plugged used where the settings name custom classes
+    /// @param customSasl used where the settings name custom classes
     /// @param builders returns the custom principal builder of a listener, or null if it has none
     public Sasl(
             BrokerConfig config,
@@ -78,10 +78,10 @@ public final class Sasl implements AutoCloseable {
             RandomGenerator random,
             String clusterId,
             Supplier<ClusterImage> image,
-            PluggedSasl plugged,
+            CustomSasl customSasl,
             Function<String, @Nullable PrincipalBuilder> builders) {
         this.config = config;
-        this.plugged = plugged;
+        this.customSasl = customSasl;
         this.builders = builders;
         this.disk = disk;
         this.clock = clock;
@@ -92,8 +92,8 @@ public final class Sasl implements AutoCloseable {
         this.workers = tasks.pool("login", threads());
         // This is a separate pool, so that an unresponsive token provider does not block client
         // authentication.
-        this.ownLogins = tasks.pool("own-login", 1);
-        this.keyReader = tasks.queue("issuer-keys", KEY_READS_MAX);
+        this.outboundWorkers = tasks.pool("own-login", 1);
+        this.keyReader = tasks.queue("issuer-keys", MAX_QUEUED_KEY_READS);
         this.gssapi = new GssapiSetup(config, disk, clock, tasks, random);
     }
 
@@ -106,23 +106,23 @@ public final class Sasl implements AutoCloseable {
     /// @throws InvalidSettingException if the settings are incomplete or require an unsupported
     ///   feature
     public Authenticator.Factory listener(String listener) {
-        Map<String, SaslListener.Offer> offers = new HashMap<>();
+        Map<String, SaslListener.EnabledMechanism> enabledMechanisms = new HashMap<>();
         for (String mechanism : mechanisms(listener)) {
-            SaslWarnings.of(plugs(listener, mechanism)).forEach(log::warn);
-            Long ownMs =
+            SaslWarnings.of(plugins(listener, mechanism)).forEach(log::warn);
+            Long mechanismReauthMs =
                     config.getForMechanism(
                             listener, mechanism, NetworkSettings.CONNECTIONS_MAX_REAUTH_MS);
-            offers.put(
+            enabledMechanisms.put(
                     mechanism,
-                    new SaslListener.Offer(
-                            named(listener, mechanism),
-                            ownMs == null
+                    new SaslListener.EnabledMechanism(
+                            withPrincipalMapping(listener, mechanism),
+                            mechanismReauthMs == null
                                     ? config.getForListener(
                                             listener, NetworkSettings.CONNECTIONS_MAX_REAUTH_MS)
-                                    : ownMs,
+                                    : mechanismReauthMs,
                             workers(listener, mechanism)));
         }
-        if (offers.isEmpty()) {
+        if (enabledMechanisms.isEmpty()) {
             throw new InvalidSettingException(
                     "Invalid value for configuration "
                             + SaslSettings.SASL_ENABLED_MECHANISMS
@@ -131,7 +131,7 @@ public final class Sasl implements AutoCloseable {
                             + " needs at least one mechanism");
         }
         return new SaslListener(
-                offers,
+                enabledMechanisms,
                 config.getForListener(listener, SaslSettings.SASL_SERVER_MAX_RECEIVE_SIZE),
                 config.get(NetworkSettings.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS),
                 clock);
@@ -140,27 +140,36 @@ public final class Sasl implements AutoCloseable {
     /// Each listener with custom classes has its own pool, so that a blocked class does not delay
     /// the clients of other listeners or the other brokers.
     private WorkerPool workers(String listener, String mechanism) {
-        return plugs(listener, mechanism).serves() || builders.apply(listener) != null
-                ? workersOfUsers(listener)
+        return plugins(listener, mechanism).usesKafkaServer() || builders.apply(listener) != null
+                ? pluginWorkers(listener)
                 : workers;
     }
 
-    private WorkerPool workersOfUsers(String purpose) {
-        return workersOfUsers.computeIfAbsent(
-                purpose,
-                name -> tasks.pool("login-" + name, Math.max(WORKERS_OF_USERS, threads())));
+    private WorkerPool pluginWorkers(String purpose) {
+        return pluginWorkers.computeIfAbsent(
+                purpose, name -> tasks.pool("login-" + name, Math.max(PLUGIN_WORKERS, threads())));
     }
 
     /// Returns the SASL client with which this node authenticates to other brokers.
     ///
     /// @param listener the inter-broker listener
     /// @throws InvalidSettingException under the same conditions as [#listener]
-    public PeerLogin atBrokers(String listener) {
+    public PeerAuthenticator brokerLogin(String listener) {
         Setting<String> setting = SaslSettings.SASL_MECHANISM_INTER_BROKER_PROTOCOL;
         String mechanism = config.getForListener(listener, setting);
         if (!mechanisms(listener).contains(mechanism)) {
             throw new InvalidSettingException(
-                    "Invalid value " + mechanism + " for configuration " + setting + ": must be included in " + SaslSettings.SASL_ENABLED_MECHANISMS + "=" + String.join(",", mechanisms(listener)) + ", because " + listener + " is the inter-broker listener");
+                    "Invalid value "
+                            + mechanism
+                            + " for configuration "
+                            + setting
+                            + ": must be included in "
+                            + SaslSettings.SASL_ENABLED_MECHANISMS
+                            + "="
+                            + String.join(",", mechanisms(listener))
+                            + ", because "
+                            + listener
+                            + " is the inter-broker listener");
         }
         return login(listener, mechanism);
     }
@@ -169,7 +178,7 @@ public final class Sasl implements AutoCloseable {
     ///
     /// @param listener the first controller listener
     /// @throws InvalidSettingException under the same conditions as [#listener]
-    public PeerLogin atControllers(String listener) {
+    public PeerAuthenticator controllerLogin(String listener) {
         return login(
                 listener,
                 config.getForListener(listener, SaslSettings.SASL_MECHANISM_CONTROLLER_PROTOCOL));
@@ -177,9 +186,9 @@ public final class Sasl implements AutoCloseable {
 
     @Override
     public void close() {
-        workers.close(WorkerPool.OTHERS_MS_MAX);
-        workersOfUsers.values().forEach(pool -> pool.close(WorkerPool.OTHERS_MS_MAX));
-        ownLogins.close(WorkerPool.OTHERS_MS_MAX);
+        workers.close(WorkerPool.CLOSE_TIMEOUT_MS);
+        pluginWorkers.values().forEach(pool -> pool.close(WorkerPool.CLOSE_TIMEOUT_MS));
+        outboundWorkers.close(WorkerPool.CLOSE_TIMEOUT_MS);
         keyReader.close();
         gssapi.close();
     }
@@ -188,31 +197,31 @@ public final class Sasl implements AutoCloseable {
         return config.getForListener(listener, SaslSettings.SASL_ENABLED_MECHANISMS);
     }
 
-    private SaslPlugs plugs(String listener, String mechanism) {
-        return new SaslPlugs(config, listener, mechanism);
+    private SaslPlugins plugins(String listener, String mechanism) {
+        return new SaslPlugins(config, listener, mechanism);
     }
 
     private OAuthSetup oauth(String listener, List<JaasEntry> entries) {
         return new OAuthSetup(config, listener, entries, disk, clock, keyReader);
     }
 
-    private ServerMechanism named(String listener, String mechanism) {
+    private ServerMechanism withPrincipalMapping(String listener, String mechanism) {
         KerberosRules rules =
                 mechanism.equals(GssapiSetup.MECHANISM) ? gssapi.rules(listener) : null;
         ServerMechanism server =
-                plugs(listener, mechanism).serves()
-                        ? plugged.server(listener, mechanism)
+                plugins(listener, mechanism).usesKafkaServer()
+                        ? customSasl.server(listener, mechanism)
                         : server(listener, mechanism);
         PrincipalBuilder builder = builders.apply(listener);
         if (builder != null) {
-            return new NamedMechanism(mechanism, server, builder);
+            return new PrincipalBuilderMechanism(mechanism, server, builder);
         }
-        return rules == null ? server : new ShortNames(server, rules);
+        return rules == null ? server : new KerberosShortNameMechanism(server, rules);
     }
 
     private ServerMechanism server(String listener, String mechanism) {
-        if (plugs(listener, mechanism).hasCustomLogin()) {
-            plugged.login(listener, mechanism);
+        if (plugins(listener, mechanism).hasCustomLogin()) {
+            customSasl.saslServer(listener, mechanism);
         }
         List<JaasEntry> entries = JaasConfig.entries(config, listener, mechanism);
         if (mechanism.equals(OAuthSetup.MECHANISM)) {
@@ -240,34 +249,36 @@ public final class Sasl implements AutoCloseable {
         TokenSecret secret = DelegationTokens.secret(config);
         return secret == null
                 ? ScramServer.NO_TOKENS
-                : new TokenUsers(mechanism, secret, image, clock);
+                : new DelegationTokenCredentials(mechanism, secret, image, clock);
     }
 
-    private PeerLogin login(String listener, String mechanism) {
-        if (plugs(listener, mechanism).connects()) {
+    private PeerAuthenticator login(String listener, String mechanism) {
+        if (plugins(listener, mechanism).usesKafkaClient()) {
             return new NodeLogin(
                     mechanism,
-                    plugged.client(listener, mechanism),
-                    workersOfUsers("at-" + listener));
+                    customSasl.client(listener, mechanism),
+                    pluginWorkers("at-" + listener));
         }
         List<JaasEntry> entries = JaasConfig.entries(config, listener, mechanism);
         if (mechanism.equals(OAuthSetup.MECHANISM)) {
-            return new NodeLogin(mechanism, oauth(listener, entries).client(random), ownLogins);
+            return new NodeLogin(
+                    mechanism, oauth(listener, entries).client(random), outboundWorkers);
         }
-        String purpose = "authentication to other nodes with " + mechanism + " on listener " + listener;
+        String purpose =
+                "authentication to other nodes with " + mechanism + " on listener " + listener;
         ScramMechanism scram = ScramMechanism.of(mechanism);
         if (scram != null) {
             return new NodeLogin(
                     mechanism,
                     new ScramClient(scram, UserPassword.of(entries, purpose), random),
-                    ownLogins);
+                    outboundWorkers);
         }
         if (mechanism.equals(PLAIN)) {
             return new NodeLogin(
-                    mechanism, new PlainClient(UserPassword.of(entries, purpose)), ownLogins);
+                    mechanism, new PlainClient(UserPassword.of(entries, purpose)), outboundWorkers);
         }
         if (mechanism.equals(GssapiSetup.MECHANISM)) {
-            return new NodeLogin(mechanism, gssapi.client(listener, entries), ownLogins);
+            return new NodeLogin(mechanism, gssapi.client(listener, entries), outboundWorkers);
         }
         throw new IllegalStateException(mechanism + " is not built in");
     }

@@ -2,10 +2,10 @@ package dev.odradek.broker.security.sasl;
 
 import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.text.LogText;
-import dev.odradek.broker.dispatch.Answer;
 import dev.odradek.broker.dispatch.Authenticator;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.broker.dispatch.ResponseSlot;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
 import dev.odradek.wire.ApiKey;
@@ -37,36 +37,37 @@ import org.jspecify.annotations.Nullable;
 @OwnedBy("the connection's event loop")
 final class SaslAuthenticator implements Authenticator {
     /// A client that takes longer to authenticate is disconnected.
-    private static final long LOGIN_MS_MAX = 30_000;
+    private static final long AUTHENTICATION_TIMEOUT_MS = 30_000;
 
     /// The minimum time between the starts of two re-authentications.
-    private static final long REPEAT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
+    private static final long MIN_REAUTH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// From this version on, ApiVersions names the client software. Source: KIP-511.
     private static final int FIRST_VERSION_WITH_SOFTWARE = 3;
 
     private enum State {
         NEW,
-        VERSIONS_TOLD,
+        HANDSHAKE,
         TOKENS,
-        KNOWN
+        AUTHENTICATED
     }
 
     /// An authenticated session.
     ///
-    /// @param endNanos the time by which re-authentication must start, if the session expires
-    private record Session(String mechanism, Principal principal, boolean hasEnd, long endNanos) {}
+    /// @param expiryNanos the time by which re-authentication must start, if the session expires
+    private record Session(
+            String mechanism, Principal principal, boolean expires, long expiryNanos) {}
 
     private final SaslListener listener;
     private final ConnectionState connection;
     private final Gate gate;
-    private final LoginDeadline deadline;
+    private final AuthenticationDeadline deadline;
     private State state = State.NEW;
-    private @Nullable LoginAttempt attempt;
-    private @Nullable LoginAttempt succeeded;
+    private @Nullable AuthenticationAttempt attempt;
+    private @Nullable AuthenticationAttempt succeeded;
     private @Nullable Session session;
-    private long repeatedNanos;
-    private boolean wasRepeated;
+    private long lastReauthNanos;
+    private boolean hasReauthenticated;
     private boolean hasSentSoftware;
 
     SaslAuthenticator(SaslListener listener, ConnectionState connection, Gate gate) {
@@ -74,51 +75,56 @@ final class SaslAuthenticator implements Authenticator {
         this.connection = connection;
         this.gate = gate;
         this.deadline =
-                new LoginDeadline(
+                new AuthenticationDeadline(
                         connection.loop(),
                         listener.clock(),
-                        LOGIN_MS_MAX,
+                        AUTHENTICATION_TIMEOUT_MS,
                         () ->
-                                gate.refuse(
-                                        "authentication timed out after " + TimeUnit.MILLISECONDS.toSeconds(LOGIN_MS_MAX) + " s"));
-        deadline.run();
+                                gate.reject(
+                                        "authentication timed out after "
+                                                + TimeUnit.MILLISECONDS.toSeconds(
+                                                        AUTHENTICATION_TIMEOUT_MS)
+                                                + " s"));
+        deadline.resume();
         connection.whenClosed(this::onClosed);
     }
 
     private void onClosed() {
         deadline.pause();
         if (attempt != null) {
-            attempt.end();
+            attempt.close();
         }
         if (succeeded != null) {
-            succeeded.end();
+            succeeded.close();
         }
     }
 
     @Override
-    public boolean takes(ByteBuf frame, ResponseSlot slot) {
+    public boolean intercept(ByteBuf frame, ResponseSlot slot) {
         try {
             return switch (state) {
-                case NEW, VERSIONS_TOLD -> takesFirst(frame, slot);
+                case NEW, HANDSHAKE -> interceptBeforeHandshake(frame, slot);
                 case TOKENS -> {
                     onToken(frame, slot);
                     yield true;
                 }
-                case KNOWN -> takesLater(frame, slot);
+                case AUTHENTICATED -> interceptAfterAuthentication(frame, slot);
             };
         } catch (MalformedMessageException e) {
-            slot.close(CloseReason.MALFORMED, "invalid request during SASL authentication: " + e.getMessage());
+            slot.close(
+                    CloseReason.MALFORMED,
+                    "invalid request during SASL authentication: " + e.getMessage());
             return true;
         }
     }
 
-    private boolean takesFirst(ByteBuf frame, ResponseSlot slot) {
-        short key = LoginRequest.key(frame);
+    private boolean interceptBeforeHandshake(ByteBuf frame, ResponseSlot slot) {
+        short key = AuthenticationRequest.key(frame);
         if (key == ApiKey.API_VERSIONS.id() && (state == State.NEW || wasSoftwareRejected())) {
-            hasSentSoftware = LoginRequest.version(frame) >= FIRST_VERSION_WITH_SOFTWARE;
+            hasSentSoftware = AuthenticationRequest.version(frame) >= FIRST_VERSION_WITH_SOFTWARE;
             // After an unsupported version, the client sends ApiVersions again.
-            if (LoginRequest.version(frame) <= Apis.API_VERSIONS.highestStableVersion()) {
-                state = State.VERSIONS_TOLD;
+            if (AuthenticationRequest.version(frame) <= Apis.API_VERSIONS.highestStableVersion()) {
+                state = State.HANDSHAKE;
             }
             return false;
         }
@@ -127,7 +133,10 @@ final class SaslAuthenticator implements Authenticator {
         } else {
             slot.close(
                     CloseReason.AUTHENTICATION,
-                    "Unexpected Kafka request with API key " + key + " during SASL handshake; check that the client has" + " security.protocol=SASL_PLAINTEXT or SASL_SSL");
+                    "Unexpected Kafka request with API key "
+                            + key
+                            + " during SASL handshake; check that the client has"
+                            + " security.protocol=SASL_PLAINTEXT or SASL_SSL");
         }
         return true;
     }
@@ -138,65 +147,71 @@ final class SaslAuthenticator implements Authenticator {
                 && connection.software().name().equals(ConnectionState.UNKNOWN_SOFTWARE);
     }
 
-    private boolean takesLater(ByteBuf frame, ResponseSlot slot) {
-        Session known = session;
-        if (known == null || !known.hasEnd()) {
+    private boolean interceptAfterAuthentication(ByteBuf frame, ResponseSlot slot) {
+        Session activeSession = session;
+        if (activeSession == null || !activeSession.expires()) {
             return false;
         }
         long now = listener.clock().nanoTime();
-        if (LoginRequest.key(frame) == ApiKey.SASL_HANDSHAKE.id()
-                && (!wasRepeated || now - repeatedNanos >= REPEAT_NANOS_MIN)) {
-            wasRepeated = true;
-            repeatedNanos = now;
+        if (AuthenticationRequest.key(frame) == ApiKey.SASL_HANDSHAKE.id()
+                && (!hasReauthenticated || now - lastReauthNanos >= MIN_REAUTH_INTERVAL_NANOS)) {
+            hasReauthenticated = true;
+            lastReauthNanos = now;
             onHandshake(frame, slot);
             return true;
         }
-        if (now - known.endNanos() > 0) {
+        if (now - activeSession.expiryNanos() > 0) {
             slot.close(
                     CloseReason.SESSION_OVER,
-                    "the session of " + known.principal() + " expired without re-authentication");
+                    "the session of "
+                            + activeSession.principal()
+                            + " expired without re-authentication");
             return true;
         }
         return false;
     }
 
     private void onHandshake(ByteBuf frame, ResponseSlot slot) {
-        LoginRequest<SaslHandshakeRequest, SaslHandshakeResponse> request =
-                LoginRequest.read(Apis.SASL_HANDSHAKE, frame);
+        AuthenticationRequest<SaslHandshakeRequest, SaslHandshakeResponse> request =
+                AuthenticationRequest.read(Apis.SASL_HANDSHAKE, frame);
         String mechanism = request.message().mechanism();
         var response = new SaslHandshakeResponse().mechanisms(listener.names());
-        SaslListener.Offer offer = listener.offers().get(mechanism);
-        if (offer == null) {
+        SaslListener.EnabledMechanism enabled = listener.enabledMechanisms().get(mechanism);
+        if (enabled == null) {
             response.errorCode(ErrorCode.UNSUPPORTED_SASL_MECHANISM.code());
-            refuse(
+            reject(
                     slot,
-                    request.answer(response),
-                    "unsupported SASL mechanism " + LogText.quoted(mechanism) + "; the enabled mechanisms are " + listener.names());
+                    request.toResponse(response),
+                    "unsupported SASL mechanism "
+                            + LogText.quoted(mechanism)
+                            + "; the enabled mechanisms are "
+                            + listener.names());
             return;
         }
-        attempt = new LoginAttempt(connection, mechanism, offer, request.version() >= 1);
+        attempt = new AuthenticationAttempt(connection, mechanism, enabled, request.version() >= 1);
         state = State.TOKENS;
-        slot.answer(request.answer(response));
+        slot.respond(request.toResponse(response));
     }
 
     private void onToken(ByteBuf frame, ResponseSlot slot) {
-        LoginAttempt current = attempt;
+        AuthenticationAttempt current = attempt;
         if (current == null) {
             slot.close(CloseReason.BUG, "received a SASL token with no authentication in progress");
             return;
         }
-        Session known = session;
-        if (known != null && !known.mechanism().equals(current.mechanism())) {
-            refuse(
+        Session activeSession = session;
+        if (activeSession != null && !activeSession.mechanism().equals(current.mechanism())) {
+            reject(
                     slot,
                     null,
                     "SASL mechanism '%s' requested by client is not supported for re-authentication of mechanism '%s'"
-                            .formatted(current.mechanism(), known.mechanism()));
+                            .formatted(current.mechanism(), activeSession.mechanism()));
             return;
         }
-        if (current.inRequests() && LoginRequest.key(frame) != ApiKey.SASL_AUTHENTICATE.id()) {
+        if (current.usesSaslAuthenticate()
+                && AuthenticationRequest.key(frame) != ApiKey.SASL_AUTHENTICATE.id()) {
             var unexpected = UnexpectedRequest.read(frame);
-            refuse(
+            reject(
                     slot,
                     unexpected.response(),
                     "Unexpected Kafka request of type "
@@ -204,121 +219,130 @@ final class SaslAuthenticator implements Authenticator {
                             + " during SASL authentication.");
             return;
         }
-        LoginRequest<SaslAuthenticateRequest, SaslAuthenticateResponse> request =
-                current.inRequests() ? LoginRequest.read(Apis.SASL_AUTHENTICATE, frame) : null;
+        AuthenticationRequest<SaslAuthenticateRequest, SaslAuthenticateResponse> request =
+                current.usesSaslAuthenticate()
+                        ? AuthenticationRequest.read(Apis.SASL_AUTHENTICATE, frame)
+                        : null;
         byte[] token =
                 request == null ? ByteBufUtil.getBytes(frame) : request.message().authBytes();
         slot.releaseFrame();
         if (current.blocks()) {
             deadline.pause();
         }
-        current.judge(token, slot, verdict -> onVerdict(current, request, verdict, slot));
+        current.evaluate(token, slot, result -> onResult(current, request, result, slot));
     }
 
-    private void onVerdict(
-            LoginAttempt current,
-            @Nullable LoginRequest<SaslAuthenticateRequest, SaslAuthenticateResponse> request,
-            ServerExchange.Verdict verdict,
+    private void onResult(
+            AuthenticationAttempt current,
+            @Nullable AuthenticationRequest<SaslAuthenticateRequest, SaslAuthenticateResponse>
+                    request,
+            ServerExchange.Outcome result,
             ResponseSlot slot) {
-        switch (verdict) {
+        switch (result) {
             case ServerExchange.Challenge(byte[] token) -> {
                 String failure = current.pendingFailure();
                 if (failure != null) {
-                    gate.reportFailure(logged(current, failure));
+                    gate.reportFailure(failureLogText(current, failure));
                 }
                 if (session == null) {
-                    deadline.run();
+                    deadline.resume();
                 }
-                answer(slot, request, token, 0);
+                respond(slot, request, token, 0);
             }
             case ServerExchange.Accepted accepted -> {
-                Session known = session;
-                if (known != null && !known.principal().equals(accepted.principal())) {
+                Session activeSession = session;
+                if (activeSession != null
+                        && !activeSession.principal().equals(accepted.principal())) {
                     String reason =
                             "Cannot change principals during re-authentication from %s.%s: %s.%s"
                                     .formatted(
-                                            known.principal().type(),
-                                            known.principal().name(),
+                                            activeSession.principal().type(),
+                                            activeSession.principal().name(),
                                             accepted.principal().type(),
                                             accepted.principal().name());
-                    refuse(slot, failure(request, reason), reason);
+                    reject(slot, failure(request, reason), reason);
                 } else {
-                    long lifetimeMs = admit(current, accepted);
-                    answer(slot, request, accepted.token(), lifetimeMs);
+                    long lifetimeMs = startSession(current, accepted);
+                    respond(slot, request, accepted.token(), lifetimeMs);
                 }
             }
-            case ServerExchange.Refused refused -> {
-                String told = refused.told();
-                refuse(
+            case ServerExchange.Rejected rejected -> {
+                String errorMessage = rejected.errorMessage();
+                reject(
                         slot,
-                        failure(request, told == null ? vague(current) : told),
-                        logged(current, refused.reason()));
+                        failure(
+                                request,
+                                errorMessage == null ? genericErrorMessage(current) : errorMessage),
+                        failureLogText(current, rejected.reason()));
             }
         }
     }
 
-    private static String logged(LoginAttempt current, String reason) {
+    private static String failureLogText(AuthenticationAttempt current, String reason) {
         return current.mechanism() + " authentication failed: " + reason;
     }
 
     /// @return the session lifetime in ms, or 0 if the session does not expire
-    private long admit(LoginAttempt current, ServerExchange.Accepted accepted) {
+    private long startSession(AuthenticationAttempt current, ServerExchange.Accepted accepted) {
         deadline.pause();
-        long lifetimeMs = current.offer().sessionLifetimeMs(accepted, listener.clock().wallMs());
-        boolean hasEnd = lifetimeMs != Long.MAX_VALUE;
+        long lifetimeMs =
+                current.enabledMechanism().sessionLifetimeMs(accepted, listener.clock().wallMs());
+        boolean expires = lifetimeMs != Long.MAX_VALUE;
         session =
                 new Session(
                         current.mechanism(),
                         accepted.principal(),
-                        hasEnd,
-                        hasEnd
+                        expires,
+                        expires
                                 ? listener.clock().nanoTime()
                                         + TimeUnit.MILLISECONDS.toNanos(lifetimeMs)
                                 : 0);
         if (succeeded != null) {
-            succeeded.end();
+            succeeded.close();
         }
         succeeded = current;
         attempt = null;
-        state = State.KNOWN;
-        connection.loggedIn(accepted.principal());
+        state = State.AUTHENTICATED;
+        connection.saslAuthenticated(accepted.principal());
         gate.open();
-        return hasEnd ? lifetimeMs : 0;
+        return expires ? lifetimeMs : 0;
     }
 
-    private static void answer(
+    private static void respond(
             ResponseSlot slot,
-            @Nullable LoginRequest<SaslAuthenticateRequest, SaslAuthenticateResponse> request,
+            @Nullable AuthenticationRequest<SaslAuthenticateRequest, SaslAuthenticateResponse>
+                    request,
             byte @Nullable [] token,
             long lifetimeMs) {
         if (request != null) {
-            slot.answer(
-                    request.answer(
+            slot.respond(
+                    request.toResponse(
                             new SaslAuthenticateResponse()
                                     .authBytes(token == null ? new byte[0] : token)
                                     .sessionLifetimeMs(lifetimeMs)));
         } else if (token != null) {
-            slot.answer(Answer.bare(new BareToken(token)));
+            slot.respond(OutgoingResponse.withoutHeader(new RawSaslToken(token)));
         } else {
-            slot.nothing();
+            slot.completeWithoutResponse();
         }
     }
 
     /// Returns the error response for a rejected token, or null for raw tokens, which get no
     /// response.
-    private static @Nullable Answer failure(
-            @Nullable LoginRequest<SaslAuthenticateRequest, SaslAuthenticateResponse> request,
-            String told) {
+    private static @Nullable OutgoingResponse failure(
+            @Nullable AuthenticationRequest<SaslAuthenticateRequest, SaslAuthenticateResponse>
+                    request,
+            String errorMessage) {
         return request == null
                 ? null
-                : request.answer(
+                : request.toResponse(
                         new SaslAuthenticateResponse()
                                 .errorCode(ErrorCode.SASL_AUTHENTICATION_FAILED.code())
-                                .errorMessage(told));
+                                .errorMessage(errorMessage));
     }
 
     /// Returns a generic error message that does not reveal whether the user exists.
-    private String vague(LoginAttempt current) {
+    private String genericErrorMessage(AuthenticationAttempt current) {
         return "Authentication failed during "
                 + (session == null ? "authentication" : "re-authentication")
                 + " due to invalid credentials with SASL mechanism "
@@ -327,7 +351,7 @@ final class SaslAuthenticator implements Authenticator {
 
     /// Sends the response and closes the connection, after a delay that slows down password
     /// guessing.
-    private void refuse(ResponseSlot slot, @Nullable Answer answer, String reason) {
+    private void reject(ResponseSlot slot, @Nullable OutgoingResponse response, String reason) {
         slot.releaseFrame();
         deadline.pause();
         gate.reportFailure(reason);
@@ -336,12 +360,12 @@ final class SaslAuthenticator implements Authenticator {
                 .schedule(
                         listener.failureDelayMs(),
                         () -> {
-                            if (answer == null) {
-                                slot.nothing();
+                            if (response == null) {
+                                slot.completeWithoutResponse();
                             } else {
-                                slot.answer(answer);
+                                slot.respond(response);
                             }
-                            gate.refuse(reason);
+                            gate.reject(reason);
                         });
     }
 }

@@ -13,17 +13,21 @@ import java.util.Map;
 
 /// The SASL configuration of one listener.
 ///
-/// @param offers the enabled mechanisms, by name
+/// @param enabledMechanisms the enabled mechanisms, by name
 /// @param frameBytesMax `sasl.server.max.receive.size`
 /// @param failureDelayMs `connection.failed.authentication.delay.ms`
-record SaslListener(Map<String, Offer> offers, int frameBytesMax, int failureDelayMs, Clock clock)
+record SaslListener(
+        Map<String, EnabledMechanism> enabledMechanisms,
+        int frameBytesMax,
+        int failureDelayMs,
+        Clock clock)
         implements Authenticator.Factory {
 
     /// A mechanism that is enabled on the listener.
     ///
-    /// @param sessionMsMax `connections.max.reauth.ms`; 0 if sessions do not expire
+    /// @param maxReauthMs `connections.max.reauth.ms`; 0 if sessions do not expire
     /// @param workers the threads that evaluate tokens if the mechanism blocks
-    record Offer(ServerMechanism mechanism, long sessionMsMax, WorkerPool workers) {
+    record EnabledMechanism(ServerMechanism mechanism, long maxReauthMs, WorkerPool workers) {
         /// Returns the time until the client must re-authenticate, or [Long#MAX_VALUE] if it never
         /// has to.
         long sessionLifetimeMs(ServerExchange.Accepted accepted, long wallMs) {
@@ -31,18 +35,18 @@ record SaslListener(Map<String, Offer> offers, int frameBytesMax, int failureDel
                     accepted.expiresMs() == ServerExchange.Accepted.NEVER
                             ? Long.MAX_VALUE
                             : Math.max(0, accepted.expiresMs() - wallMs);
-            return Math.min(credentialMs, sessionMsMax > 0 ? sessionMsMax : Long.MAX_VALUE);
+            return Math.min(credentialMs, maxReauthMs > 0 ? maxReauthMs : Long.MAX_VALUE);
         }
     }
 
     SaslListener {
-        offers = Map.copyOf(offers);
+        enabledMechanisms = Map.copyOf(enabledMechanisms);
     }
 
     /// Returns the mechanism names in the order in which Kafka lists them, because clients show the
     /// list in error messages.
     List<String> names() {
-        return new ArrayList<>(new HashSet<>(offers.keySet()));
+        return new ArrayList<>(new HashSet<>(enabledMechanisms.keySet()));
     }
 
     @Override

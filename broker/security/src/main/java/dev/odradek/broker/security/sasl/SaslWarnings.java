@@ -49,37 +49,39 @@ final class SaslWarnings {
     private SaslWarnings() {}
 
     /// Returns the warnings for a mechanism that is enabled on a listener.
-    static List<String> of(SaslPlugs plugs) {
+    static List<String> of(SaslPlugins plugins) {
         List<String> warnings = new ArrayList<>();
-        unprefixed(plugs, SaslSettings.SASL_JAAS_CONFIG, warnings);
-        if (!plugs.mechanism().equals(OAuthSetup.MECHANISM)) {
-            CLASSES.forEach(setting -> unprefixed(plugs, setting, warnings));
+        unprefixed(plugins, SaslSettings.SASL_JAAS_CONFIG, warnings);
+        if (!plugins.mechanism().equals(OAuthSetup.MECHANISM)) {
+            CLASSES.forEach(setting -> unprefixed(plugins, setting, warnings));
         }
         // Custom classes may have options of their own.
-        if (!plugs.serves() && (!plugs.connects() || plugs.sendsUnsecuredTokens())) {
-            unusedOptions(plugs, warnings);
+        if (!plugins.usesKafkaServer()
+                && (!plugins.usesKafkaClient() || plugins.sendsUnsecuredTokens())) {
+            unusedOptions(plugins, warnings);
         }
         return warnings;
     }
 
-    private static void unprefixed(SaslPlugs plugs, Setting<?> setting, List<String> warnings) {
-        BrokerConfig config = plugs.config();
-        String name = config.nameForListener(plugs.listener(), setting);
-        String prefixed = BrokerConfig.ofMechanism(plugs.listener(), plugs.mechanism(), setting);
+    private static void unprefixed(SaslPlugins plugins, Setting<?> setting, List<String> warnings) {
+        BrokerConfig config = plugins.config();
+        String name = config.nameForListener(plugins.listener(), setting);
+        String prefixed =
+                BrokerConfig.ofMechanism(plugins.listener(), plugins.mechanism(), setting);
         if (config.effective().containsKey(name) && !config.effective().containsKey(prefixed)) {
             warnings.add(
                     "%s does not apply to %s on listener %s, as in Kafka: set %s instead"
-                            .formatted(name, plugs.mechanism(), plugs.listener(), prefixed));
+                            .formatted(name, plugins.mechanism(), plugins.listener(), prefixed));
         }
     }
 
-    private static void unusedOptions(SaslPlugs plugs, List<String> warnings) {
+    private static void unusedOptions(SaslPlugins plugins, List<String> warnings) {
         Set<String> unused = new TreeSet<>();
         for (JaasEntry entry :
-                JaasConfig.entries(plugs.config(), plugs.listener(), plugs.mechanism())) {
-            if (plugs.mechanism().startsWith(entry.module().name())) {
+                JaasConfig.entries(plugins.config(), plugins.listener(), plugins.mechanism())) {
+            if (plugins.mechanism().startsWith(entry.module().name())) {
                 entry.options().keySet().stream()
-                        .filter(option -> !isUsed(plugs, entry, option))
+                        .filter(option -> !isUsed(plugins, entry, option))
                         .forEach(unused::add);
             }
         }
@@ -87,13 +89,13 @@ final class SaslWarnings {
             warnings.add(
                     "JAAS options for %s on listener %s have no effect, as in Kafka: %s"
                             .formatted(
-                                    plugs.mechanism(),
-                                    plugs.listener(),
+                                    plugins.mechanism(),
+                                    plugins.listener(),
                                     String.join(", ", unused)));
         }
     }
 
-    private static boolean isUsed(SaslPlugs plugs, JaasEntry entry, String option) {
+    private static boolean isUsed(SaslPlugins plugins, JaasEntry entry, String option) {
         return switch (entry.module()) {
             case PLAIN -> PASSWORD_OPTIONS.contains(option) || option.startsWith("user_");
             case SCRAM -> PASSWORD_OPTIONS.contains(option) || option.equals("tokenauth");
@@ -103,7 +105,7 @@ final class SaslWarnings {
                             || option.startsWith(OAuthExtensions.OPTION_PREFIX)
                             || option.startsWith(OAuthSetup.UNSECURED_LOGIN_OPTIONS)
                             || (UnsecuredTokenValidator.OPTIONS.contains(option)
-                                    && plugs.acceptsUnsecuredTokens());
+                                    && plugins.acceptsUnsecuredTokens());
             case KERBEROS, OF_USER -> true;
         };
     }

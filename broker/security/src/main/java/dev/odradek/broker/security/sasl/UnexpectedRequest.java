@@ -1,6 +1,6 @@
 package dev.odradek.broker.security.sasl;
 
-import dev.odradek.broker.dispatch.Answer;
+import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.wire.Api;
 import dev.odradek.wire.ApiKey;
 import dev.odradek.wire.ErrorCode;
@@ -18,37 +18,39 @@ import org.jspecify.annotations.Nullable;
 /// Kafka 4.3.1 SaslServerAuthenticator.
 ///
 /// @param response the ILLEGAL_SASL_STATE response; null if the request expects no response
-record UnexpectedRequest(ApiKey key, @Nullable Answer response) {
+record UnexpectedRequest(ApiKey key, @Nullable OutgoingResponse response) {
     private static final ErrorCode ERROR = ErrorCode.ILLEGAL_SASL_STATE;
 
     /// @throws MalformedMessageException if the frame is not a request of a known API and version
     static UnexpectedRequest read(ByteBuf frame) {
-        ApiKey key = ApiKey.of(LoginRequest.key(frame));
+        ApiKey key = ApiKey.of(AuthenticationRequest.key(frame));
         if (key == null) {
-            throw new MalformedMessageException(0, "unknown API key " + LoginRequest.key(frame));
+            throw new MalformedMessageException(
+                    0, "unknown API key " + AuthenticationRequest.key(frame));
         }
         boolean isUnknownApiVersions =
                 key == ApiKey.API_VERSIONS
-                        && !Apis.API_VERSIONS.supports(LoginRequest.version(frame));
+                        && !Apis.API_VERSIONS.supports(AuthenticationRequest.version(frame));
         return new UnexpectedRequest(
-                key, isUnknownApiVersions ? inVersionZero(frame) : response(Apis.of(key), frame));
+                key,
+                isUnknownApiVersions ? versionZeroResponse(frame) : response(Apis.of(key), frame));
     }
 
-    private static <Q extends Message, R extends Message> @Nullable Answer response(
+    private static <Q extends Message, R extends Message> @Nullable OutgoingResponse response(
             Api<Q, R> api, ByteBuf frame) {
-        LoginRequest<Q, R> request = LoginRequest.read(api, frame);
+        AuthenticationRequest<Q, R> request = AuthenticationRequest.read(api, frame);
         if ((Message) request.message() instanceof ProduceRequest produce && produce.acks() == 0) {
             return null;
         }
-        return request.answer(api.errorReply(request.message(), request.version(), ERROR));
+        return request.toResponse(api.errorReply(request.message(), request.version(), ERROR));
     }
 
     /// Every client can read version 0 of the ApiVersions response. Source: KIP-511.
-    private static Answer inVersionZero(ByteBuf frame) {
+    private static OutgoingResponse versionZeroResponse(ByteBuf frame) {
         var api = Apis.API_VERSIONS;
-        short headerVersion = api.requestHeaderVersion(LoginRequest.version(frame));
+        short headerVersion = api.requestHeaderVersion(AuthenticationRequest.version(frame));
         var header = RequestHeader.read(new MessageReader(frame), headerVersion);
-        return new Answer(
+        return new OutgoingResponse(
                 header.correlationId(),
                 api.responseHeaderVersion(0),
                 (short) 0,

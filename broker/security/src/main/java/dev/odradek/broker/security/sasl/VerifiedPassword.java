@@ -46,7 +46,7 @@ public final class VerifiedPassword implements PasswordLogin.Result {
     }
 
     /// Whether the authentication is known to be invalid. Does not block.
-    public boolean hasEnded() {
+    public boolean isInvalid() {
         return isRevoked
                 || clock.monotonicMs() - verifiedMs > lifetimeMs
                 || !isUnchanged.getAsBoolean();
@@ -55,10 +55,10 @@ public final class VerifiedPassword implements PasswordLogin.Result {
     /// Whether the authentication is still valid. May block in a plug-in; concurrent callers wait
     /// for the result.
     public synchronized boolean revalidate() {
-        if (!hasEnded() && clock.monotonicMs() - recheckedMs >= RECHECK_MS) {
+        if (!isInvalid() && clock.monotonicMs() - recheckedMs >= RECHECK_MS) {
             isRevoked = !isStillAccepted.getAsBoolean();
             recheckedMs = clock.monotonicMs();
         }
-        return !hasEnded();
+        return !isInvalid();
     }
 }

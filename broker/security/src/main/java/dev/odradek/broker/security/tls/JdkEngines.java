@@ -22,19 +22,19 @@ public final class JdkEngines {
     private final SSLContext context;
 
     /// Validates peers with the trust managers of `credentials`.
-    public JdkEngines(Credentials credentials) {
+    public JdkEngines(TlsCredentials credentials) {
         this(credentials, credentials.trusted().getTrustManagers());
     }
 
     /// Validates peers with `trust`.
-    public JdkEngines(Credentials credentials, TrustManager... trust) {
+    public JdkEngines(TlsCredentials credentials, TrustManager... trust) {
         settings = credentials.settings();
         context = settings.context();
         KeyManagerFactory keys = credentials.keys();
         try {
             context.init(keys == null ? null : keys.getKeyManagers(), trust, settings.random());
         } catch (KeyManagementException e) {
-            throw settings.refusal(SslSettings.SSL_PROTOCOL, String.valueOf(e.getMessage()));
+            throw settings.invalid(SslSettings.SSL_PROTOCOL, String.valueOf(e.getMessage()));
         }
     }
 
@@ -66,7 +66,7 @@ public final class JdkEngines {
         try {
             server().beginHandshake();
         } catch (SSLException e) {
-            throw settings.refusal(
+            throw settings.invalid(
                     settings.cipherSuites().isEmpty()
                             ? SslSettings.SSL_ENABLED_PROTOCOLS
                             : SslSettings.SSL_CIPHER_SUITES,
@@ -87,7 +87,7 @@ public final class JdkEngines {
                 setter.accept(names.toArray(String[]::new));
             }
         } catch (IllegalArgumentException e) {
-            throw settings.refusal(setting, String.valueOf(e.getMessage()));
+            throw settings.invalid(setting, String.valueOf(e.getMessage()));
         }
     }
 }

@@ -24,7 +24,7 @@ final class KeyChecks {
             throws GeneralSecurityException {
         boolean exportable = true;
         boolean anyUsable = false;
-        String fault = "it contains no private key with a certificate";
+        String problem = "it contains no private key with a certificate";
         for (String alias : Collections.list(keys.store().aliases())) {
             Key key =
                     keys.store().isKeyEntry(alias)
@@ -33,30 +33,38 @@ final class KeyChecks {
             if (key instanceof PrivateKey own
                     && keys.store().getCertificate(alias) instanceof X509Certificate certificate) {
                 exportable &= own.getEncoded() != null;
-                String found = fault(own, certificate, nowMs);
+                String found = problem(own, certificate, nowMs);
                 anyUsable |= found == null;
-                fault = found == null ? fault : found;
+                problem = found == null ? problem : found;
             }
         }
         if (!anyUsable) {
-            throw settings.refusal(keys.source(), fault);
+            throw settings.invalid(keys.source(), problem);
         }
         return exportable;
     }
 
-    private static @Nullable String fault(PrivateKey key, X509Certificate certificate, long nowMs)
+    private static @Nullable String problem(PrivateKey key, X509Certificate certificate, long nowMs)
             throws GeneralSecurityException {
         String subject = "the certificate of " + certificate.getSubjectX500Principal().getName();
         Instant now = Instant.ofEpochMilli(nowMs);
         if (now.isAfter(certificate.getNotAfter().toInstant())) {
-            return subject + " expired at " + certificate.getNotAfter().toInstant() + ": replace it";
+            return subject
+                    + " expired at "
+                    + certificate.getNotAfter().toInstant()
+                    + ": replace it";
         }
         if (now.isBefore(certificate.getNotBefore().toInstant())) {
-            return subject + " is not valid before " + certificate.getNotBefore().toInstant() + ": check the certificate and this machine's clock";
+            return subject
+                    + " is not valid before "
+                    + certificate.getNotBefore().toInstant()
+                    + ": check the certificate and this machine's clock";
         }
         return isPair(key, certificate.getPublicKey())
                 ? null
-                : subject + " does not match the private key: provide a matching key and" + " certificate";
+                : subject
+                        + " does not match the private key: provide a matching key and"
+                        + " certificate";
     }
 
     private static boolean isPair(PrivateKey key, PublicKey certified)

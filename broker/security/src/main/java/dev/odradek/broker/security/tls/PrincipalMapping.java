@@ -27,7 +27,7 @@ final class PrincipalMapping {
     /// a reference.
     private static final Pattern REFERENCE = Pattern.compile("\\\\.|\\$([1-9])");
 
-    private final List<Rule> mapped = new ArrayList<>();
+    private final List<Rule> parsedRules = new ArrayList<>();
 
     /// @param pattern null for DEFAULT
     private record Rule(@Nullable Pattern pattern, String replacement, String letterCase) {
@@ -58,7 +58,10 @@ final class PrincipalMapping {
             matcher.region(at, text.length());
             if (!matcher.lookingAt()) {
                 throw new IllegalArgumentException(
-                        "invalid rule at \"" + text.substring(at) + "\"; rules are separated by commas, and each is DEFAULT or" + " RULE:pattern/replacement/, optionally followed by L or U");
+                        "invalid rule at \""
+                                + text.substring(at)
+                                + "\"; rules are separated by commas, and each is DEFAULT or"
+                                + " RULE:pattern/replacement/, optionally followed by L or U");
             }
             add(matcher);
             at = matcher.end();
@@ -67,16 +70,20 @@ final class PrincipalMapping {
 
     private void add(Matcher matcher) {
         if (matcher.group(1) != null) {
-            mapped.add(new Rule(null, "", ""));
+            parsedRules.add(new Rule(null, "", ""));
         } else if (matcher.group(2) != null) {
             Pattern pattern = Pattern.compile(matcher.group(2));
-            mapped.add(new Rule(pattern, literal(matcher.group(3), pattern), matcher.group(4)));
+            parsedRules.add(
+                    new Rule(
+                            pattern,
+                            escapeMissingGroups(matcher.group(3), pattern),
+                            matcher.group(4)));
         }
     }
 
     /// Escapes references to groups that the pattern does not have, so that they are treated as
     /// literal text.
-    private static String literal(String replacement, Pattern pattern) {
+    private static String escapeMissingGroups(String replacement, Pattern pattern) {
         int groups = pattern.matcher("").groupCount();
         return groups == 0
                 ? replacement
@@ -94,7 +101,7 @@ final class PrincipalMapping {
     /// Returns the name for a certificate subject in RFC 2253 form. Returns null if no rule
     /// matches, or if the matching rule refers to a group that does not exist.
     @Nullable String name(String subject) {
-        for (Rule rule : mapped) {
+        for (Rule rule : parsedRules) {
             try {
                 String name = rule.apply(subject);
                 if (name != null) {

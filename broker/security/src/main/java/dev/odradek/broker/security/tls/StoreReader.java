@@ -40,18 +40,18 @@ final class StoreReader {
     private final Disk disk;
 
     /// The settings of one kind of store.
-    private record Names(
+    private record StoreSettings(
             Setting<String> type,
             Setting<@Nullable String> location,
             Setting<@Nullable Password> password) {}
 
-    private static final Names KEYS =
-            new Names(
+    private static final StoreSettings KEYS =
+            new StoreSettings(
                     SslSettings.SSL_KEYSTORE_TYPE,
                     SslSettings.SSL_KEYSTORE_LOCATION,
                     SslSettings.SSL_KEYSTORE_PASSWORD);
-    private static final Names TRUSTED =
-            new Names(
+    private static final StoreSettings TRUSTED =
+            new StoreSettings(
                     SslSettings.SSL_TRUSTSTORE_TYPE,
                     SslSettings.SSL_TRUSTSTORE_LOCATION,
                     SslSettings.SSL_TRUSTSTORE_PASSWORD);
@@ -83,21 +83,23 @@ final class StoreReader {
             }
             Password password = settings.get(KEYS.password());
             if (password == null) {
-                throw settings.refusal(KEYS.location(), KEYS.password() + " must also be set");
+                throw settings.invalid(KEYS.location(), KEYS.password() + " must also be set");
             }
             return new Keys(
                     open(KEYS, location),
                     (keyPassword == null ? password : keyPassword).secret().toCharArray(),
                     KEYS.location());
         }
-        inPropertiesOnly(SslSettings.SSL_KEYSTORE_KEY, KEYS);
+        checkInlinePem(SslSettings.SSL_KEYSTORE_KEY, KEYS);
         if (key == null) {
-            throw settings.refusal(
-                    SslSettings.SSL_KEYSTORE_CERTIFICATE_CHAIN, "ssl.keystore.key must also be set");
+            throw settings.invalid(
+                    SslSettings.SSL_KEYSTORE_CERTIFICATE_CHAIN,
+                    "ssl.keystore.key must also be set");
         }
         if (chain == null) {
-            throw settings.refusal(
-                    SslSettings.SSL_KEYSTORE_KEY, "ssl.keystore.certificate.chain must also be set");
+            throw settings.invalid(
+                    SslSettings.SSL_KEYSTORE_KEY,
+                    "ssl.keystore.certificate.chain must also be set");
         }
         return pemKeys(SslSettings.SSL_KEYSTORE_KEY, key.secret(), chain.secret(), keyPassword);
     }
@@ -108,7 +110,7 @@ final class StoreReader {
     @Nullable KeyStore trusted(boolean isNeeded) {
         Password certificates = settings.get(SslSettings.SSL_TRUSTSTORE_CERTIFICATES);
         if (certificates != null) {
-            inPropertiesOnly(SslSettings.SSL_TRUSTSTORE_CERTIFICATES, TRUSTED);
+            checkInlinePem(SslSettings.SSL_TRUSTSTORE_CERTIFICATES, TRUSTED);
             return pemTrusted(SslSettings.SSL_TRUSTSTORE_CERTIFICATES, certificates.secret());
         }
         String location = location(TRUSTED);
@@ -123,48 +125,53 @@ final class StoreReader {
         KeyStore store = open(TRUSTED, location);
         try {
             if (isNeeded && store.size() == 0) {
-                throw settings.refusal(
+                throw settings.invalid(
                         TRUSTED.location(),
                         settings.get(TRUSTED.password()) == null
                                 ? "no certificate can be read without ssl.truststore.password"
                                 : "it contains no certificate");
             }
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e); // This is only thrown for a store that has not been loaded.
+            throw new IllegalStateException(
+                    e); // This is only thrown for a store that has not been loaded.
         }
         return store;
     }
 
-    private boolean isPem(Names names) {
-        return settings.get(names.type()).equalsIgnoreCase(PEM);
+    private boolean isPem(StoreSettings storeSettings) {
+        return settings.get(storeSettings.type()).equalsIgnoreCase(PEM);
     }
 
-    private @Nullable String location(Names names) {
-        String location = settings.get(names.location());
-        boolean hasPassword = settings.get(names.password()) != null;
+    private @Nullable String location(StoreSettings storeSettings) {
+        String location = settings.get(storeSettings.location());
+        boolean hasPassword = settings.get(storeSettings.password()) != null;
         if (location == null && hasPassword) {
-            throw settings.refusal(names.password(), names.location() + " must also be set");
+            throw settings.invalid(
+                    storeSettings.password(), storeSettings.location() + " must also be set");
         }
-        if (location != null && hasPassword && isPem(names)) {
-            throw settings.refusal(
-                    names.password(),
-                    "PEM files have no store password: remove it, and use ssl.key.password for" + " an encrypted key");
+        if (location != null && hasPassword && isPem(storeSettings)) {
+            throw settings.invalid(
+                    storeSettings.password(),
+                    "PEM files have no store password: remove it, and use ssl.key.password for"
+                            + " an encrypted key");
         }
         return location;
     }
 
-    private void inPropertiesOnly(Setting<?> content, Names names) {
-        if (!isPem(names)) {
-            throw settings.refusal(content, "it requires " + names.type() + "=PEM");
+    private void checkInlinePem(Setting<?> content, StoreSettings storeSettings) {
+        if (!isPem(storeSettings)) {
+            throw settings.invalid(content, "it requires " + storeSettings.type() + "=PEM");
         }
-        if (settings.get(names.location()) != null) {
-            throw settings.refusal(
-                    names.location(), "it conflicts with " + content + ": remove one of them");
+        if (settings.get(storeSettings.location()) != null) {
+            throw settings.invalid(
+                    storeSettings.location(),
+                    "it conflicts with " + content + ": remove one of them");
         }
-        if (settings.get(names.password()) != null) {
-            throw settings.refusal(
-                    names.password(),
-                    "PEM stores have no store password: remove it, and use ssl.key.password for" + " an encrypted key");
+        if (settings.get(storeSettings.password()) != null) {
+            throw settings.invalid(
+                    storeSettings.password(),
+                    "PEM stores have no store password: remove it, and use ssl.key.password for"
+                            + " an encrypted key");
         }
     }
 
@@ -178,7 +185,7 @@ final class StoreReader {
             store.setKeyEntry("kafka", decoded, none, certificates.toArray(new Certificate[0]));
             return new Keys(store, none, source);
         } catch (GeneralSecurityException | IOException e) {
-            throw settings.refusal(source, String.valueOf(e.getMessage()));
+            throw settings.invalid(source, String.valueOf(e.getMessage()));
         }
     }
 
@@ -190,7 +197,7 @@ final class StoreReader {
             }
             return store;
         } catch (GeneralSecurityException | IOException e) {
-            throw settings.refusal(source, String.valueOf(e.getMessage()));
+            throw settings.invalid(source, String.valueOf(e.getMessage()));
         }
     }
 
@@ -201,29 +208,30 @@ final class StoreReader {
         return store;
     }
 
-    private byte[] read(Names names, String location) {
-        Path path = LocalPath.of(location, "configuration " + names.location());
-        String type = settings.get(names.type()).toUpperCase(Locale.ROOT);
+    private byte[] read(StoreSettings storeSettings, String location) {
+        Path path = LocalPath.of(location, "configuration " + storeSettings.location());
+        String type = settings.get(storeSettings.type()).toUpperCase(Locale.ROOT);
         try {
             if (!FILE_TYPES.contains(type) && disk.exists(path) && disk.sizeBytes(path) == 0) {
                 return new byte[0];
             }
             return SmallFile.read(disk, path);
         } catch (IOException e) {
-            throw settings.refusal(names.location(), String.valueOf(e.getMessage()));
+            throw settings.invalid(storeSettings.location(), String.valueOf(e.getMessage()));
         }
     }
 
-    private KeyStore open(Names names, String location) {
-        byte[] content = read(names, location);
-        Password password = settings.get(names.password());
+    private KeyStore open(StoreSettings storeSettings, String location) {
+        byte[] content = read(storeSettings, location);
+        Password password = settings.get(storeSettings.password());
         KeyStore store;
         try {
-            store = KeyStore.getInstance(settings.get(names.type()));
+            store = KeyStore.getInstance(settings.get(storeSettings.type()));
         } catch (GeneralSecurityException _) {
-            throw settings.refusal(
-                    names.type(),
-                    "this JVM does not support the store type; use JKS, PKCS12 or PEM, or add" + " its provider to java.security");
+            throw settings.invalid(
+                    storeSettings.type(),
+                    "this JVM does not support the store type; use JKS, PKCS12 or PEM, or add"
+                            + " its provider to java.security");
         }
         try {
             store.load(
@@ -231,13 +239,17 @@ final class StoreReader {
                     password == null ? null : password.secret().toCharArray());
             return store;
         } catch (IOException e) {
-            throw settings.refusal(
-                    names.location(),
+            throw settings.invalid(
+                    storeSettings.location(),
                     e.getCause() instanceof UnrecoverableKeyException
-                            ? names.password() + " is incorrect"
-                            : "the file is corrupt or not of type " + settings.get(names.type()) + ": check " + names.type());
+                            ? storeSettings.password() + " is incorrect"
+                            : "the file is corrupt or not of type "
+                                    + settings.get(storeSettings.type())
+                                    + ": check "
+                                    + storeSettings.type());
         } catch (GeneralSecurityException e) {
-            throw settings.refusal(names.location(), "the store could not be loaded: " + e.getMessage());
+            throw settings.invalid(
+                    storeSettings.location(), "the store could not be loaded: " + e.getMessage());
         }
     }
 }

@@ -17,96 +17,102 @@ import org.slf4j.LoggerFactory;
 public final class TlsListener {
     private static final Logger log = LoggerFactory.getLogger(TlsListener.class);
 
-    private final Credentials.Use use;
+    private final TlsCredentials.Use use;
     private final Disk disk;
     private final Clock clock;
-    private final ClientNames names;
-    private Consumer<Credentials> user = _ -> {};
+    private final TlsPrincipalResolver principalResolver;
+    private Consumer<TlsCredentials> subscriber = _ -> {};
     private TlsSettings settings;
-    private Credentials used;
+    private TlsCredentials current;
 
     /// The value of [TlsSettings#sources] at the last poll, and when the stores were last loaded.
-    private List<@Nullable Object> lookedAt;
+    private List<@Nullable Object> polledSources;
 
-    private List<@Nullable Object> read;
+    private List<@Nullable Object> loadedSources;
 
     /// @throws InvalidSettingException if no connection could be established with these settings,
     ///   with a one-line message that says how to fix them
-    public TlsListener(TlsSettings settings, Credentials.Use use, Disk disk, Clock clock) {
+    public TlsListener(TlsSettings settings, TlsCredentials.Use use, Disk disk, Clock clock) {
         this.use = use;
         this.disk = disk;
         this.clock = clock;
         this.settings = settings;
-        this.names = settings.clientNames();
-        this.read = settings.sources(disk);
-        this.lookedAt = read;
-        this.used = Credentials.read(settings, use, disk, clock.wallMs());
+        this.principalResolver = settings.principalResolver();
+        this.loadedSources = settings.sources(disk);
+        this.polledSources = loadedSources;
+        this.current = TlsCredentials.read(settings, use, disk, clock.wallMs());
     }
 
     /// Returns how the node uses this listener.
-    public Credentials.Use use() {
+    public TlsCredentials.Use use() {
         return use;
     }
 
     /// Returns the resolver for the principals of clients.
-    public ClientNames names() {
-        return names;
+    public TlsPrincipalResolver principalResolver() {
+        return principalResolver;
     }
 
     /// Passes the current credentials to `subscriber`, and later each replacement.
     ///
-    /// @param user throws an [InvalidSettingException] if it cannot use the credentials
-    public synchronized void follow(Consumer<Credentials> user) {
-        user.accept(used);
-        this.user = user;
+    /// @param subscriber throws an [InvalidSettingException] if it cannot use the credentials
+    public synchronized void subscribe(Consumer<TlsCredentials> subscriber) {
+        subscriber.accept(current);
+        this.subscriber = subscriber;
     }
 
     /// Reloads the stores if their files have changed and have been stable since the previous poll.
     /// A key and its certificate are rarely replaced at the same instant.
-    public synchronized void lookAtFiles() {
+    public synchronized void pollFiles() {
         List<@Nullable Object> now = settings.sources(disk);
-        boolean atRest = now.equals(lookedAt);
-        lookedAt = now;
-        if (atRest) {
-            renew(now);
+        boolean isStable = now.equals(polledSources);
+        polledSources = now;
+        if (isStable) {
+            reload(now);
         }
     }
 
     /// Applies a dynamic config update.
     public synchronized void settings(BrokerConfig changed) {
         settings = new TlsSettings(changed, settings.listener());
-        renew(settings.sources(disk));
+        reload(settings.sources(disk));
     }
 
     /// Validates a dynamic config update.
     ///
     /// @throws InvalidSettingException if this listener would not apply it
-    public synchronized void check(BrokerConfig wanted) {
-        var next = new TlsSettings(wanted, settings.listener());
-        if (!next.sources(disk).equals(read)) {
-            successor(next);
+    public synchronized void check(BrokerConfig proposed) {
+        var next = new TlsSettings(proposed, settings.listener());
+        if (!next.sources(disk).equals(loadedSources)) {
+            loadReplacement(next);
         }
     }
 
-    private void renew(List<@Nullable Object> sources) {
-        if (sources.equals(read)) {
+    private void reload(List<@Nullable Object> sources) {
+        if (sources.equals(loadedSources)) {
             return;
         }
-        read = sources;
+        loadedSources = sources;
         try {
-            Credentials next = successor(settings);
-            user.accept(next);
-            used = next;
-            log.info("Reloaded the certificates of listener {}: {}", settings.listener(), next.summary());
+            TlsCredentials next = loadReplacement(settings);
+            subscriber.accept(next);
+            current = next;
+            log.info(
+                    "Reloaded the certificates of listener {}: {}",
+                    settings.listener(),
+                    next.summary());
         } catch (InvalidSettingException e) {
             log.warn(
-                    "Failed to reload the certificates of listener {}, keeping the current" + " ones: {}", settings.listener(), settings.config().redact(e.line()));
+                    "Failed to reload the certificates of listener {}, keeping the current"
+                            + " ones: {}",
+                    settings.listener(),
+                    settings.config().redact(e.line()));
         }
     }
 
-    private Credentials successor(TlsSettings next) {
-        Credentials credentials = Credentials.read(next, use, disk, clock.wallMs());
-        credentials.checkSucceeds(used);
+    private TlsCredentials loadReplacement(TlsSettings next) {
+        TlsCredentials credentials = TlsCredentials.read(next, use, disk, clock.wallMs());
+        credentials.checkCanReplace(current);
         return credentials;
     }
 }

@@ -65,7 +65,7 @@ public record TlsSettings(BrokerConfig config, String listener) {
         return config.getForListener(listener, setting);
     }
 
-    /// Returns the inputs of [Credentials]: the settings, and the stamps of the store files. The
+    /// Returns the inputs of [TlsCredentials]: the settings, and the stamps of the store files. The
     /// list stays equal as long as there is nothing to reload.
     List<@Nullable Object> sources(Disk disk) {
         List<@Nullable Object> sources = new ArrayList<>();
@@ -86,19 +86,19 @@ public record TlsSettings(BrokerConfig config, String listener) {
 
     /// Returns the resolver for client principals, which uses their certificates unless SASL or a
     /// custom principal builder determines them.
-    public ClientNames clientNames() {
-        if (hasLogins() || config.hasOwnPrincipals(listener)) {
-            return ClientNames.NONE;
+    public TlsPrincipalResolver principalResolver() {
+        if (usesSasl() || config.hasCustomPrincipalBuilder(listener)) {
+            return TlsPrincipalResolver.NONE;
         }
         Setting<String> setting = SslSettings.SSL_PRINCIPAL_MAPPING_RULES;
         try {
-            return ClientNames.bySubject(new PrincipalMapping(get(setting)));
+            return TlsPrincipalResolver.bySubject(new PrincipalMapping(get(setting)));
         } catch (IllegalArgumentException e) {
-            throw refusal(setting, String.valueOf(e.getMessage()));
+            throw invalid(setting, String.valueOf(e.getMessage()));
         }
     }
 
-    private boolean hasLogins() {
+    private boolean usesSasl() {
         return config.listeners().protocol(listener) == SecurityProtocol.SASL_SSL;
     }
 
@@ -106,8 +106,8 @@ public record TlsSettings(BrokerConfig config, String listener) {
     /// setting applies.
     public ClientAuth clientAuth() {
         Setting<String> setting = SslSettings.SSL_CLIENT_AUTH;
-        boolean counts = !hasLogins() || config.isSetForListener(listener, setting);
-        return switch (counts ? get(setting) : "none") {
+        boolean applies = !usesSasl() || config.isSetForListener(listener, setting);
+        return switch (applies ? get(setting) : "none") {
             case "required" -> ClientAuth.REQUIRED;
             case "requested" -> ClientAuth.REQUESTED;
             default -> ClientAuth.NONE;
@@ -143,7 +143,7 @@ public record TlsSettings(BrokerConfig config, String listener) {
         }
         Provider provider = Security.getProvider(name);
         if (provider == null) {
-            throw refusal(SslSettings.SSL_PROVIDER, "this JVM has no such security provider");
+            throw invalid(SslSettings.SSL_PROVIDER, "this JVM has no such security provider");
         }
         return provider;
     }
@@ -154,7 +154,7 @@ public record TlsSettings(BrokerConfig config, String listener) {
         try {
             return name == null ? null : SecureRandom.getInstance(name);
         } catch (GeneralSecurityException _) {
-            throw refusal(
+            throw invalid(
                     SslSettings.SSL_SECURE_RANDOM_IMPLEMENTATION,
                     "this JVM has no such SecureRandom algorithm");
         }
@@ -163,8 +163,8 @@ public record TlsSettings(BrokerConfig config, String listener) {
     /// @throws InvalidSettingException if a custom engine factory is set, which would have no
     ///   effect here, or if the JVM does not support the protocol or provider
     void check() {
-        if (hasOwnEngines()) {
-            throw refusal(
+        if (hasCustomEngineFactory()) {
+            throw invalid(
                     SslSettings.SSL_ENGINE_FACTORY_CLASS,
                     "a running listener cannot change its engine factory: set it in the properties"
                             + " file and restart the node");
@@ -173,7 +173,7 @@ public record TlsSettings(BrokerConfig config, String listener) {
     }
 
     /// Whether a custom class creates the engines and loads the certificates.
-    public boolean hasOwnEngines() {
+    public boolean hasCustomEngineFactory() {
         String factory = get(SslSettings.SSL_ENGINE_FACTORY_CLASS);
         return factory != null && !factory.equals(DEFAULT_ENGINES);
     }
@@ -200,15 +200,16 @@ public record TlsSettings(BrokerConfig config, String listener) {
                     ? SSLContext.getInstance(protocol)
                     : SSLContext.getInstance(protocol, provider);
         } catch (GeneralSecurityException _) {
-            throw refusal(
-                    SslSettings.SSL_PROTOCOL, "this JVM does not support the protocol; the common value is" + " TLSv1.3");
+            throw invalid(
+                    SslSettings.SSL_PROTOCOL,
+                    "this JVM does not support the protocol; the common value is" + " TLSv1.3");
         }
     }
 
     /// Returns the exception for a setting of this listener that cannot be used.
     ///
-    /// @param why the reason, including how to fix it
-    public InvalidSettingException refusal(Setting<?> setting, String why) {
+    /// @param reason the reason, including how to fix it
+    public InvalidSettingException invalid(Setting<?> setting, String reason) {
         Object value = setting.isSensitive() ? null : get(setting);
         return new InvalidSettingException(
                 config.nameForListener(listener, setting)
@@ -216,6 +217,6 @@ public record TlsSettings(BrokerConfig config, String listener) {
                         + " cannot be used for listener "
                         + listener
                         + ": "
-                        + why);
+                        + reason);
     }
 }

@@ -44,13 +44,13 @@ class CheckedRequestTest {
                 }
 
                 @Override
-                public boolean allowsSome(
+                public boolean allowsAny(
                         Client client, AclOperation operation, ResourceType resource) {
                     return false;
                 }
 
                 @Override
-                public long changes() {
+                public long changeCount() {
                     return 0;
                 }
             };
@@ -153,6 +153,6 @@ class CheckedRequestTest {
                         3,
                         request,
                         ClusterImage.EMPTY)
-                .refusal();
+                .errorResponse();
     }
 }

@@ -54,7 +54,7 @@ class RulesTest {
                 switch (rule.effect()) {
                     case REQUEST -> "";
                     case EACH -> ", each";
-                    case LEFT_OUT -> ", listed";
+                    case FILTER -> ", listed";
                 });
         if (rule.since() > 0) {
             text.append(" (from version ").append(rule.since()).append(')');

@@ -42,13 +42,13 @@ class ShareGroupRulesTest {
                 }
 
                 @Override
-                public boolean allowsSome(
+                public boolean allowsAny(
                         Client client, AclOperation operation, ResourceType resource) {
                     return true;
                 }
 
                 @Override
-                public long changes() {
+                public long changeCount() {
                     return 0;
                 }
             };
@@ -82,9 +82,9 @@ class ShareGroupRulesTest {
     void aMemberThatNamesATopicItMayNotSeeIsRefused() {
         var request = new ShareGroupHeartbeatRequest().groupId("g");
 
-        assertThat(checked(Apis.SHARE_GROUP_HEARTBEAT, request).refusal()).isNull();
+        assertThat(checked(Apis.SHARE_GROUP_HEARTBEAT, request).errorResponse()).isNull();
         request.subscribedTopicNames(List.of("t", "secret"));
-        assertThat(checked(Apis.SHARE_GROUP_HEARTBEAT, request).refusal())
+        assertThat(checked(Apis.SHARE_GROUP_HEARTBEAT, request).errorResponse())
                 .isNotNull()
                 .matches(r -> r.hasErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()));
     }

@@ -205,7 +205,7 @@ class StandardAuthorizerAgreesWithKafkaTest {
                     .isEqualTo(
                             theirs.authorize(context, List.of(kafkas)).getFirst()
                                     == AuthorizationResult.ALLOWED);
-            assertThat(ours.allowsSome(client, action.operation(), action.resource()))
+            assertThat(ours.allowsAny(client, action.operation(), action.resource()))
                     .as("seed %d: %s some %s of %s", seed, client, action, entries.values())
                     .isEqualTo(
                             theirs.authorizeByResourceType(context, operation, type)

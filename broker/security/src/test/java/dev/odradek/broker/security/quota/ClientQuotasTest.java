@@ -66,7 +66,7 @@ class ClientQuotasTest {
     }
 
     private int produce(String clientId, int sizeBytes) {
-        return begin(clientId, new ProduceRequest(), sizeBytes).answered(new ProduceResponse());
+        return begin(clientId, new ProduceRequest(), sizeBytes).completed(new ProduceResponse());
     }
 
     /// Goes on for ever, and keeps to what it is told.
@@ -81,7 +81,7 @@ class ClientQuotasTest {
         int found = Math.max(1, request.maxBytes() / batchBytes) * batchBytes;
         bytes += found;
         clients.schedule(
-                ROUND_TRIP_MS + charge.answered(fetched(found)),
+                ROUND_TRIP_MS + charge.completed(fetched(found)),
                 () -> fetchOn(clientId, batchBytes));
     }
 
@@ -94,7 +94,7 @@ class ClientQuotasTest {
         var topic = new ShareFetchResponse.ShareFetchableTopicResponse();
         topic.partitions().add(new ShareFetchResponse.PartitionData().records(records));
         var response = new ShareFetchResponse().responses(List.of(topic));
-        clients.schedule(ROUND_TRIP_MS + charge.answered(response), () -> shareFetchOn(clientId));
+        clients.schedule(ROUND_TRIP_MS + charge.completed(response), () -> shareFetchOn(clientId));
     }
 
     @Test
@@ -167,14 +167,14 @@ class ClientQuotasTest {
         tasks.runForMs(TEST_MS);
         produce("app", 5 * QUOTA);
 
-        assertThat(quotas.uses(QuotaKind.FETCH)).isEmpty();
-        assertThat(quotas.uses(QuotaKind.PRODUCE))
+        assertThat(quotas.usageSnapshots(QuotaKind.FETCH)).isEmpty();
+        assertThat(quotas.usageSnapshots(QuotaKind.PRODUCE))
                 .singleElement()
                 .satisfies(use -> {
                     assertThat(use.user()).isEmpty();
                     assertThat(use.clientId()).isEqualTo("app");
                     assertThat(use.perSecond()).isCloseTo(QUOTA, within(0.2 * QUOTA));
-                    assertThat(use.waitMs()).isBetween(4_900L, 5_100L);
+                    assertThat(use.throttleTimeMs()).isBetween(4_900L, 5_100L);
                 });
     }
 
@@ -205,7 +205,7 @@ class ClientQuotasTest {
         assertThat(work("app", 10_000, null)).isZero();
 
         set.set(ANY, "app", QuotaKind.PRODUCE, QUOTA);
-        assertThat(begin("app", new ProduceRequest(), 3 * QUOTA).answered(null)).isEqualTo(2_000);
+        assertThat(begin("app", new ProduceRequest(), 3 * QUOTA).completed(null)).isEqualTo(2_000);
     }
 
     private int work(String clientId, long handlerMs, @Nullable Message response) {
@@ -213,7 +213,7 @@ class ClientQuotasTest {
         tasks.runForMs(handlerMs);
         charge.handled();
         tasks.runForMs(500);
-        return charge.answered(response);
+        return charge.completed(response);
     }
 
     /// As in Kafka, eleven windows of a second are remembered, and one is the longest wait.

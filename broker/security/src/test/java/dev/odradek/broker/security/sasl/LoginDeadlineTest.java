@@ -14,15 +14,15 @@ class LoginDeadlineTest {
 
     @Test
     void onlyTheTimeOfTheClientCounts() {
-        var deadline = new LoginDeadline(tasks.queue("loop", 1), clock, 30, () -> ends++);
-        deadline.run();
+        var deadline = new AuthenticationDeadline(tasks.queue("loop", 1), clock, 30, () -> ends++);
+        deadline.resume();
         tasks.runForMs(10);
-        deadline.run();
+        deadline.resume();
         tasks.runForMs(10);
         deadline.pause();
         deadline.pause();
         tasks.runForMs(1000);
-        deadline.run();
+        deadline.resume();
         tasks.runForMs(9);
         assertThat(ends).isZero();
 

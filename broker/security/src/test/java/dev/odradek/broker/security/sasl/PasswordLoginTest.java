@@ -34,7 +34,7 @@ class PasswordLoginTest {
     private int pluginCalls;
 
     private List<PasswordLogin> logins(String name, ServerMechanism mechanism, long reauthMs) {
-        var offer = new SaslListener.Offer(mechanism, reauthMs, tasks.pool("login", 1));
+        var offer = new SaslListener.EnabledMechanism(mechanism, reauthMs, tasks.pool("login", 1));
         return PasswordLogin.of(
                 new SaslListener(Map.of(name, offer), 1000, 0, clock),
                 key -> users.get(key.user()),
@@ -53,7 +53,7 @@ class PasswordLoginTest {
                     pluginCalls++;
                     return isKnownToPlugin
                             ? new ServerExchange.Accepted(new byte[0], ALICE, expiresMs)
-                            : new ServerExchange.Refused(null, "unknown");
+                            : new ServerExchange.Rejected(null, "unknown");
                 };
         return logins("PLAIN", () -> exchange, 0).getFirst();
     }
@@ -96,7 +96,7 @@ class PasswordLoginTest {
 
     @Test
     void otherMechanismsHaveNoPasswords() {
-        assertThat(logins("OAUTHBEARER", () -> _ -> new ServerExchange.Refused(null, ""), 0))
+        assertThat(logins("OAUTHBEARER", () -> _ -> new ServerExchange.Rejected(null, ""), 0))
                 .isEmpty();
     }
 
@@ -108,11 +108,11 @@ class PasswordLoginTest {
         assertThat(old.revalidate()).isTrue();
 
         setPassword("alice", "new");
-        assertThat(old.hasEnded()).isTrue();
+        assertThat(old.isInvalid()).isTrue();
 
         VerifiedPassword current = verified(scram(0), "alice", "new");
         users.remove("alice");
-        assertThat(current.hasEnded()).isTrue();
+        assertThat(current.isInvalid()).isTrue();
     }
 
     @Test
@@ -130,11 +130,11 @@ class PasswordLoginTest {
     @Test
     void endsWhenATokenInPlaceOfThePasswordExpires() {
         VerifiedPassword token = verified(plugin(clock.wallMs() + 300), "alice", "token");
-        assertThat(token.hasEnded()).isFalse();
+        assertThat(token.isInvalid()).isFalse();
 
         tasks.runForMs(301);
 
-        assertThat(token.hasEnded()).isTrue();
+        assertThat(token.isInvalid()).isTrue();
     }
 
     @Test

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Accepted;
-import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Refused;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Rejected;
 import java.util.List;
 import java.util.Map;
 import javax.security.auth.login.AppConfigurationEntry;
@@ -63,7 +63,7 @@ class PlainServerTest {
         String ours =
                 switch (SERVER.next(token)) {
                     case Accepted accepted -> accepted.principal().name();
-                    case Refused refused -> "refused: " + refused.told();
+                    case Rejected refused -> "refused: " + refused.errorMessage();
                     case ServerExchange.Challenge _ -> "a challenge";
                 };
 

@@ -6,15 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.base.task.WorkerPool;
-import dev.odradek.broker.dispatch.Answer;
 import dev.odradek.broker.dispatch.Authenticator;
 import dev.odradek.broker.dispatch.ClientSoftware;
 import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.dispatch.OutgoingResponse;
 import dev.odradek.broker.dispatch.ResponseSlot;
 import dev.odradek.broker.dispatch.TestConnection;
-import dev.odradek.broker.security.sasl.SaslListener.Offer;
+import dev.odradek.broker.security.sasl.SaslListener.EnabledMechanism;
 import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
 import dev.odradek.broker.security.sasl.mechanism.ServerMechanism;
@@ -117,7 +117,7 @@ class SaslAuthenticatorTest {
                     public ServerExchange begin() {
                         return new ServerExchange() {
                             @Override
-                            public Verdict next(byte[] token) {
+                            public Outcome next(byte[] token) {
                                 judged++;
                                 if (new String(token, UTF_8).equals(BREAKING)) {
                                     throw new IllegalStateException("broken");
@@ -139,8 +139,8 @@ class SaslAuthenticatorTest {
                 };
         return new SaslListener(
                         Map.of(
-                                "PLAIN", new Offer(plain, sessionMsMax, workers),
-                                "SLOW", new Offer(slow, sessionMsMax, workers)),
+                                "PLAIN", new EnabledMechanism(plain, sessionMsMax, workers),
+                                "SLOW", new EnabledMechanism(slow, sessionMsMax, workers)),
                         1000,
                         DELAY_MS,
                         clock)
@@ -158,7 +158,7 @@ class SaslAuthenticatorTest {
                             }
 
                             @Override
-                            public void refuse(String detail) {
+                            public void reject(String detail) {
                                 events.add("refused: " + detail);
                             }
                         });
@@ -167,7 +167,7 @@ class SaslAuthenticatorTest {
     /// How a request ends; all is null while it has not.
     private static final class Slot implements ResponseSlot {
         boolean isTaken;
-        @Nullable Answer answer;
+        @Nullable OutgoingResponse answer;
         @Nullable CloseReason closed;
         boolean hasNoAnswer;
 
@@ -175,12 +175,12 @@ class SaslAuthenticatorTest {
         public void releaseFrame() {}
 
         @Override
-        public void answer(Answer given) {
+        public void respond(OutgoingResponse given) {
             answer = given;
         }
 
         @Override
-        public void nothing() {
+        public void completeWithoutResponse() {
             hasNoAnswer = true;
         }
 
@@ -196,7 +196,7 @@ class SaslAuthenticatorTest {
 
     private Slot send(ByteBuf frame) {
         var slot = new Slot();
-        connection.loop().execute(() -> slot.isTaken = authenticator.takes(frame, slot));
+        connection.loop().execute(() -> slot.isTaken = authenticator.intercept(frame, slot));
         tasks.runDue();
         return slot;
     }
@@ -259,7 +259,7 @@ class SaslAuthenticatorTest {
 
         Slot slot = send(Unpooled.copiedBuffer(ALICE, UTF_8));
 
-        assertThat(slot.body(BareToken.class).token()).isEmpty();
+        assertThat(slot.body(RawSaslToken.class).token()).isEmpty();
         assertThat(connection.principal()).isEqualTo(new Principal("User", "alice"));
     }
 

@@ -29,17 +29,17 @@ class SaslPlugsTest {
         return PREFIX + mechanism.toLowerCase(Locale.ROOT) + ".";
     }
 
-    private SaslPlugs plugs(String mechanism, String options) {
+    private SaslPlugins plugs(String mechanism, String options) {
         settings.putIfAbsent(
                 prefix(mechanism) + "sasl.jaas.config",
                 MODULES.get(mechanism) + " required " + options + ";");
-        return new SaslPlugs(SaslNode.config(settings), SaslNode.LISTENER, mechanism);
+        return new SaslPlugins(SaslNode.config(settings), SaslNode.LISTENER, mechanism);
     }
 
     /// The parts that Kafka's classes take over.
-    private static String delegated(SaslPlugs plugs) {
-        return ((plugs.serves() ? "server " : "")
-                        + (plugs.connects() ? "client " : "")
+    private static String delegated(SaslPlugins plugs) {
+        return ((plugs.usesKafkaServer() ? "server " : "")
+                        + (plugs.usesKafkaClient() ? "client " : "")
                         + (plugs.hasCustomLogin() ? "login" : ""))
                 .trim();
     }

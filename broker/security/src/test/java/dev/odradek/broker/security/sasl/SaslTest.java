@@ -64,7 +64,7 @@ class SaslTest {
     }
 
     /// Classes of the user's that let everybody in, by his own word.
-    private final class Plugged implements PluggedSasl {
+    private final class Plugged implements CustomSasl {
         @Override
         public ServerMechanism server(String listener, String mechanism) {
             return () ->
@@ -82,12 +82,12 @@ class SaslTest {
         }
 
         @Override
-        public void login(String listener, String mechanism) {
+        public void saslServer(String listener, String mechanism) {
             logins.add(mechanism);
         }
     }
 
-    private SaslListener.Offer offer(String mechanism) {
+    private SaslListener.EnabledMechanism offer(String mechanism) {
         Map<String, String> all = new HashMap<>(settings);
         all.put("sasl.enabled.mechanisms", mechanism);
         var sasl =
@@ -101,10 +101,11 @@ class SaslTest {
                         () -> ClusterImage.EMPTY,
                         new Plugged(),
                         _ -> builder);
-        return requireNonNull(((SaslListener) sasl.listener("CLIENTS")).offers().get(mechanism));
+        return requireNonNull(
+                ((SaslListener) sasl.listener("CLIENTS")).enabledMechanisms().get(mechanism));
     }
 
-    private ServerExchange.Verdict login(String mechanism, String word) {
+    private ServerExchange.Outcome saslServer(String mechanism, String word) {
         ConnectionState connection = new TestConnection(tasks, ListenerRole.BROKER).state();
         return offer(mechanism)
                 .mechanism()
@@ -112,7 +113,7 @@ class SaslTest {
                 .next(word.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static Principal user(ServerExchange.Verdict verdict) {
+    private static Principal user(ServerExchange.Outcome verdict) {
         return ((ServerExchange.Accepted) verdict).principal();
     }
 
@@ -121,10 +122,11 @@ class SaslTest {
         settings.put(OF_LISTENER + "gssapi.sasl.login.class", "com.example.Login");
         settings.put(OF_LISTENER + "gssapi.sasl.jaas.config", KERBEROS + " required;");
 
-        assertThat(user(login("GSSAPI", "alice@HOME"))).isEqualTo(new Principal("User", "alice"));
-        assertThat(login("GSSAPI", "alice@ELSEWHERE"))
+        assertThat(user(saslServer("GSSAPI", "alice@HOME")))
+                .isEqualTo(new Principal("User", "alice"));
+        assertThat(saslServer("GSSAPI", "alice@ELSEWHERE"))
                 .isInstanceOfSatisfying(
-                        ServerExchange.Refused.class,
+                        ServerExchange.Rejected.class,
                         refused ->
                                 assertThat(refused.reason())
                                         .contains("principal.to.local.rules")
@@ -137,28 +139,28 @@ class SaslTest {
         settings.put(OF_LISTENER + "gssapi.sasl.jaas.config", KERBEROS + " required;");
         builder = new Shouting();
 
-        assertThat(user(login("GSSAPI", "alice@ELSEWHERE")))
+        assertThat(user(saslServer("GSSAPI", "alice@ELSEWHERE")))
                 .isEqualTo(new Principal("User", "ALICE@ELSEWHERE"));
     }
 
     private static final class Shouting implements PrincipalBuilder {
         @Override
-        public Built build(ConnectionState connection) {
+        public CustomPrincipal build(ConnectionState connection) {
             throw new IllegalStateException("the client logs in");
         }
 
         @Override
-        public Built build(
+        public CustomPrincipal build(
                 ConnectionState connection,
                 String mechanism,
                 @Nullable SaslServer login,
                 Principal principal) {
             var named = new Principal("User", principal.name().toUpperCase(java.util.Locale.ROOT));
-            return new Built(named, named, new byte[0]);
+            return new CustomPrincipal(named, named, new byte[0]);
         }
 
         @Override
-        public Built read(byte[] forwarded) {
+        public CustomPrincipal deserialize(byte[] forwarded) {
             throw new IllegalStateException("no other node is there");
         }
     }
@@ -166,11 +168,13 @@ class SaslTest {
     @Test
     void aLoginModuleOfTheUsersMayStandInTheFile() throws IOException {
         jaasFile("com.example.Module required;");
-        assertThat(user(login("PLAIN", "somebody"))).isEqualTo(new Principal("User", "somebody"));
+        assertThat(user(saslServer("PLAIN", "somebody")))
+                .isEqualTo(new Principal("User", "somebody"));
 
         jaasFile(PLAIN + " required user_ann=\"secret\";");
-        assertThat(login("PLAIN", "somebody")).isInstanceOf(ServerExchange.Refused.class);
-        assertThat(user(login("PLAIN", "\0ann\0secret"))).isEqualTo(new Principal("User", "ann"));
+        assertThat(saslServer("PLAIN", "somebody")).isInstanceOf(ServerExchange.Rejected.class);
+        assertThat(user(saslServer("PLAIN", "\0ann\0secret")))
+                .isEqualTo(new Principal("User", "ann"));
     }
 
     /// It gives this node the password for its own logins.

@@ -39,8 +39,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Stores of each kind, what is wrong with them, and what replaces them at run time.
 class TlsListenerTest {
     private static final String SECRET = "open sesame";
-    private static final Credentials.Use SERVES = new Credentials.Use(true, false, false);
-    private static final Credentials.Use AMONG_BROKERS = new Credentials.Use(true, true, true);
+    private static final TlsCredentials.Use SERVES = new TlsCredentials.Use(true, false, false);
+    private static final TlsCredentials.Use AMONG_BROKERS =
+            new TlsCredentials.Use(true, true, true);
 
     private final TestAuthority authority = new TestAuthority("CN=Authority");
     private final TestAuthority.Issued node = authority.issue("CN=node1,O=Odradek");
@@ -58,7 +59,7 @@ class TlsListenerTest {
         return BrokerConfig.of(all);
     }
 
-    private static TlsListener open(Credentials.Use use, Map<String, String> ssl) {
+    private static TlsListener open(TlsCredentials.Use use, Map<String, String> ssl) {
         return new TlsListener(
                 new TlsSettings(config(ssl), "SSL"), use, new RealDisk(), Clock.system());
     }
@@ -96,8 +97,8 @@ class TlsListenerTest {
 
     private static List<Object> shown(TlsListener listener) {
         List<Object> shown = new ArrayList<>();
-        listener.follow(
-                credentials -> credentials.shown().forEach(each -> shown.add(each.certificate())));
+        listener.subscribe(credentials ->
+                credentials.certificates().forEach(each -> shown.add(each.certificate())));
         return shown;
     }
 
@@ -383,9 +384,9 @@ class TlsListenerTest {
         TlsListener listener = open(SERVES, written("PKCS12"));
         TestAuthority.Issued next = replace(authority.issue("CN=node1,O=Odradek"));
 
-        listener.lookAtFiles();
+        listener.pollFiles();
         assertShows(listener, node);
-        listener.lookAtFiles();
+        listener.pollFiles();
         assertShows(listener, next);
     }
 
@@ -397,13 +398,13 @@ class TlsListenerTest {
         assertThatThrownBy(() -> listener.check(config(with(ssl, "ssl.key.password", SECRET))))
                 .hasMessageContaining("was of CN=node1,O=Odradek")
                 .hasMessageContaining("ssl.allow.dn.changes=true");
-        listener.lookAtFiles();
-        listener.lookAtFiles();
+        listener.pollFiles();
+        listener.pollFiles();
         assertShows(listener, node);
 
         Files.writeString(file("node"), "half a file");
-        listener.lookAtFiles();
-        listener.lookAtFiles();
+        listener.pollFiles();
+        listener.pollFiles();
         assertShows(listener, node);
 
         Instant now = Instant.now();
@@ -440,8 +441,8 @@ class TlsListenerTest {
         TlsListener listener = open(SERVES, ssl);
         TestAuthority.Issued next = replace(authority.issue("CN=node2"));
 
-        listener.lookAtFiles();
-        listener.lookAtFiles();
+        listener.pollFiles();
+        listener.pollFiles();
 
         assertShows(listener, next);
     }

@@ -1,6 +1,6 @@
 package dev.odradek.broker.security.sasl.kerberos;
 
-import dev.odradek.broker.peer.PeerLogin.Step;
+import dev.odradek.broker.peer.PeerAuthenticator.Step;
 import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -34,8 +34,13 @@ record GssapiClient(KerberosLogin login, String service, boolean isNative)
                             Subject.callAs(subject(), () -> current.evaluateChallenge(challenge));
                     return new Step.Send(token == null ? new byte[0] : token);
                 } catch (CompletionException e) {
-                    return new Step.GiveUp(
-                            "this node failed to use its Kerberos ticket for " + service + "/" + host + ": " + KerberosFault.ofLogin(e));
+                    return new Step.Fail(
+                            "this node failed to use its Kerberos ticket for "
+                                    + service
+                                    + "/"
+                                    + host
+                                    + ": "
+                                    + KerberosErrors.describeLoginFailure(e));
                 }
             }
         };

@@ -47,29 +47,28 @@ record GssapiServer(Supplier<@Nullable Subject> subjects, String principal)
         private @Nullable SaslServer server;
 
         @Override
-        public Verdict next(byte[] token) {
+        public Outcome next(byte[] token) {
             try {
                 SaslServer current = server == null ? create() : server;
                 server = current;
-                byte[] answer = current.evaluateResponse(token);
+                byte[] response = current.evaluateResponse(token);
                 return current.isComplete()
                         ? new Accepted(
-                                answer,
+                                response,
                                 new Principal("User", current.getAuthorizationID()),
                                 Accepted.NEVER)
-                        : new Challenge(answer == null ? new byte[0] : answer);
+                        : new Challenge(response == null ? new byte[0] : response);
             } catch (SaslException | CompletionException e) {
-                return new Refused(null, LogText.line(KerberosFault.ofTicket(e)));
+                return new Rejected(null, LogText.line(KerberosErrors.describeTicketFailure(e)));
             } catch (RuntimeException e) {
                 // The JDK parses untrusted input here, and throws unchecked exceptions for some of
                 // it.
-                return new Refused(
-                        null, "invalid GSSAPI token: " + LogText.line(e.toString()));
+                return new Rejected(null, "invalid GSSAPI token: " + LogText.line(e.toString()));
             }
         }
 
         @Override
-        public @Nullable SaslServer login() {
+        public @Nullable SaslServer saslServer() {
             return server;
         }
 
@@ -100,11 +99,11 @@ record GssapiServer(Supplier<@Nullable Subject> subjects, String principal)
                                 serviceAndHost[0],
                                 serviceAndHost.length > 1 ? serviceAndHost[1] : null,
                                 Map.of(),
-                                GssapiServer::answer));
+                                GssapiServer::respond));
     }
 
     /// The client's identity is taken from its ticket. A requested authorization ID is ignored.
-    private static void answer(Callback[] callbacks) throws UnsupportedCallbackException {
+    private static void respond(Callback[] callbacks) throws UnsupportedCallbackException {
         for (Callback callback : callbacks) {
             if (!(callback instanceof AuthorizeCallback authorize)) {
                 throw new UnsupportedCallbackException(callback);

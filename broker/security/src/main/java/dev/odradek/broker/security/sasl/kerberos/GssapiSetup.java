@@ -42,7 +42,7 @@ public final class GssapiSetup implements AutoCloseable {
     }
 
     /// Returns the server mechanism of a listener. It produces full principal names; see
-    /// [ShortNames].
+    /// [KerberosShortNameMechanism].
     ///
     /// @throws InvalidSettingException if no client could authenticate with this configuration
     public ServerMechanism server(String listener, List<JaasEntry> entries) {
@@ -55,7 +55,10 @@ public final class GssapiSetup implements AutoCloseable {
         }
         if (principal == null || !login.hasKey()) {
             throw new InvalidSettingException(
-                    where(listener) + " has no key to decrypt client tickets: configure the login" + " module with useKeyTab=true, storeKey=true, a principal, and a" + " keyTab that contains its key");
+                    describe(listener)
+                            + " has no key to decrypt client tickets: configure the login"
+                            + " module with useKeyTab=true, storeKey=true, a principal, and a"
+                            + " keyTab that contains its key");
         }
         return new GssapiServer(login::subject, principal);
     }
@@ -68,7 +71,13 @@ public final class GssapiSetup implements AutoCloseable {
         String failure = NativeGss.acceptorFailure(null, principal);
         if (failure != null) {
             throw new InvalidSettingException(
-                    where(listener) + " found no key for " + principal + " in the native GSS library, which ignores the keyTab option: set" + " the environment variable KRB5_KTNAME to the keytab (" + failure + ")");
+                    describe(listener)
+                            + " found no key for "
+                            + principal
+                            + " in the native GSS library, which ignores the keyTab option: set"
+                            + " the environment variable KRB5_KTNAME to the keytab ("
+                            + failure
+                            + ")");
         }
         return new GssapiServer(() -> null, principal);
     }
@@ -78,16 +87,16 @@ public final class GssapiSetup implements AutoCloseable {
     /// @throws InvalidSettingException if a rule is invalid
     public KerberosRules rules(String listener) {
         KerberosConfig.check(disk);
-        List<String> texts =
+        List<String> ruleTexts =
                 config.getForListener(
                         listener, SaslSettings.SASL_KERBEROS_PRINCIPAL_TO_LOCAL_RULES);
         try {
-            return new KerberosRules(texts, KerberosConfig.defaultRealm());
+            return new KerberosRules(ruleTexts, KerberosConfig.defaultRealm());
         } catch (IllegalArgumentException e) {
             throw InvalidSettingException.of(
                     config.nameForListener(
                             listener, SaslSettings.SASL_KERBEROS_PRINCIPAL_TO_LOCAL_RULES),
-                    String.join(",", texts),
+                    String.join(",", ruleTexts),
                     String.valueOf(e.getMessage()));
         }
     }
@@ -102,7 +111,9 @@ public final class GssapiSetup implements AutoCloseable {
         boolean isNative = NativeGss.isEnabled() && !NativeGss.canInitiate(login.subject());
         if (!isNative && !login.hasTicket()) {
             throw new InvalidSettingException(
-                    where(listener) + " has no ticket to authenticate to other nodes: remove" + " isInitiator=false from the login module");
+                    describe(listener)
+                            + " has no ticket to authenticate to other nodes: remove"
+                            + " isInitiator=false from the login module");
         }
         return new GssapiClient(login, service, isNative);
     }
@@ -119,7 +130,9 @@ public final class GssapiSetup implements AutoCloseable {
                         .findFirst()
                         .orElseThrow(() ->
                                 new InvalidSettingException(
-                                        where(listener) + " requires the login module" + " com.sun.security.auth.module.Krb5LoginModule"));
+                                        describe(listener)
+                                                + " requires the login module"
+                                                + " com.sun.security.auth.module.Krb5LoginModule"));
         var renewal =
                 new KerberosRenewal(
                         config.getForListener(
@@ -133,9 +146,9 @@ public final class GssapiSetup implements AutoCloseable {
                         entry,
                         renewal,
                         config.getForListener(listener, SaslSettings.SASL_KERBEROS_KINIT_CMD));
-        KerberosLogin known = logins.get(key);
-        if (known != null) {
-            return known;
+        KerberosLogin existing = logins.get(key);
+        if (existing != null) {
+            return existing;
         }
         try {
             var source = new KerberosSource(key.entry().options(), key.kinit(), disk);
@@ -145,7 +158,11 @@ public final class GssapiSetup implements AutoCloseable {
         } catch (IOException e) {
             String principal = entry.options().get("principal");
             throw new InvalidSettingException(
-                    where(listener) + " failed to log in to Kerberos" + (principal == null ? "" : " as " + principal) + ": " + e.getMessage());
+                    describe(listener)
+                            + " failed to log in to Kerberos"
+                            + (principal == null ? "" : " as " + principal)
+                            + ": "
+                            + e.getMessage());
         }
     }
 
@@ -156,18 +173,29 @@ public final class GssapiSetup implements AutoCloseable {
         String setting = config.getForListener(listener, SaslSettings.SASL_KERBEROS_SERVICE_NAME);
         if (option == null && setting == null) {
             throw new InvalidSettingException(
-                    "Missing configuration " + SaslSettings.SASL_KERBEROS_SERVICE_NAME + " for " + where(listener) + ": set it to the first component of the brokers' Kerberos" + " principals, such as kafka in kafka/host@REALM");
+                    "Missing configuration "
+                            + SaslSettings.SASL_KERBEROS_SERVICE_NAME
+                            + " for "
+                            + describe(listener)
+                            + ": set it to the first component of the brokers' Kerberos"
+                            + " principals, such as kafka in kafka/host@REALM");
         }
         if (option != null && setting != null && !option.equals(setting)) {
             throw InvalidSettingException.of(
                     config.nameForListener(listener, SaslSettings.SASL_KERBEROS_SERVICE_NAME),
                     setting,
-                    "conflicts with " + SERVICE_OPTION + "=" + option + " in the JAAS configuration of listener " + listener + "; remove one of them");
+                    "conflicts with "
+                            + SERVICE_OPTION
+                            + "="
+                            + option
+                            + " in the JAAS configuration of listener "
+                            + listener
+                            + "; remove one of them");
         }
         return option == null ? String.valueOf(setting) : option;
     }
 
-    private static String where(String listener) {
+    private static String describe(String listener) {
         return "Listener " + listener + " with GSSAPI";
     }
 }

@@ -10,36 +10,44 @@ import javax.security.auth.kerberos.KerberosPrincipal;
 /// then query DNS for the realm.
 final class KerberosConfig {
     private static final String PROPERTY = "java.security.krb5.conf";
-    private static final String OF_JDK = "conf/security/krb5.conf";
-    private static final String OF_SYSTEM = "/etc/krb5.conf";
+    private static final String JDK_PATH = "conf/security/krb5.conf";
+    private static final String SYSTEM_PATH = "/etc/krb5.conf";
 
     private KerberosConfig() {}
 
     /// Returns the path of the file, for use in messages.
     static String file() {
-        String own = System.getProperty(PROPERTY);
-        return own == null ? OF_SYSTEM : own;
+        String configured = System.getProperty(PROPERTY);
+        return configured == null ? SYSTEM_PATH : configured;
     }
 
     /// @throws InvalidSettingException if the file is not readable, or the system property
     ///   `java.security.krb5.conf` names a file that does not exist
     static void check(Disk disk) {
-        String own = System.getProperty(PROPERTY);
+        String configured = System.getProperty(PROPERTY);
         Path file = Path.of(file());
-        if (own == null
-                && (disk.exists(Path.of(System.getProperty("java.home"), OF_JDK))
+        if (configured == null
+                && (disk.exists(Path.of(System.getProperty("java.home"), JDK_PATH))
                         || !disk.exists(file))) {
             return;
         }
         if (!disk.exists(file)) {
             throw new InvalidSettingException(
-                    "The Kerberos configuration file " + file + " does not exist: correct the system property " + PROPERTY + " (in KAFKA_OPTS)");
+                    "The Kerberos configuration file "
+                            + file
+                            + " does not exist: correct the system property "
+                            + PROPERTY
+                            + " (in KAFKA_OPTS)");
         }
         try {
             disk.read(file);
         } catch (IOException e) {
             throw new InvalidSettingException(
-                    "Failed to read the Kerberos configuration file " + file + ": make it readable by the user that runs this node (" + e.getClass().getSimpleName() + ")");
+                    "Failed to read the Kerberos configuration file "
+                            + file
+                            + ": make it readable by the user that runs this node ("
+                            + e.getClass().getSimpleName()
+                            + ")");
         }
     }
 

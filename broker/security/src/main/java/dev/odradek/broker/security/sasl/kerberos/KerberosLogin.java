@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
 final class KerberosLogin {
     private static final Logger log =
             LoggerFactory.getLogger("dev.odradek.broker.security.sasl.KerberosLogin");
-    private static final String TICKETS_OF_KDC = "krbtgt/";
+    private static final String TGT_PREFIX = "krbtgt/";
     private static final long RETRY_MS = 10_000;
-    private static final long RETRY_MS_MAX = 60_000;
+    private static final long MAX_RETRY_MS = 60_000;
 
     private final Source source;
     private final KerberosRenewal renewal;
@@ -37,7 +37,7 @@ final class KerberosLogin {
     private volatile Identity identity;
 
     // Owned by the queue.
-    private final ExponentialBackoff backoff = new ExponentialBackoff(RETRY_MS, RETRY_MS_MAX);
+    private final ExponentialBackoff backoff = new ExponentialBackoff(RETRY_MS, MAX_RETRY_MS);
     private boolean isFailing;
 
     /// Supplies keys and tickets.
@@ -55,7 +55,7 @@ final class KerberosLogin {
     private record Identity(Subject subject, @Nullable KerberosTicket ticket) {
         static Identity of(Subject subject) {
             for (KerberosTicket ticket : subject.getPrivateCredentials(KerberosTicket.class)) {
-                if (ticket.getServer().getName().startsWith(TICKETS_OF_KDC)) {
+                if (ticket.getServer().getName().startsWith(TGT_PREFIX)) {
                     return new Identity(subject, ticket);
                 }
             }
@@ -92,7 +92,7 @@ final class KerberosLogin {
         this.clock = clock;
         this.random = random;
         this.identity = Identity.of(source.login());
-        plan();
+        scheduleRenewal();
     }
 
     /// Returns the subject with the current keys and tickets.
@@ -120,11 +120,13 @@ final class KerberosLogin {
                         .anyMatch(keys -> keys.getKeys(new KerberosPrincipal(name)).length > 0);
     }
 
-    private void plan() {
+    private void scheduleRenewal() {
         Identity current = identity;
         if (current.ticket() != null) {
             long now = clock.wallMs();
-            long at = renewal.at(current.startMs(), current.endMs(), now, random.nextDouble());
+            long at =
+                    renewal.renewalTimeMs(
+                            current.startMs(), current.endMs(), now, random.nextDouble());
             queue.schedule(Math.max(0, at - now), this::renew);
         }
     }
@@ -132,11 +134,13 @@ final class KerberosLogin {
     private void renew() {
         long oldEndMs = identity.endMs();
         try {
-            String complaint = source.renewCache();
+            String cacheError = source.renewCache();
             var renewed = Identity.of(source.login());
             if (renewed.endMs() <= oldEndMs) {
                 throw new IOException(
-                        complaint == null ? "the new ticket does not expire later than the current one" : complaint);
+                        cacheError == null
+                                ? "the new ticket does not expire later than the current one"
+                                : cacheError);
             }
             identity = renewed;
             backoff.onSuccess();
@@ -144,12 +148,16 @@ final class KerberosLogin {
                 isFailing = false;
                 log.info("Renewed the Kerberos ticket of {} after earlier failures", principal());
             }
-            plan();
+            scheduleRenewal();
         } catch (IOException e) {
             if (!isFailing) {
                 isFailing = true;
                 log.warn(
-                        "Failed to renew the Kerberos ticket of {}, which expires at {};" + " retrying: {}", principal(), Instant.ofEpochMilli(oldEndMs), e.getMessage());
+                        "Failed to renew the Kerberos ticket of {}, which expires at {};"
+                                + " retrying: {}",
+                        principal(),
+                        Instant.ofEpochMilli(oldEndMs),
+                        e.getMessage());
             }
             queue.schedule(backoff.onFailure(), this::renew);
         }

@@ -29,14 +29,14 @@ public final class KerberosRules {
         @Nullable String apply(List<String> parts);
     }
 
-    /// @param ownRealm the default realm of this node; empty if it has none
+    /// @param defaultRealm the default realm of this node; empty if it has none
     /// @throws IllegalArgumentException if a rule is invalid, with a one-line message for operators
-    KerberosRules(List<String> texts, String ownRealm) {
-        for (String text : texts) {
+    KerberosRules(List<String> ruleTexts, String defaultRealm) {
+        for (String text : ruleTexts) {
             rules.add(
                     text.equals("DEFAULT")
-                            ? parts -> parts.get(0).equals(ownRealm) ? parts.get(1) : null
-                            : Rewriting.read(text));
+                            ? parts -> parts.get(0).equals(defaultRealm) ? parts.get(1) : null
+                            : RewriteRule.parse(text));
         }
     }
 
@@ -64,24 +64,24 @@ public final class KerberosRules {
     ///
     /// @param text the name format, with references to the parts of the principal
     /// @param condition the pattern that the whole name must match; null if there is none
-    /// @param searched the pattern to replace in the name; null if there is none
-    private record Rewriting(
+    /// @param searchPattern the pattern to replace in the name; null if there is none
+    private record RewriteRule(
             int components,
             String text,
             @Nullable Pattern condition,
-            @Nullable Pattern searched,
+            @Nullable Pattern searchPattern,
             String replacement,
-            boolean everywhere,
+            boolean replaceAll,
             boolean lower,
             boolean upper)
             implements Rule {
 
-        static Rewriting read(String rule) {
-            var source = new Source(rule);
+        static RewriteRule parse(String rule) {
+            var source = new RuleParser(rule);
             source.require("RULE:[");
             String count = source.until(':');
             if (!count.matches("\\d{1,9}")) {
-                throw source.wrong("has no component count after RULE:[");
+                throw source.invalid("has no component count after RULE:[");
             }
             int components = Integer.parseInt(count);
             String text = source.until(']');
@@ -89,25 +89,34 @@ public final class KerberosRules {
                     .matcher(text)
                     .results()
                     .allMatch(found -> isPart(found.group(1), components))) {
-                throw source.wrong(
-                        "contains a reference other than $0 (the realm) and its " + components + " components");
+                throw source.invalid(
+                        "contains a reference other than $0 (the realm) and its "
+                                + components
+                                + " components");
             }
             Pattern condition = source.skip("(") ? source.regex(')') : null;
-            Pattern searched = null;
+            Pattern searchPattern = null;
             String replacement = "";
-            boolean everywhere = false;
+            boolean replaceAll = false;
             if (source.skip("s/")) {
-                searched = source.regex('/');
+                searchPattern = source.regex('/');
                 replacement = source.until('/');
-                source.checkReplacement(searched, replacement);
-                everywhere = source.skip("g");
+                source.checkReplacement(searchPattern, replacement);
+                replaceAll = source.skip("g");
             }
             source.skip("/");
             boolean lower = source.skip("L");
             boolean upper = !lower && source.skip("U");
             source.requireEnd();
-            return new Rewriting(
-                    components, text, condition, searched, replacement, everywhere, lower, upper);
+            return new RewriteRule(
+                    components,
+                    text,
+                    condition,
+                    searchPattern,
+                    replacement,
+                    replaceAll,
+                    lower,
+                    upper);
         }
 
         private static boolean isPart(String digits, int components) {
@@ -125,51 +134,51 @@ public final class KerberosRules {
                 references.appendReplacement(name, "");
                 name.append(parts.get(Integer.parseInt(references.group(1))));
             }
-            String made = references.appendTail(name).toString();
-            if (condition != null && !condition.matcher(made).matches()) {
+            String result = references.appendTail(name).toString();
+            if (condition != null && !condition.matcher(result).matches()) {
                 return null;
             }
-            if (searched != null) {
-                var matcher = searched.matcher(made);
-                made =
-                        everywhere
+            if (searchPattern != null) {
+                var matcher = searchPattern.matcher(result);
+                result =
+                        replaceAll
                                 ? matcher.replaceAll(replacement)
                                 : matcher.replaceFirst(replacement);
             }
             return lower
-                    ? made.toLowerCase(Locale.ENGLISH)
-                    : upper ? made.toUpperCase(Locale.ENGLISH) : made;
+                    ? result.toLowerCase(Locale.ENGLISH)
+                    : upper ? result.toUpperCase(Locale.ENGLISH) : result;
         }
     }
 
     /// A cursor that parses the text of a rule from left to right.
-    private static final class Source {
+    private static final class RuleParser {
         private final String rule;
-        private int at;
+        private int position;
 
-        Source(String rule) {
+        RuleParser(String rule) {
             this.rule = rule;
         }
 
         boolean skip(String expected) {
-            boolean isThere = rule.startsWith(expected, at);
-            at += isThere ? expected.length() : 0;
-            return isThere;
+            boolean matches = rule.startsWith(expected, position);
+            position += matches ? expected.length() : 0;
+            return matches;
         }
 
         void require(String expected) {
             if (!skip(expected)) {
-                throw wrong("does not start with " + expected);
+                throw invalid("does not start with " + expected);
             }
         }
 
         String until(char end) {
-            int found = rule.indexOf(end, at);
+            int found = rule.indexOf(end, position);
             if (found < 0) {
-                throw wrong("is missing " + end + " after \"" + rule.substring(at) + '"');
+                throw invalid("is missing " + end + " after \"" + rule.substring(position) + '"');
             }
-            String text = rule.substring(at, found);
-            at = found + 1;
+            String text = rule.substring(position, found);
+            position = found + 1;
             return text;
         }
 
@@ -178,29 +187,39 @@ public final class KerberosRules {
             try {
                 return Pattern.compile(text);
             } catch (PatternSyntaxException e) {
-                throw wrong("has an invalid regular expression \"" + text + "\": " + e.getDescription());
+                throw invalid(
+                        "has an invalid regular expression \""
+                                + text
+                                + "\": "
+                                + e.getDescription());
             }
         }
 
         /// Validates the replacement now, because a reference to a missing group would otherwise
         /// only fail when a client authenticates.
-        void checkReplacement(Pattern searched, String replacement) {
+        void checkReplacement(Pattern searchPattern, String replacement) {
             try {
-                Pattern.compile("(?:" + searched + ")|").matcher("").replaceFirst(replacement);
+                Pattern.compile("(?:" + searchPattern + ")|").matcher("").replaceFirst(replacement);
             } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-                throw wrong("has an invalid replacement \"" + replacement + "\": " + e.getMessage());
+                throw invalid(
+                        "has an invalid replacement \"" + replacement + "\": " + e.getMessage());
             }
         }
 
         void requireEnd() {
-            if (at < rule.length()) {
-                throw wrong("has unexpected trailing text \"" + rule.substring(at) + "\"");
+            if (position < rule.length()) {
+                throw invalid("has unexpected trailing text \"" + rule.substring(position) + "\"");
             }
         }
 
-        IllegalArgumentException wrong(String what) {
+        IllegalArgumentException invalid(String problem) {
             return new IllegalArgumentException(
-                    "the rule " + rule + " " + what + "; a rule is either DEFAULT or of the form" + " RULE:[2:$1@$0](kafka@.*)s/@.*//L");
+                    "the rule "
+                            + rule
+                            + " "
+                            + problem
+                            + "; a rule is either DEFAULT or of the form"
+                            + " RULE:[2:$1@$0](kafka@.*)s/@.*//L");
         }
     }
 }

@@ -24,28 +24,34 @@ import org.jspecify.annotations.Nullable;
 record KerberosSource(Map<String, String> options, String kinit, Disk disk)
         implements KerberosLogin.Source {
     private static final String MODULE = "com.sun.security.auth.module.Krb5LoginModule";
-    private static final int KINIT_SECONDS_MAX = 30;
+    private static final int KINIT_TIMEOUT_SECONDS = 30;
 
     @Override
     public Subject login() throws IOException {
         checkKeyTab();
         var subject = new Subject();
-        var questions = new Questions();
+        var prompts = new PromptHandler();
         try {
-            new LoginContext(MODULE, subject, questions::answer, new Entry(options)).login();
+            new LoginContext(
+                            MODULE, subject, prompts::handle, new SingleEntryConfiguration(options))
+                    .login();
             return subject;
         } catch (LoginException e) {
             boolean lacksKey =
-                    questions.wereAsked
+                    prompts.wasPrompted
                             || String.valueOf(e.getMessage()).startsWith("Unable to obtain");
-            throw new IOException(lacksKey ? missing() : KerberosFault.ofLogin(e), e);
+            throw new IOException(
+                    lacksKey
+                            ? describeMissingCredentials()
+                            : KerberosErrors.describeLoginFailure(e),
+                    e);
         }
     }
 
     /// Runs `kinit` to renew the ticket in the cache.
     @Override
     public @Nullable String renewCache() {
-        if (!is("useTicketCache")) {
+        if (!isEnabled("useTicketCache")) {
             return null;
         }
         var builder = new ProcessBuilder(List.of(kinit, "-R")).redirectErrorStream(true);
@@ -56,13 +62,13 @@ record KerberosSource(Map<String, String> options, String kinit, Disk disk)
         try {
             Process process = builder.start();
             process.getOutputStream().close();
-            if (!process.waitFor(KINIT_SECONDS_MAX, TimeUnit.SECONDS)) {
+            if (!process.waitFor(KINIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                return kinit + " -R timed out after " + KINIT_SECONDS_MAX + " s";
+                return kinit + " -R timed out after " + KINIT_TIMEOUT_SECONDS + " s";
             }
-            String said =
+            String output =
                     new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return process.exitValue() == 0 ? null : kinit + " -R failed: " + said.strip();
+            return process.exitValue() == 0 ? null : kinit + " -R failed: " + output.strip();
         } catch (IOException e) {
             return e.getMessage() + "; correct sasl.kerberos.kinit.cmd";
         } catch (InterruptedException _) {
@@ -73,43 +79,55 @@ record KerberosSource(Map<String, String> options, String kinit, Disk disk)
 
     private void checkKeyTab() throws IOException {
         String file = options.get("keyTab");
-        if (!is("useKeyTab") || file == null) {
+        if (!isEnabled("useKeyTab") || file == null) {
             return;
         }
         Path path = Path.of(file.replaceFirst("^FILE:", ""));
         if (!disk.exists(path)) {
             throw new IOException(
-                    "the keytab " + path + " does not exist: create it with ktadd, or correct the keyTab" + " option");
+                    "the keytab "
+                            + path
+                            + " does not exist: create it with ktadd, or correct the keyTab"
+                            + " option");
         }
         try {
             disk.read(path);
         } catch (IOException e) {
             throw new IOException(
-                    "the keytab " + path + " could not be read: make it readable by the user that runs this" + " node",
+                    "the keytab "
+                            + path
+                            + " could not be read: make it readable by the user that runs this"
+                            + " node",
                     e);
         }
     }
 
     /// Explains why the login module prompted for a password.
-    private String missing() {
+    private String describeMissingCredentials() {
         String principal = options.getOrDefault("principal", "the user that runs this node");
-        if (is("useKeyTab")) {
-            return "the keytab " + options.getOrDefault("keyTab", "of this machine") + " has no key for " + principal + ": correct the principal option, or add the key with ktadd";
+        if (isEnabled("useKeyTab")) {
+            return "the keytab "
+                    + options.getOrDefault("keyTab", "of this machine")
+                    + " has no key for "
+                    + principal
+                    + ": correct the principal option, or add the key with ktadd";
         }
-        return is("useTicketCache")
-                ? "the ticket cache " + options.getOrDefault("ticketCache", "of the user that runs this node") + " has no valid ticket: obtain one with kinit"
+        return isEnabled("useTicketCache")
+                ? "the ticket cache "
+                        + options.getOrDefault("ticketCache", "of the user that runs this node")
+                        + " has no valid ticket: obtain one with kinit"
                 : "the login module has neither useKeyTab=true nor useTicketCache=true: add one";
     }
 
-    private boolean is(String option) {
+    private boolean isEnabled(String option) {
         return "true".equalsIgnoreCase(options.get(option));
     }
 
     /// A private JAAS configuration with a single entry.
-    private static final class Entry extends Configuration {
+    private static final class SingleEntryConfiguration extends Configuration {
         private final AppConfigurationEntry entry;
 
-        Entry(Map<String, String> options) {
+        SingleEntryConfiguration(Map<String, String> options) {
             entry =
                     new AppConfigurationEntry(
                             MODULE, AppConfigurationEntry.LoginModuleControlFlag.REQUIRED, options);
@@ -122,15 +140,15 @@ record KerberosSource(Map<String, String> options, String kinit, Disk disk)
     }
 
     /// Rejects password prompts, because a node cannot respond to them interactively.
-    private static final class Questions {
-        private boolean wereAsked;
+    private static final class PromptHandler {
+        private boolean wasPrompted;
 
-        void answer(Callback[] callbacks) throws UnsupportedCallbackException {
+        void handle(Callback[] callbacks) throws UnsupportedCallbackException {
             for (Callback callback : callbacks) {
                 if (callback instanceof NameCallback name) {
                     name.setName(name.getDefaultName());
                 } else {
-                    wereAsked = true;
+                    wasPrompted = true;
                     throw new UnsupportedCallbackException(callback);
                 }
             }

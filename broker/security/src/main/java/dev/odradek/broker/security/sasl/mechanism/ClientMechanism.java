@@ -1,6 +1,6 @@
 package dev.odradek.broker.security.sasl.mechanism;
 
-import dev.odradek.broker.peer.PeerLogin;
+import dev.odradek.broker.peer.PeerAuthenticator;
 
 /// A mechanism with which this node authenticates to other nodes. Thread-safe.
 public interface ClientMechanism {
@@ -10,6 +10,6 @@ public interface ClientMechanism {
     /// One authentication, used by one thread at a time. A step may block or take milliseconds.
     interface Exchange {
         /// @param challenge the server's last token; empty for the first step
-        PeerLogin.Step next(byte[] challenge);
+        PeerAuthenticator.Step next(byte[] challenge);
     }
 }

@@ -38,12 +38,13 @@ public final class JaasConfig {
     /// @return at least one entry
     /// @throws InvalidSettingException if no entry exists, or an entry is invalid
     public static List<JaasEntry> entries(BrokerConfig config, String listener, String mechanism) {
-        Password own = config.getForMechanism(listener, mechanism, SaslSettings.SASL_JAAS_CONFIG);
+        Password inline =
+                config.getForMechanism(listener, mechanism, SaslSettings.SASL_JAAS_CONFIG);
         String setting =
                 BrokerConfig.ofMechanism(listener, mechanism, SaslSettings.SASL_JAAS_CONFIG);
-        return own == null
+        return inline == null
                 ? fromFile(listener.toLowerCase(Locale.ROOT), setting)
-                : List.of(parse(own.secret(), setting));
+                : List.of(parse(inline.secret(), setting));
     }
 
     /// Parses `<login module> <flag> (<option>=<value>)* ;`.
@@ -58,11 +59,11 @@ public final class JaasConfig {
         }
         String module = next(tokens);
         if (module == null) {
-            throw wrong(setting, "does not start with a login module");
+            throw invalid(setting, "does not start with a login module");
         }
         String flag = next(tokens);
         if (flag == null || !FLAGS.contains(flag.toUpperCase(Locale.ROOT))) {
-            throw wrong(setting, "has no control flag, such as required, after the login module");
+            throw invalid(setting, "has no control flag, such as required, after the login module");
         }
         Map<String, String> options = new HashMap<>();
         String option = next(tokens);
@@ -70,18 +71,20 @@ public final class JaasConfig {
             boolean isEqual = next(tokens) == null && tokens.ttype == '=';
             String value = isEqual ? next(tokens) : null;
             if (value == null) {
-                throw wrong(
+                throw invalid(
                         setting,
-                        "has no value for the option " + option + "; a value that is not a plain word must be in double quotes");
+                        "has no value for the option "
+                                + option
+                                + "; a value that is not a plain word must be in double quotes");
             }
             options.put(option, value);
             option = next(tokens);
         }
         if (tokens.ttype != ';') {
-            throw wrong(setting, "does not end with a semicolon");
+            throw invalid(setting, "does not end with a semicolon");
         }
         if (next(tokens) != null) {
-            throw wrong(setting, "has more than one login module");
+            throw invalid(setting, "has more than one login module");
         }
         return new JaasEntry(allowedModule(module, setting), options);
     }
@@ -128,14 +131,14 @@ public final class JaasConfig {
         };
     }
 
-    private static InvalidSettingException wrong(String setting, String what) {
+    private static InvalidSettingException invalid(String setting, String problem) {
         return new InvalidSettingException(
                 "Invalid value "
                         + new Password("")
                         + " for configuration "
                         + setting
                         + ": it "
-                        + what);
+                        + problem);
     }
 
     private static List<JaasEntry> fromFile(String listener, String setting) {
@@ -147,11 +150,28 @@ public final class JaasConfig {
             found = found == null ? all.getAppConfigurationEntry(FILE_ENTRY) : found;
         } catch (SecurityException e) {
             throw new InvalidSettingException(
-                    "Failed to load the JAAS configuration from the system property " + FILE_PROPERTY + "=" + file + ": " + e.getMessage());
+                    "Failed to load the JAAS configuration from the system property "
+                            + FILE_PROPERTY
+                            + "="
+                            + file
+                            + ": "
+                            + e.getMessage());
         }
         if (found == null) {
             throw new InvalidSettingException(
-                    "Missing configuration " + setting + ": set it, or point the system property " + FILE_PROPERTY + " (" + (file == null ? "not set" : file) + ") to a file with a " + FILE_ENTRY + " or " + listener + "." + FILE_ENTRY + " entry");
+                    "Missing configuration "
+                            + setting
+                            + ": set it, or point the system property "
+                            + FILE_PROPERTY
+                            + " ("
+                            + (file == null ? "not set" : file)
+                            + ") to a file with a "
+                            + FILE_ENTRY
+                            + " or "
+                            + listener
+                            + "."
+                            + FILE_ENTRY
+                            + " entry");
         }
         List<JaasEntry> entries = new ArrayList<>();
         for (AppConfigurationEntry entry : found) {

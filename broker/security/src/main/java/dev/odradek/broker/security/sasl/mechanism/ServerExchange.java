@@ -8,16 +8,16 @@ import org.jspecify.annotations.Nullable;
 /// not a challenge.
 public interface ServerExchange {
     /// @param token untrusted bytes from the client
-    Verdict next(byte[] token);
+    Outcome next(byte[] token);
 
     /// Returns the underlying `SaslServer` for custom classes, or null if the mechanism has none.
-    default @Nullable SaslServer login() {
+    default @Nullable SaslServer saslServer() {
         return null;
     }
 
     /// Returns the reason to log if the last challenge reported a failure, as with OAUTHBEARER, or
-    /// null otherwise. The client may disconnect instead of acknowledging the failure, so [Refused]
-    /// may never follow.
+    /// null otherwise. The client may disconnect instead of acknowledging the failure, so
+    /// [Rejected] may never follow.
     default @Nullable String pendingFailure() {
         return null;
     }
@@ -27,11 +27,11 @@ public interface ServerExchange {
     default void dispose() {}
 
     /// The result of evaluating a token.
-    sealed interface Verdict {}
+    sealed interface Outcome {}
 
     /// The client must respond to this challenge.
     @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
-    record Challenge(byte[] token) implements Verdict {}
+    record Challenge(byte[] token) implements Outcome {}
 
     /// The client is authenticated.
     ///
@@ -39,14 +39,14 @@ public interface ServerExchange {
     /// @param expiresMs the expiry time of the credential in ms since the epoch, or [#NEVER]
     @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
     record Accepted(byte @Nullable [] token, Principal principal, long expiresMs)
-            implements Verdict {
+            implements Outcome {
         public static final long NEVER = Long.MAX_VALUE;
     }
 
     /// Authentication failed.
     ///
-    /// @param told the error message for the client; null for a generic message that reveals
-    ///   nothing
+    /// @param errorMessage the error message for the client; null for a generic message that
+    ///   reveals nothing
     /// @param reason the reason to log
-    record Refused(@Nullable String told, String reason) implements Verdict {}
+    record Rejected(@Nullable String errorMessage, String reason) implements Outcome {}
 }

@@ -19,7 +19,7 @@ interface Assertion {
                 Jwt.parse(text);
                 return text;
             } catch (IllegalArgumentException e) {
-                throw file.refusal("it does not contain a valid JWT: " + e.getMessage());
+                throw file.error("it does not contain a valid JWT: " + e.getMessage());
             }
         }
     }

@@ -29,7 +29,7 @@ record AssertionKey(Algorithm algorithm, OAuthFile file, @Nullable Password pass
             this.key = key;
         }
 
-        private boolean takes(PrivateKey key) {
+        private boolean supports(PrivateKey key) {
             return switch (this) {
                 case RS256 -> key.getAlgorithm().equals("RSA");
                 case ES256 ->
@@ -46,12 +46,19 @@ record AssertionKey(Algorithm algorithm, OAuthFile file, @Nullable Password pass
         try {
             PrivateKey key =
                     Pem.privateKey(
-                            framed(file.read()),
+                            withPemLines(file.read()),
                             passphrase,
                             SaslSettings.SASL_OAUTHBEARER_ASSERTION_PRIVATE_KEY_PASSPHRASE);
-            if (!algorithm.takes(key)) {
-                throw file.refusal(
-                        "the key is of type " + key.getAlgorithm() + ", but " + SaslSettings.SASL_OAUTHBEARER_ASSERTION_ALGORITHM + "=" + algorithm + " requires " + algorithm.key);
+            if (!algorithm.supports(key)) {
+                throw file.error(
+                        "the key is of type "
+                                + key.getAlgorithm()
+                                + ", but "
+                                + SaslSettings.SASL_OAUTHBEARER_ASSERTION_ALGORITHM
+                                + "="
+                                + algorithm
+                                + " requires "
+                                + algorithm.key);
             }
             var assertion = new JsonWebSignature();
             assertion.getHeaders().setFullHeaderAsJsonString(header);
@@ -61,13 +68,13 @@ record AssertionKey(Algorithm algorithm, OAuthFile file, @Nullable Password pass
             assertion.setDoKeyValidation(false);
             return assertion.getCompactSerialization();
         } catch (GeneralSecurityException | JoseException e) {
-            throw file.refusal(String.valueOf(e.getMessage()));
+            throw file.error(String.valueOf(e.getMessage()));
         }
     }
 
     /// Adds the PEM BEGIN and END lines if they are missing, because Kafka also accepts keys
     /// without them.
-    private String framed(String text) {
+    private String withPemLines(String text) {
         String label = passphrase == null ? "PRIVATE KEY" : "ENCRYPTED PRIVATE KEY";
         return text.contains("-BEGIN ")
                 ? text

@@ -22,7 +22,7 @@ sealed interface Grant {
     }
 
     /// The client credentials grant with a client ID and secret.
-    record Secret(UserPassword client) implements Grant {
+    record ClientSecret(UserPassword client) implements Grant {
         @Override
         public Map<String, String> form() {
             return fields("grant_type", "client_credentials");
@@ -30,16 +30,17 @@ sealed interface Grant {
 
         @Override
         public Map<String, String> headers() {
-            byte[] both =
+            byte[] credentials =
                     (client.user() + ":" + client.password()).getBytes(StandardCharsets.UTF_8);
-            return Map.of("Authorization", "Basic " + Base64.getEncoder().encodeToString(both));
+            return Map.of(
+                    "Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
         }
     }
 
     /// The client credentials grant with an assertion instead of a secret.
     ///
     /// @param id the client ID, for providers that do not read it from the assertion
-    record SignedClient(Assertion assertion, @Nullable String id) implements Grant {
+    record ClientAssertion(Assertion assertion, @Nullable String id) implements Grant {
         @Override
         public Map<String, String> form() throws IOException {
             Map<String, String> form =
@@ -56,7 +57,7 @@ sealed interface Grant {
     }
 
     /// The JWT bearer grant: an assertion is exchanged for the token.
-    record Bearer(Assertion assertion) implements Grant {
+    record JwtBearer(Assertion assertion) implements Grant {
         @Override
         public Map<String, String> form() throws IOException {
             Map<String, String> form =

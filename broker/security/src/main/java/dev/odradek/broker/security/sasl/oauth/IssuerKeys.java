@@ -34,7 +34,7 @@ final class IssuerKeys implements VerificationKeyResolver {
 
     /// The minimum interval between refreshes triggered by unknown keys, because any client can
     /// name an unknown key.
-    private static final long LOOK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long MIN_REFRESH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final int FIRST_READ_ATTEMPTS = 4;
 
@@ -42,17 +42,17 @@ final class IssuerKeys implements VerificationKeyResolver {
     private final TaskQueue queue;
     private final Clock clock;
     private final long refreshMs;
-    private final ExponentialBackoff pause;
-    private final AtomicLong nextLookNanos;
-    private volatile Read last;
+    private final ExponentialBackoff backoff;
+    private final AtomicLong nextEarlyRefreshNanos;
+    private volatile KeySet last;
 
-    private record Read(List<JsonWebKey> keys, String text) {}
+    private record KeySet(List<JsonWebKey> keys, String text) {}
 
     /// Loads the initial keys.
     ///
     /// @param queue runs the refreshes
     /// @param refreshMs `sasl.oauthbearer.jwks.endpoint.refresh.ms`
-    /// @param pause the backoff after failures, from
+    /// @param backoff the backoff after failures, from
     ///   `sasl.oauthbearer.jwks.endpoint.retry.backoff.ms` and its maximum
     /// @throws InvalidSettingException if the keys cannot be read, because no client could
     ///   authenticate
@@ -61,18 +61,21 @@ final class IssuerKeys implements VerificationKeyResolver {
             TaskQueue queue,
             Clock clock,
             long refreshMs,
-            ExponentialBackoff pause) {
+            ExponentialBackoff backoff) {
         this.source = source;
         this.queue = queue;
         this.clock = clock;
         this.refreshMs = refreshMs;
-        this.pause = pause;
-        this.nextLookNanos = new AtomicLong(clock.nanoTime());
+        this.backoff = backoff;
+        this.nextEarlyRefreshNanos = new AtomicLong(clock.nanoTime());
         try {
             this.last = firstRead();
         } catch (IOException | IllegalArgumentException e) {
             throw new InvalidSettingException(
-                    "Failed to read the JWKS from " + source + " (sasl.oauthbearer.jwks.endpoint.url): " + e.getMessage());
+                    "Failed to read the JWKS from "
+                            + source
+                            + " (sasl.oauthbearer.jwks.endpoint.url): "
+                            + e.getMessage());
         }
         if (!source.isFile()) {
             queue.schedule(refreshMs, this::refresh);
@@ -91,7 +94,7 @@ final class IssuerKeys implements VerificationKeyResolver {
             throw new UnresolvableKeyException(e.getMessage(), e);
         }
         if (key == null) {
-            lookAgain();
+            refreshEarly();
             throw new UnresolvableKeyException(
                     "the issuer has no signing key with id %s for algorithm %s"
                             .formatted(
@@ -108,24 +111,24 @@ final class IssuerKeys implements VerificationKeyResolver {
                     last = parse(text);
                 }
             } catch (IOException | IllegalArgumentException e) {
-                failed(e);
+                logFailure(e);
             }
         }
         return last.keys();
     }
 
     /// Refreshes the keys early, because the issuer may have rotated them.
-    private void lookAgain() {
+    private void refreshEarly() {
         long now = clock.nanoTime();
-        long next = nextLookNanos.get();
+        long next = nextEarlyRefreshNanos.get();
         if (!source.isFile()
                 && now - next >= 0
-                && nextLookNanos.compareAndSet(next, now + LOOK_AGAIN_NANOS)) {
+                && nextEarlyRefreshNanos.compareAndSet(next, now + MIN_REFRESH_INTERVAL_NANOS)) {
             queue.offer(() -> {
                 try {
                     last = read();
                 } catch (IOException | IllegalArgumentException e) {
-                    failed(e);
+                    logFailure(e);
                 }
             });
         }
@@ -135,17 +138,17 @@ final class IssuerKeys implements VerificationKeyResolver {
         long waitMs = refreshMs;
         try {
             last = read();
-            pause.onSuccess();
+            backoff.onSuccess();
         } catch (IOException | IllegalArgumentException e) {
-            failed(e);
-            waitMs = pause.onFailure();
+            logFailure(e);
+            waitMs = backoff.onFailure();
         }
         queue.schedule(waitMs, this::refresh);
     }
 
     /// Retries failures other than timeouts, because a failure here prevents the node from
     /// starting.
-    private Read firstRead() throws IOException {
+    private KeySet firstRead() throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
                 return read();
@@ -158,21 +161,21 @@ final class IssuerKeys implements VerificationKeyResolver {
         }
     }
 
-    private Read read() throws IOException {
+    private KeySet read() throws IOException {
         return parse(source.get());
     }
 
     /// Skips keys that cannot be parsed, as RFC 7517 section 5 recommends.
-    private static Read parse(String text) throws IOException {
+    private static KeySet parse(String text) throws IOException {
         try {
-            return new Read(List.copyOf(new JsonWebKeySet(text).getJsonWebKeys()), text);
+            return new KeySet(List.copyOf(new JsonWebKeySet(text).getJsonWebKeys()), text);
         } catch (JoseException | ClassCastException _) {
             // The parser's message may quote secret keys.
             throw new IOException("it is not a JSON Web Key Set");
         }
     }
 
-    private void failed(Exception e) {
+    private void logFailure(Exception e) {
         failures.error("Reading the JWKS from " + source + " failed, keeping the previous keys", e);
     }
 }

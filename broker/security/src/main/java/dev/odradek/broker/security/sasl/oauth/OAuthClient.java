@@ -1,6 +1,6 @@
 package dev.odradek.broker.security.sasl.oauth;
 
-import dev.odradek.broker.peer.PeerLogin.Step;
+import dev.odradek.broker.peer.PeerAuthenticator.Step;
 import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +23,7 @@ record OAuthClient(RefreshingToken token, Map<String, String> extensions)
                 if (isSent) {
                     return challenge.length == 0
                             ? new Step.Done()
-                            : new Step.GiveUp(
+                            : new Step.Fail(
                                     "the token was rejected: "
                                             + new String(challenge, StandardCharsets.UTF_8));
                 }
@@ -38,7 +38,7 @@ record OAuthClient(RefreshingToken token, Map<String, String> extensions)
         try {
             message.append("auth=Bearer ").append(token.current()).append(SEPARATOR);
         } catch (IOException e) {
-            return new Step.GiveUp(String.valueOf(e.getMessage()));
+            return new Step.Fail(String.valueOf(e.getMessage()));
         }
         extensions.forEach(
                 (name, value) -> message.append(name).append('=').append(value).append(SEPARATOR));

@@ -33,7 +33,12 @@ public final class OAuthExtensions {
                     String name = option.substring(OPTION_PREFIX.length());
                     if (!isValid(name, value)) {
                         throw new InvalidSettingException(
-                                "Invalid JAAS option " + option + " of listener " + listener + ": an extension name must consist of letters and must" + " not be auth, and its value must be printable ASCII");
+                                "Invalid JAAS option "
+                                        + option
+                                        + " of listener "
+                                        + listener
+                                        + ": an extension name must consist of letters and must"
+                                        + " not be auth, and its value must be printable ASCII");
                     }
                     extensions.put(name, value);
                 });

@@ -16,18 +16,20 @@ import java.util.Arrays;
 ///
 /// @param setting the setting that names the file, for error messages
 record OAuthFile(Setting<?> setting, Path path, Disk disk) {
-    private static final String ALLOWED = "org.apache.kafka.sasl.oauthbearer.allowed.files";
+    private static final String ALLOWED_PROPERTY =
+            "org.apache.kafka.sasl.oauthbearer.allowed.files";
 
     /// @throws InvalidSettingException if the file is not in the allow list
     static OAuthFile of(Setting<?> setting, String text, Disk disk) {
         Path path = LocalPath.of(text, "configuration " + setting).toAbsolutePath();
         boolean isAllowed =
-                Arrays.stream(System.getProperty(ALLOWED, "").split(","))
+                Arrays.stream(System.getProperty(ALLOWED_PROPERTY, "").split(","))
                         .anyMatch(each -> each.trim().equals(path.toString()));
         var file = new OAuthFile(setting, path, disk);
         if (!isAllowed) {
             throw new InvalidSettingException(
-                    file.told("it must be listed in the system property " + ALLOWED));
+                    file.errorMessage(
+                            "it must be listed in the system property " + ALLOWED_PROPERTY));
         }
         return file;
     }
@@ -36,16 +38,16 @@ record OAuthFile(Setting<?> setting, Path path, Disk disk) {
         try {
             return new String(SmallFile.read(disk, path), StandardCharsets.UTF_8);
         } catch (IOException e) {
-            throw refusal(String.valueOf(e.getMessage()));
+            throw error(String.valueOf(e.getMessage()));
         }
     }
 
-    /// @param why the reason, including how to fix it
-    IOException refusal(String why) {
-        return new IOException(told(why));
+    /// @param reason the reason, including how to fix it
+    IOException error(String reason) {
+        return new IOException(errorMessage(reason));
     }
 
-    private String told(String why) {
-        return setting + "=" + path + " cannot be used: " + why;
+    private String errorMessage(String reason) {
+        return setting + "=" + path + " cannot be used: " + reason;
     }
 }

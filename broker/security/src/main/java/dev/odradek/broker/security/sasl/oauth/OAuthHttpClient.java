@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// @param readMs `sasl.login.read.timeout.ms`
 /// @param tls null for the JVM's defaults
 record OAuthHttpClient(int connectMs, int readMs, @Nullable SSLSocketFactory tls) {
-    private static final int BODY_BYTES_MAX = 1024 * 1024;
-    private static final int ERROR_BYTES_MAX = 4096;
-    private static final int REDIRECTS_MAX = 20;
+    private static final int MAX_BODY_BYTES = 1024 * 1024;
+    private static final int MAX_ERROR_BYTES = 4096;
+    private static final int MAX_REDIRECTS = 20;
 
     /// Redirects that repeat the request, and those that turn it into a GET. Source: RFC 9110
     /// section 15.4.
@@ -82,7 +82,7 @@ record OAuthHttpClient(int connectMs, int readMs, @Nullable SSLSocketFactory tls
 
     private String send(Request first) throws IOException {
         Request request = first;
-        for (int redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
+        for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
             var connection = (HttpURLConnection) request.url().toURL().openConnection();
             try {
                 int status = send(request, connection);
@@ -94,7 +94,7 @@ record OAuthHttpClient(int connectMs, int readMs, @Nullable SSLSocketFactory tls
                 connection.disconnect();
             }
         }
-        throw new IOException(first.url() + " redirects more than " + REDIRECTS_MAX + " times");
+        throw new IOException(first.url() + " redirects more than " + MAX_REDIRECTS + " times");
     }
 
     /// @return the status of the response
@@ -123,10 +123,10 @@ record OAuthHttpClient(int connectMs, int readMs, @Nullable SSLSocketFactory tls
             throw new IOException(url + " responded with status " + status + error(connection));
         }
         try (InputStream in = connection.getInputStream()) {
-            byte[] body = in.readNBytes(BODY_BYTES_MAX + 1);
-            if (body.length > BODY_BYTES_MAX) {
+            byte[] body = in.readNBytes(MAX_BODY_BYTES + 1);
+            if (body.length > MAX_BODY_BYTES) {
                 throw new IOException(
-                        url + " responded with more than " + BODY_BYTES_MAX + " bytes");
+                        url + " responded with more than " + MAX_BODY_BYTES + " bytes");
             }
             return new String(body, StandardCharsets.UTF_8);
         }
@@ -139,7 +139,7 @@ record OAuthHttpClient(int connectMs, int readMs, @Nullable SSLSocketFactory tls
                 return "";
             }
             Map<String, Object> fields =
-                    Json.object(new String(in.readNBytes(ERROR_BYTES_MAX), StandardCharsets.UTF_8));
+                    Json.object(new String(in.readNBytes(MAX_ERROR_BYTES), StandardCharsets.UTF_8));
             return Stream.of("error", "error_description")
                     .filter(fields::containsKey)
                     .map(name -> ": " + fields.get(name))

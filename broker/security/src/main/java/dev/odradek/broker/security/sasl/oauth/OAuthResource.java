@@ -13,7 +13,7 @@ import java.util.Map;
 
 /// An endpoint of an OAuth provider, or a local file that replaces it.
 record OAuthResource(URI url, Disk disk, OAuthHttpClient http) {
-    private static final String ALLOWED = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
+    private static final String ALLOWED_PROPERTY = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
 
     /// Parses the URL of a setting, which must be listed in the system property
     /// `org.apache.kafka.sasl.oauthbearer.allowed.urls`. Source: Kafka 4.3.1 ConfigurationUtils.
@@ -21,11 +21,11 @@ record OAuthResource(URI url, Disk disk, OAuthHttpClient http) {
     /// @throws InvalidSettingException if the text is not a URL, or the URL is not allowed
     static URI allowedUrl(String setting, String text) {
         boolean isAllowed =
-                Arrays.stream(System.getProperty(ALLOWED, "").split(","))
+                Arrays.stream(System.getProperty(ALLOWED_PROPERTY, "").split(","))
                         .anyMatch(each -> each.trim().equals(text));
         if (!isAllowed) {
             throw InvalidSettingException.of(
-                    setting, text, "must be listed in the system property " + ALLOWED);
+                    setting, text, "must be listed in the system property " + ALLOWED_PROPERTY);
         }
         try {
             var url = new URI(text);

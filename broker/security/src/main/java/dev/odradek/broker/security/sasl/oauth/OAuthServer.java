@@ -28,14 +28,14 @@ record OAuthServer(TokenValidator validator, Clock clock) implements ServerMecha
         return true;
     }
 
-    /// The client sends `n,[a=<user>],^Aauth=Bearer <token>^A[<extension>=<value>^A]*^A`. If the
+    /// The client sends `n,[a=<user>],^Aauth=JwtBearer <token>^A[<extension>=<value>^A]*^A`. If the
     /// token is rejected, it receives the error as a challenge and acknowledges it with `^A`.
     private final class Exchange implements ServerExchange {
-        private @Nullable Refused failure;
+        private @Nullable Rejected failure;
         private @Nullable SaslServer completed;
 
         @Override
-        public Verdict next(byte[] message) {
+        public Outcome next(byte[] message) {
             if (failure != null) {
                 return failure;
             }
@@ -56,13 +56,14 @@ record OAuthServer(TokenValidator validator, Clock clock) implements ServerMecha
                     || header.length != 3
                     || !header[0].equals("n")
                     || !text.endsWith(SEPARATOR + SEPARATOR)) {
-                return new Refused(null, "invalid OAUTHBEARER client first message");
+                return new Rejected(null, "invalid OAUTHBEARER client first message");
             }
             try {
                 return accept(validator.validate(token, clock.wallMs()), header[1], extensions);
             } catch (InvalidTokenException e) {
                 failure =
-                        new Refused(e.response(), LogText.line("invalid token: " + e.getMessage()));
+                        new Rejected(
+                                e.response(), LogText.line("invalid token: " + e.getMessage()));
                 return new Challenge(e.response().getBytes(StandardCharsets.UTF_8));
             }
         }
@@ -72,14 +73,14 @@ record OAuthServer(TokenValidator validator, Clock clock) implements ServerMecha
             return failure == null ? null : failure.reason();
         }
 
-        private Verdict accept(
+        private Outcome accept(
                 BearerToken token, String authorization, Map<String, Object> properties) {
             String name = token.subject();
             if (!authorization.isEmpty() && !authorization.equals("a=" + name)) {
                 String error =
                         "Authentication failed: Client requested an authorization id (%s) that is different from the token's principal name (%s)"
                                 .formatted(authorization.replaceFirst("^a=", ""), name);
-                return new Refused(error, LogText.line(error));
+                return new Rejected(error, LogText.line(error));
             }
             properties.put(CompletedSaslServer.TOKEN, token);
             completed = new CompletedSaslServer(OAuthSetup.MECHANISM, name, properties);
@@ -87,7 +88,7 @@ record OAuthServer(TokenValidator validator, Clock clock) implements ServerMecha
         }
 
         @Override
-        public @Nullable SaslServer login() {
+        public @Nullable SaslServer saslServer() {
             return completed;
         }
 

@@ -12,7 +12,7 @@ import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
 import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
 import dev.odradek.broker.security.sasl.mechanism.KafkaClasses;
 import dev.odradek.broker.security.sasl.mechanism.ServerMechanism;
-import dev.odradek.broker.security.tls.ClientSockets;
+import dev.odradek.broker.security.tls.ExternalTlsSocketFactory;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -40,11 +40,11 @@ public record OAuthSetup(
     /// Prefix of the JAAS options from which Kafka's default login handler builds a token.
     public static final String UNSECURED_LOGIN_OPTIONS = "unsecuredLogin";
 
-    private static final int TIMEOUT_MS_DEFAULT = 10_000;
+    private static final int DEFAULT_TIMEOUT_MS = 10_000;
 
     /// The lower bound of the maximum backoff. Retries never stop, so a backoff of 0 would flood a
     /// provider that is down.
-    private static final long BACKOFF_MAX_MS_MIN = 100;
+    private static final long MAX_BACKOFF_FLOOR_MS = 100;
 
     /// Returns the server side. Unlike in Kafka, a listener accepts unsigned tokens only if it
     /// explicitly names the handler for them.
@@ -104,7 +104,13 @@ public record OAuthSetup(
         }
         if (!conflicts.isEmpty()) {
             throw new InvalidSettingException(
-                    ("Listener %s has both %s and settings for unverified tokens (%s): remove" + " these settings, or select a handler with %s").formatted(listener, SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL, String.join(", ", conflicts), SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS));
+                    ("Listener %s has both %s and settings for unverified tokens (%s): remove"
+                                    + " these settings, or select a handler with %s")
+                            .formatted(
+                                    listener,
+                                    SaslSettings.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL,
+                                    String.join(", ", conflicts),
+                                    SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS));
         }
     }
 
@@ -132,7 +138,7 @@ public record OAuthSetup(
 
     private ExponentialBackoff backoff(Setting<Long> initialMs, Setting<Long> maxMs) {
         return new ExponentialBackoff(
-                Math.max(get(initialMs), 1), Math.max(get(maxMs), BACKOFF_MAX_MS_MIN));
+                Math.max(get(initialMs), 1), Math.max(get(maxMs), MAX_BACKOFF_FLOOR_MS));
     }
 
     /// @param setting the name of the setting that holds the URL, for error messages
@@ -148,7 +154,7 @@ public record OAuthSetup(
     }
 
     private int timeoutMs(Setting<@Nullable Integer> setting) {
-        return Objects.requireNonNullElse(get(setting), TIMEOUT_MS_DEFAULT);
+        return Objects.requireNonNullElse(get(setting), DEFAULT_TIMEOUT_MS);
     }
 
     /// Returns a socket factory for the `ssl.*` options of the JAAS entry, or null if it has none.
@@ -157,7 +163,7 @@ public record OAuthSetup(
         try {
             return options.isEmpty()
                     ? null
-                    : ClientSockets.of(config, listener, options, disk, clock.wallMs());
+                    : ExternalTlsSocketFactory.of(config, listener, options, disk, clock.wallMs());
         } catch (InvalidSettingException e) {
             throw new InvalidSettingException(
                     "Invalid JAAS option for the connection to the OAuth provider: " + e.line());

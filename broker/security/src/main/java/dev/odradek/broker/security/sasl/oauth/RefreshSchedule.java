@@ -13,12 +13,14 @@ record RefreshSchedule(double windowFactor, double windowJitter, long minPeriodM
     ///
     /// @param random a random value between 0 and 1
     long refreshMs(long issuedMs, long expiresMs, long nowMs, double random) {
-        double share = Math.clamp(windowFactor + windowJitter * random, 0, 1);
+        double fraction = Math.clamp(windowFactor + windowJitter * random, 0, 1);
         long earliestMs = nowMs + minPeriodMs;
         long latestMs = expiresMs - bufferMs;
         return earliestMs > latestMs
-                ? nowMs + (long) ((expiresMs - nowMs) * share)
+                ? nowMs + (long) ((expiresMs - nowMs) * fraction)
                 : Math.clamp(
-                        issuedMs + (long) ((expiresMs - issuedMs) * share), earliestMs, latestMs);
+                        issuedMs + (long) ((expiresMs - issuedMs) * fraction),
+                        earliestMs,
+                        latestMs);
     }
 }

@@ -21,7 +21,7 @@ final class RefreshingToken {
             RateLimitedLog.forFailures(LoggerFactory.getLogger(RefreshingToken.class));
 
     /// Limits the request rate if the source keeps returning a token that is about to expire.
-    private static final long REFRESH_DELAY_MS_MIN = 1000;
+    private static final long MIN_REFRESH_DELAY_MS = 1000;
 
     private final TokenSource source;
     private final RefreshSchedule schedule;
@@ -61,8 +61,8 @@ final class RefreshingToken {
     }
 
     private @Nullable String unexpired() {
-        Token known = token;
-        return known != null && clock.wallMs() < known.expiresMs() ? known.text() : null;
+        Token cached = token;
+        return cached != null && clock.wallMs() < cached.expiresMs() ? cached.text() : null;
     }
 
     private synchronized String retrieveUnlessBackingOff() throws IOException {
@@ -96,7 +96,7 @@ final class RefreshingToken {
             backoff.onSuccess();
             if (expiresMs > nowMs) {
                 long atMs = schedule.refreshMs(issuedMs, expiresMs, nowMs, random.nextDouble());
-                refreshAfter(Math.max(atMs - nowMs, REFRESH_DELAY_MS_MIN));
+                refreshAfter(Math.max(atMs - nowMs, MIN_REFRESH_DELAY_MS));
             }
             return text;
         } catch (IOException | IllegalArgumentException e) {

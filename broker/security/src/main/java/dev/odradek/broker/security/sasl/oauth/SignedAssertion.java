@@ -56,17 +56,17 @@ record SignedAssertion(
             OAuthFile template, Map<String, Object> header, Map<String, Object> payload)
             throws IOException {
         try {
-            Map<String, Object> both = Json.object(template.read());
-            header.putAll(part(both, "header"));
-            payload.putAll(part(both, "payload"));
+            Map<String, Object> root = Json.object(template.read());
+            header.putAll(part(root, "header"));
+            payload.putAll(part(root, "payload"));
         } catch (IllegalArgumentException e) {
-            throw template.refusal(String.valueOf(e.getMessage()));
+            throw template.error(String.valueOf(e.getMessage()));
         }
     }
 
-    private static Map<String, Object> part(Map<String, Object> both, String name) {
+    private static Map<String, Object> part(Map<String, Object> root, String name) {
         var fields = new LinkedHashMap<String, Object>();
-        Object part = both.getOrDefault(name, Json.NULL);
+        Object part = root.getOrDefault(name, Json.NULL);
         if (part instanceof Map<?, ?> map) {
             map.forEach((field, value) -> fields.put(field.toString(), value));
         } else if (!part.equals(Json.NULL)) {

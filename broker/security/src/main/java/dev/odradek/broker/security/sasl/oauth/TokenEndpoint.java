@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param scope `sasl.oauthbearer.scope`; null for the provider's default scope
 record TokenEndpoint(OAuthResource url, Grant grant, @Nullable String scope)
         implements TokenSource {
-    private static final List<String> TOKENS = List.of("access_token", "id_token");
+    private static final List<String> TOKEN_FIELDS = List.of("access_token", "id_token");
 
     @Override
     public String token() throws IOException {
@@ -29,13 +29,13 @@ record TokenEndpoint(OAuthResource url, Grant grant, @Nullable String scope)
         headers.put("Content-Type", "application/x-www-form-urlencoded");
         headers.put("Accept", "application/json");
         headers.put("Cache-Control", "no-cache");
-        Map<String, Object> answer = Json.object(url.post(headers, encoded(form)));
-        for (String name : TOKENS) {
-            if (answer.get(name) instanceof String token && !token.isBlank()) {
+        Map<String, Object> response = Json.object(url.post(headers, encoded(form)));
+        for (String name : TOKEN_FIELDS) {
+            if (response.get(name) instanceof String token && !token.isBlank()) {
                 return token.trim();
             }
         }
-        throw new IOException("the response contains no " + TOKENS.getFirst());
+        throw new IOException("the response contains no " + TOKEN_FIELDS.getFirst());
     }
 
     private static String encoded(Map<String, String> form) {

@@ -44,14 +44,25 @@ record TokenSetup(OAuthSetup setup, List<JaasEntry> entries, RandomGenerator ran
         String url = setup.get(urlSetting);
         if (url == null) {
             throw new InvalidSettingException(
-                    "Missing configuration " + urlSetting + ": this node needs it to obtain the token with which it" + " authenticates to listener " + setup.listener());
+                    "Missing configuration "
+                            + urlSetting
+                            + ": this node needs it to obtain the token with which it"
+                            + " authenticates to listener "
+                            + setup.listener());
         }
         OAuthResource resource = setup.resource(urlSetting.name(), url);
         boolean needsFile = retriever.equals(KafkaClasses.FILE_RETRIEVER);
         boolean allowsFile = needsFile || retriever.equals(KafkaClasses.DEFAULT_RETRIEVER);
         if (resource.isFile() ? !allowsFile : needsFile) {
             throw new InvalidSettingException(
-                    "Invalid value " + url + " for configuration " + urlSetting + ": " + retriever + " requires a URL that starts with " + (resource.isFile() ? "https: or http:" : "file:"));
+                    "Invalid value "
+                            + url
+                            + " for configuration "
+                            + urlSetting
+                            + ": "
+                            + retriever
+                            + " requires a URL that starts with "
+                            + (resource.isFile() ? "https: or http:" : "file:"));
         }
         if (resource.isFile()) {
             return new TokenFile(resource);
@@ -59,7 +70,7 @@ record TokenSetup(OAuthSetup setup, List<JaasEntry> entries, RandomGenerator ran
         return retriever.equals(KafkaClasses.JWT_BEARER_RETRIEVER)
                 ? new TokenEndpoint(
                         resource,
-                        new Grant.Bearer(assertion()),
+                        new Grant.JwtBearer(assertion()),
                         text(SaslSettings.SASL_OAUTHBEARER_SCOPE))
                 : new TokenEndpoint(
                         resource,
@@ -75,27 +86,36 @@ record TokenSetup(OAuthSetup setup, List<JaasEntry> entries, RandomGenerator ran
         String id = textOrOption(idSetting, "clientId");
         if (text(SaslSettings.SASL_OAUTHBEARER_ASSERTION_FILE) != null
                 || setup.get(SaslSettings.SASL_OAUTHBEARER_ASSERTION_CLAIM_ISS) != null) {
-            return new Grant.SignedClient(assertion(), id);
+            return new Grant.ClientAssertion(assertion(), id);
         }
-        Password set = setup.get(secretSetting);
+        Password configured = setup.get(secretSetting);
         String secret =
-                trimmed(set == null ? JaasEntry.option(entries, "clientSecret") : set.secret());
+                trimmed(
+                        configured == null
+                                ? JaasEntry.option(entries, "clientSecret")
+                                : configured.secret());
         if (id == null || secret == null) {
             throw new InvalidSettingException(
-                    "Missing configuration " + (id == null ? idSetting : secretSetting) + ": the token endpoint " + provider + " requires either a client ID and secret, or an assertion (see " + SaslSettings.SASL_OAUTHBEARER_ASSERTION_CLAIM_ISS + ")");
+                    "Missing configuration "
+                            + (id == null ? idSetting : secretSetting)
+                            + ": the token endpoint "
+                            + provider
+                            + " requires either a client ID and secret, or an assertion (see "
+                            + SaslSettings.SASL_OAUTHBEARER_ASSERTION_CLAIM_ISS
+                            + ")");
         }
-        return new Grant.Secret(new UserPassword(id, secret));
+        return new Grant.ClientSecret(new UserPassword(id, secret));
     }
 
     /// Creates a first assertion immediately, so that an unusable key is reported at startup rather
     /// than when a token is needed.
     private Assertion assertion() {
-        String ready = text(SaslSettings.SASL_OAUTHBEARER_ASSERTION_FILE);
+        String assertionFile = text(SaslSettings.SASL_OAUTHBEARER_ASSERTION_FILE);
         Assertion assertion =
-                ready == null
-                        ? signedHere()
+                assertionFile == null
+                        ? locallySignedAssertion()
                         : new Assertion.InFile(
-                                file(SaslSettings.SASL_OAUTHBEARER_ASSERTION_FILE, ready));
+                                file(SaslSettings.SASL_OAUTHBEARER_ASSERTION_FILE, assertionFile));
         try {
             assertion.text();
             return assertion;
@@ -104,13 +124,17 @@ record TokenSetup(OAuthSetup setup, List<JaasEntry> entries, RandomGenerator ran
         }
     }
 
-    private Assertion signedHere() {
+    private Assertion locallySignedAssertion() {
         Setting<@Nullable String> keySetting =
                 SaslSettings.SASL_OAUTHBEARER_ASSERTION_PRIVATE_KEY_FILE;
         String key = text(keySetting);
         if (key == null) {
             throw new InvalidSettingException(
-                    "Missing configuration " + keySetting + ": this node needs the key to sign the assertions that it" + " exchanges for tokens on listener " + setup.listener());
+                    "Missing configuration "
+                            + keySetting
+                            + ": this node needs the key to sign the assertions that it"
+                            + " exchanges for tokens on listener "
+                            + setup.listener());
         }
         var claims = new HashMap<String, String>();
         for (Map.Entry<String, Setting<@Nullable String>> claim : CLAIMS.entrySet()) {

@@ -1,6 +1,6 @@
 package dev.odradek.broker.security.sasl.scram;
 
-import dev.odradek.broker.peer.PeerLogin.Step;
+import dev.odradek.broker.peer.PeerAuthenticator.Step;
 import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
 import dev.odradek.broker.security.sasl.mechanism.UserPassword;
 import dev.odradek.metadata.ScramCredential;
@@ -18,10 +18,10 @@ public final class ScramClient implements ClientMechanism {
 
     /// No real credential uses more iterations, and a server that demanded more could tie up this
     /// node's CPU.
-    private static final int ITERATIONS_MAX = 1_000_000;
+    private static final int MAX_ITERATIONS = 1_000_000;
 
     private final ScramMechanism mechanism;
-    private final UserPassword who;
+    private final UserPassword credentials;
     private final RandomGenerator random;
 
     /// The most recently salted password, cached because all nodes of a cluster use the same salt.
@@ -31,9 +31,9 @@ public final class ScramClient implements ClientMechanism {
     private record Salted(byte[] salt, int iterations, byte[] password) {}
 
     /// @param random must be cryptographically strong
-    public ScramClient(ScramMechanism mechanism, UserPassword who, RandomGenerator random) {
+    public ScramClient(ScramMechanism mechanism, UserPassword credentials, RandomGenerator random) {
         this.mechanism = mechanism;
-        this.who = who;
+        this.credentials = credentials;
         this.random = random;
     }
 
@@ -41,28 +41,28 @@ public final class ScramClient implements ClientMechanism {
     public Exchange begin(String host) {
         byte[] nonce = new byte[NONCE_BYTES];
         random.nextBytes(nonce);
-        return new Conversation(ScramText.encoded(nonce));
+        return new Conversation(ScramMessage.encode(nonce));
     }
 
     private byte[] salted(byte[] salt, int iterations) {
-        Salted known = last;
-        if (known == null
-                || known.iterations() != iterations
-                || !Arrays.equals(known.salt(), salt)) {
-            known =
+        Salted cached = last;
+        if (cached == null
+                || cached.iterations() != iterations
+                || !Arrays.equals(cached.salt(), salt)) {
+            cached =
                     new Salted(
                             salt,
                             iterations,
-                            mechanism.saltedPassword(who.password(), salt, iterations));
-            last = known;
+                            mechanism.saltedPassword(credentials.password(), salt, iterations));
+            last = cached;
         }
-        return known.password();
+        return cached.password();
     }
 
     final class Conversation implements Exchange {
         private final String nonce;
         private final String first;
-        private boolean begun;
+        private boolean started;
         private byte @Nullable [] signature;
 
         /// @param nonce the client's part of the nonce
@@ -70,35 +70,48 @@ public final class ScramClient implements ClientMechanism {
             this.nonce = nonce;
             this.first =
                     "n="
-                            + ScramText.saslName(who.user())
+                            + ScramMessage.saslName(credentials.user())
                             + ",r="
                             + nonce
-                            + (who.isToken() ? "," + ScramServer.BY_TOKEN : "");
+                            + (credentials.isToken() ? "," + ScramServer.TOKEN_AUTH_EXTENSION : "");
         }
 
         @Override
         public Step next(byte[] challenge) {
-            if (!begun) {
-                begun = true;
-                return new Step.Send(ScramText.bytes(HEADER + first));
+            if (!started) {
+                started = true;
+                return new Step.Send(ScramMessage.bytes(HEADER + first));
             }
-            var message = new ScramText(challenge);
+            var message = new ScramMessage(challenge);
             return signature == null ? prove(message) : check(message, signature);
         }
 
-        private Step prove(ScramText server) {
-            String both = server.value(0, 'r');
-            byte[] salt = ScramText.decoded(server.value(1, 's'));
+        private Step prove(ScramMessage server) {
+            String combinedNonce = server.value(0, 'r');
+            byte[] salt = ScramMessage.decode(server.value(1, 's'));
             int iterations = number(server.value(2, 'i'));
-            if (both == null || salt == null || !both.startsWith(nonce) || both.equals(nonce)) {
-                return new Step.GiveUp("the server's first SCRAM message is invalid or does not match the" + " client nonce");
+            if (combinedNonce == null
+                    || salt == null
+                    || !combinedNonce.startsWith(nonce)
+                    || combinedNonce.equals(nonce)) {
+                return new Step.Fail(
+                        "the server's first SCRAM message is invalid or does not match the"
+                                + " client nonce");
             }
-            if (iterations < ScramMechanism.ITERATIONS_MIN || iterations > ITERATIONS_MAX) {
-                return new Step.GiveUp(
-                        "the server requested " + iterations + " iterations of " + mechanism.mechanismName() + ", but the allowed range is " + ScramMechanism.ITERATIONS_MIN + " to " + ITERATIONS_MAX);
+            if (iterations < ScramMechanism.ITERATIONS_MIN || iterations > MAX_ITERATIONS) {
+                return new Step.Fail(
+                        "the server requested "
+                                + iterations
+                                + " iterations of "
+                                + mechanism.mechanismName()
+                                + ", but the allowed range is "
+                                + ScramMechanism.ITERATIONS_MIN
+                                + " to "
+                                + MAX_ITERATIONS);
             }
-            String last = "c=" + ScramText.encoded(ScramText.bytes(HEADER)) + ",r=" + both;
-            byte[] messages = ScramText.bytes(first + "," + server.from(0) + "," + last);
+            String last =
+                    "c=" + ScramMessage.encode(ScramMessage.bytes(HEADER)) + ",r=" + combinedNonce;
+            byte[] messages = ScramMessage.bytes(first + "," + server.from(0) + "," + last);
             byte[] salted = salted(salt, iterations);
             ScramCredential credential = mechanism.credential(salt, salted, iterations);
             byte[] proof = mechanism.clientKey(salted);
@@ -107,14 +120,16 @@ public final class ScramClient implements ClientMechanism {
                 proof[i] ^= mask[i];
             }
             signature = mechanism.hmac(credential.serverKey(), messages);
-            return new Step.Send(ScramText.bytes(last + ",p=" + ScramText.encoded(proof)));
+            return new Step.Send(ScramMessage.bytes(last + ",p=" + ScramMessage.encode(proof)));
         }
 
-        private static Step check(ScramText server, byte[] signature) {
-            byte[] theirs = ScramText.decoded(server.value(0, 'v'));
-            return theirs != null && MessageDigest.isEqual(theirs, signature)
+        private static Step check(ScramMessage server, byte[] signature) {
+            byte[] serverSignature = ScramMessage.decode(server.value(0, 'v'));
+            return serverSignature != null && MessageDigest.isEqual(serverSignature, signature)
                     ? new Step.Done()
-                    : new Step.GiveUp("invalid SCRAM server signature: the server does not have the" + " credential of this node's user");
+                    : new Step.Fail(
+                            "invalid SCRAM server signature: the server does not have the"
+                                    + " credential of this node's user");
         }
 
         private static int number(@Nullable String text) {

@@ -19,7 +19,7 @@ public final class ScramServer implements ServerMechanism {
     private static final int DECOY_SALT_BYTES = 16;
 
     /// Kafka's extension of the first message, which selects delegation token authentication.
-    static final String BY_TOKEN = "tokenauth=true";
+    static final String TOKEN_AUTH_EXTENSION = "tokenauth=true";
 
     /// The token lookup for a cluster without delegation tokens.
     public static final Tokens NO_TOKENS = (_, _) -> null;
@@ -75,7 +75,7 @@ public final class ScramServer implements ServerMechanism {
     public ServerExchange begin() {
         byte[] nonce = new byte[NONCE_BYTES];
         random.nextBytes(nonce);
-        return new Exchange(ScramText.encoded(nonce));
+        return new Exchange(ScramMessage.encode(nonce));
     }
 
     /// Blocks if delegation tokens are enabled, because a token's credential is computed on first
@@ -100,9 +100,9 @@ public final class ScramServer implements ServerMechanism {
 
     /// Whether a client's first message has the `tokenauth` extension, which follows the standard
     /// attributes.
-    private static boolean isByToken(ScramText first) {
+    private static boolean isTokenAuth(ScramMessage first) {
         for (int i = 4; i < first.size(); i++) {
-            if (first.part(i).equalsIgnoreCase(BY_TOKEN)) {
+            if (first.part(i).equalsIgnoreCase(TOKEN_AUTH_EXTENSION)) {
                 return true;
             }
         }
@@ -113,12 +113,12 @@ public final class ScramServer implements ServerMechanism {
     /// for every attempt and on every node, and looks as if `kafka-configs.sh` had created it. No
     /// password matches it.
     private ScramCredential decoy(String user) {
-        byte[] secret = mechanism.hmac(ScramText.bytes(clusterId), ScramText.bytes(user));
+        byte[] secret = mechanism.hmac(ScramMessage.bytes(clusterId), ScramMessage.bytes(user));
         String salt =
                 new BigInteger(1, Arrays.copyOf(secret, DECOY_SALT_BYTES))
                         .toString(Character.MAX_RADIX);
         return new ScramCredential(
-                ScramText.bytes(salt), secret, secret, ScramMechanism.ITERATIONS_MIN);
+                ScramMessage.bytes(salt), secret, secret, ScramMechanism.ITERATIONS_MIN);
     }
 
     /// The messages of one exchange:
@@ -128,102 +128,114 @@ public final class ScramServer implements ServerMechanism {
     /// client: c=biws,r=<nonce><ours>,p=<proof>   server: v=<signature>
     /// ```
     final class Exchange implements ServerExchange {
-        private final String ours;
-        private @Nullable Opening opening;
+        private final String serverNonce;
+        private @Nullable FirstRound firstRound;
 
         /// The state that the first two messages establish.
         ///
-        /// @param refusal the reason to log if the proof is wrong
-        private record Opening(
-                String refusal, Account account, String nonce, String header, String messages) {}
+        /// @param failureReason the reason to log if the proof is wrong
+        private record FirstRound(
+                String failureReason,
+                Account account,
+                String nonce,
+                String header,
+                String messages) {}
 
-        /// @param ours the server's part of the nonce
-        Exchange(String ours) {
-            this.ours = ours;
+        /// @param serverNonce the server's part of the nonce
+        Exchange(String serverNonce) {
+            this.serverNonce = serverNonce;
         }
 
         @Override
-        public Verdict next(byte[] token) {
-            var message = new ScramText(token);
-            return opening == null ? onFirst(message) : onFinal(message, opening);
+        public Outcome next(byte[] token) {
+            var message = new ScramMessage(token);
+            return firstRound == null ? onFirst(message) : onFinal(message, firstRound);
         }
 
-        private Verdict onFirst(ScramText first) {
+        private Outcome onFirst(ScramMessage first) {
             String saslName = first.value(2, 'n');
             String nonce = first.value(3, 'r');
-            String user = saslName == null ? null : ScramText.user(saslName);
+            String user = saslName == null ? null : ScramMessage.user(saslName);
             String authorizationId = first.value(1, 'a');
             if (!first.part(0).equals("n")
                     || (authorizationId == null && !first.part(1).isEmpty())
                     || user == null
                     || nonce == null) {
-                return vague("the client's first SCRAM message is invalid or requests channel" + " binding");
+                return genericRejection(
+                        "the client's first SCRAM message is invalid or requests channel"
+                                + " binding");
             }
             if (authorizationId != null && !authorizationId.equals(saslName)) {
                 String text =
                         "Authentication failed: Client requested an authorization id that is"
                                 + " different from username";
-                return new Refused(text, text);
+                return new Rejected(text, text);
             }
-            boolean isToken = isByToken(first);
+            boolean isToken = isTokenAuth(first);
             Account account = account(user, isToken);
             ScramCredential credential = account.credential();
-            String answer =
+            String response =
                     "r="
                             + nonce
-                            + ours
+                            + serverNonce
                             + ",s="
-                            + ScramText.encoded(credential.salt())
+                            + ScramMessage.encode(credential.salt())
                             + ",i="
                             + credential.iterations();
-            opening =
-                    new Opening(
-                            refusal(user, isToken),
+            firstRound =
+                    new FirstRound(
+                            failureReason(user, isToken),
                             account,
-                            nonce + ours,
+                            nonce + serverNonce,
                             first.part(0) + "," + first.part(1) + ",",
-                            first.from(2) + "," + answer);
-            return new Challenge(ScramText.bytes(answer));
+                            first.from(2) + "," + response);
+            return new Challenge(ScramMessage.bytes(response));
         }
 
-        private Verdict onFinal(ScramText last, Opening opened) {
+        private Outcome onFinal(ScramMessage last, FirstRound round) {
             String withoutProof = last.before(",p=");
-            byte[] proof = ScramText.decoded(last.value(last.size() - 1, 'p'));
-            byte[] binding = ScramText.decoded(last.value(0, 'c'));
+            byte[] proof = ScramMessage.decode(last.value(last.size() - 1, 'p'));
+            byte[] binding = ScramMessage.decode(last.value(0, 'c'));
             if (withoutProof == null || proof == null || binding == null) {
-                return vague("the client's final SCRAM message is invalid");
+                return genericRejection("the client's final SCRAM message is invalid");
             }
-            if (!Arrays.equals(binding, ScramText.bytes(opened.header()))
-                    || !opened.nonce().equals(last.value(1, 'r'))) {
-                return vague("the nonce or channel binding in the client's final SCRAM message does" + " not match this exchange");
+            if (!Arrays.equals(binding, ScramMessage.bytes(round.header()))
+                    || !round.nonce().equals(last.value(1, 'r'))) {
+                return genericRejection(
+                        "the nonce or channel binding in the client's final SCRAM message does"
+                                + " not match this exchange");
             }
-            byte[] messages = ScramText.bytes(opened.messages() + "," + withoutProof);
-            ScramCredential credential = opened.account().credential();
+            byte[] messages = ScramMessage.bytes(round.messages() + "," + withoutProof);
+            ScramCredential credential = round.account().credential();
             byte[] clientKey = mechanism.hmac(credential.storedKey(), messages);
-            boolean fits = proof.length == clientKey.length;
-            for (int i = 0; fits && i < proof.length; i++) {
+            boolean lengthMatches = proof.length == clientKey.length;
+            for (int i = 0; lengthMatches && i < proof.length; i++) {
                 clientKey[i] ^= proof[i];
             }
-            if (!fits
+            if (!lengthMatches
                     || !MessageDigest.isEqual(mechanism.hash(clientKey), credential.storedKey())) {
-                return vague(opened.refusal());
+                return genericRejection(round.failureReason());
             }
-            String answer =
-                    "v=" + ScramText.encoded(mechanism.hmac(credential.serverKey(), messages));
+            String response =
+                    "v=" + ScramMessage.encode(mechanism.hmac(credential.serverKey(), messages));
             return new Accepted(
-                    ScramText.bytes(answer),
-                    opened.account().principal(),
-                    opened.account().expiresMs());
+                    ScramMessage.bytes(response),
+                    round.account().principal(),
+                    round.account().expiresMs());
         }
 
-        private static String refusal(String user, boolean isToken) {
+        private static String failureReason(String user, boolean isToken) {
             return isToken
-                    ? "invalid HMAC for delegation token " + LogText.quoted(user) + ", or the token is unknown or expired"
-                    : "invalid password for user " + LogText.quoted(user) + ", or the user has no credential for this mechanism";
+                    ? "invalid HMAC for delegation token "
+                            + LogText.quoted(user)
+                            + ", or the token is unknown or expired"
+                    : "invalid password for user "
+                            + LogText.quoted(user)
+                            + ", or the user has no credential for this mechanism";
         }
 
-        private static Refused vague(String reason) {
-            return new Refused(null, reason);
+        private static Rejected genericRejection(String reason) {
+            return new Rejected(null, reason);
         }
     }
 }

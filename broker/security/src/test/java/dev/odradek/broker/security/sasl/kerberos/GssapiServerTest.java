@@ -48,7 +48,8 @@ class GssapiServerTest {
 
             assertThat(((ServerExchange.Accepted) verdict).principal())
                     .isEqualTo(new Principal("User", "ann@HOME"));
-            assertThat(requireNonNull(exchange.login()).getAuthorizationID()).isEqualTo("ann@HOME");
+            assertThat(requireNonNull(exchange.saslServer()).getAuthorizationID())
+                    .isEqualTo("ann@HOME");
             int before = UserLogins.Tickets.disposed;
             exchange.dispose();
             assertThat(UserLogins.Tickets.disposed).isEqualTo(before + 1);

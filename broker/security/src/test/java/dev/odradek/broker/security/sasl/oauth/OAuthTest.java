@@ -8,14 +8,14 @@ import dev.odradek.base.disk.Disk;
 import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.retry.ExponentialBackoff;
 import dev.odradek.broker.config.setting.InvalidSettingException;
-import dev.odradek.broker.peer.PeerLogin.Step;
+import dev.odradek.broker.peer.PeerAuthenticator.Step;
 import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
 import dev.odradek.broker.security.sasl.mechanism.CompletedSaslServer;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Accepted;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Challenge;
-import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Refused;
-import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Verdict;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Outcome;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Rejected;
 import dev.odradek.broker.security.sasl.mechanism.UserPassword;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
@@ -143,28 +143,28 @@ class OAuthTest {
                 clock);
     }
 
-    private static Verdict show(ServerExchange exchange, String token) {
+    private static Outcome show(ServerExchange exchange, String token) {
         return exchange.next(("n,,\1auth=Bearer " + token + "\1\1").getBytes(UTF_8));
     }
 
     /// What a client hears that shows a token: the two answers of a failure, or who it is.
     private static String outcome(OAuthServer server, String token) {
         ServerExchange exchange = server.begin();
-        Verdict verdict = show(exchange, token);
+        Outcome verdict = show(exchange, token);
         if (verdict instanceof Challenge(byte[] failure)) {
             assertThat(new String(failure, UTF_8)).isEqualTo(NO_TOKEN);
             verdict = exchange.next(new byte[] {1});
         }
         return switch (verdict) {
             case Accepted accepted -> accepted.principal().toString();
-            case Refused refused -> refused.told() + ": " + refused.reason();
+            case Rejected refused -> refused.errorMessage() + ": " + refused.reason();
             case Challenge _ -> "a second challenge";
         };
     }
 
     @Test
     void aTokenOfTheIssuerIsAccepted() throws Exception {
-        Verdict verdict = show(server().begin(), signed("RS256", "rsa", CLAIMS));
+        Outcome verdict = show(server().begin(), signed("RS256", "rsa", CLAIMS));
 
         assertThat(verdict)
                 .isInstanceOfSatisfying(
@@ -264,7 +264,7 @@ class OAuthTest {
     void whatShowsNoTokenIsRefused(String message) {
         assertThat(server().begin().next(message.getBytes(UTF_8)))
                 .isInstanceOfSatisfying(
-                        Refused.class, refused -> assertThat(refused.told()).isNull());
+                        Rejected.class, refused -> assertThat(refused.errorMessage()).isNull());
     }
 
     @Test
@@ -282,7 +282,7 @@ class OAuthTest {
                     client(
                             new TokenEndpoint(
                                     resource(URI.create(provider.url())),
-                                    new Grant.Secret(new UserPassword("id", "secret")),
+                                    new Grant.ClientSecret(new UserPassword("id", "secret")),
                                     "a b"));
             ClientMechanism.Exchange login = client.begin("localhost");
 
@@ -299,7 +299,7 @@ class OAuthTest {
             assertThat(login.next(new byte[0])).isInstanceOf(Step.Done.class);
         }
         var notAToken = client(new TokenFile(resource(file.toUri())));
-        assertThat(notAToken.begin("localhost").next(new byte[0])).isInstanceOf(Step.GiveUp.class);
+        assertThat(notAToken.begin("localhost").next(new byte[0])).isInstanceOf(Step.Fail.class);
     }
 
     @Test
@@ -310,7 +310,7 @@ class OAuthTest {
         exchange.next(("n,,\1auth=Bearer " + token + "\1tenant=east\1\1").getBytes(UTF_8));
 
         var validated = new BearerToken(token, "alice", Set.of(), NOW * 1000, (NOW + 600) * 1000);
-        assertThat(exchange.login())
+        assertThat(exchange.saslServer())
                 .isEqualTo(
                         new CompletedSaslServer(
                                 "OAUTHBEARER",

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.base.disk.RealDisk;
 import dev.odradek.broker.config.setting.InvalidSettingException;
-import dev.odradek.broker.peer.PeerLogin.Step;
+import dev.odradek.broker.peer.PeerAuthenticator.Step;
 import dev.odradek.broker.security.sasl.SaslNode;
 import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
 import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
@@ -122,7 +122,7 @@ class RefreshingTokenTest {
         for (int i = 0; i < 32; i++) {
             assertThat(authenticate(client))
                     .isInstanceOfSatisfying(
-                            Step.GiveUp.class, step -> assertThat(step.reason()).contains("503"));
+                            Step.Fail.class, step -> assertThat(step.reason()).contains("503"));
             tasks.runForMs(100);
         }
         isDown = false;
@@ -143,7 +143,7 @@ class RefreshingTokenTest {
         assertThat(authenticate(client)).isInstanceOf(Step.Send.class);
 
         tasks.runForMs(1_000);
-        assertThat(authenticate(client)).isInstanceOf(Step.GiveUp.class);
+        assertThat(authenticate(client)).isInstanceOf(Step.Fail.class);
     }
 
     @Test

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.base.disk.RealDisk;
 import dev.odradek.broker.config.setting.InvalidSettingException;
-import dev.odradek.broker.peer.PeerLogin.Step;
+import dev.odradek.broker.peer.PeerAuthenticator.Step;
 import dev.odradek.broker.security.sasl.SaslNode;
 import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
 import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
@@ -197,7 +197,7 @@ class TokenSetupTest {
     private void assertNoToken(ClientMechanism client, String... says) {
         assertThat(login(client))
                 .isInstanceOfSatisfying(
-                        Step.GiveUp.class, refused -> assertThat(refused.reason()).contains(says));
+                        Step.Fail.class, refused -> assertThat(refused.reason()).contains(says));
     }
 
     @Test

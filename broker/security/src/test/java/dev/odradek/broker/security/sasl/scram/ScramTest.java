@@ -3,13 +3,13 @@ package dev.odradek.broker.security.sasl.scram;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.peer.PeerLogin.Step;
+import dev.odradek.broker.peer.PeerAuthenticator.Step;
 import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Accepted;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Challenge;
-import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Refused;
-import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Verdict;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Outcome;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Rejected;
 import dev.odradek.broker.security.sasl.mechanism.UserPassword;
 import dev.odradek.metadata.ScramCredential;
 import dev.odradek.metadata.ScramMechanism;
@@ -59,15 +59,15 @@ class ScramTest {
         .new Exchange(OURS);
     }
 
-    private static String text(Verdict verdict) {
+    private static String text(Outcome verdict) {
         return switch (verdict) {
             case Challenge challenge -> new String(challenge.token(), UTF_8);
             case Accepted accepted -> new String(accepted.token(), UTF_8);
-            case Refused refused -> "refused: " + refused.told();
+            case Rejected refused -> "refused: " + refused.errorMessage();
         };
     }
 
-    private static Verdict say(ServerExchange server, String message) {
+    private static Outcome say(ServerExchange server, String message) {
         return server.next(message.getBytes(UTF_8));
     }
 
@@ -76,7 +76,7 @@ class ScramTest {
         ServerExchange server = server();
 
         assertThat(text(say(server, FIRST))).isEqualTo(SERVER_FIRST);
-        Verdict last = say(server, FINAL);
+        Outcome last = say(server, FINAL);
 
         assertThat(text(last)).isEqualTo(SERVER_FINAL);
         assertThat(last)
@@ -184,7 +184,7 @@ class ScramTest {
         ClientMechanism.Exchange client = rfcClient();
         client.next(new byte[0]);
 
-        assertThat(client.next(message.getBytes(UTF_8))).isInstanceOf(Step.GiveUp.class);
+        assertThat(client.next(message.getBytes(UTF_8))).isInstanceOf(Step.Fail.class);
     }
 
     @ParameterizedTest
@@ -194,7 +194,7 @@ class ScramTest {
         client.next(new byte[0]);
         client.next(SERVER_FIRST.getBytes(UTF_8));
 
-        assertThat(client.next(message.getBytes(UTF_8))).isInstanceOf(Step.GiveUp.class);
+        assertThat(client.next(message.getBytes(UTF_8))).isInstanceOf(Step.Fail.class);
     }
 
     @ParameterizedTest
@@ -211,7 +211,7 @@ class ScramTest {
                             .begin();
             var client = new ScramSaslClient(kafkas(mechanism), answers(name));
 
-            Verdict verdict = server.next(client.evaluateChallenge(new byte[0]));
+            Outcome verdict = server.next(client.evaluateChallenge(new byte[0]));
             while (verdict instanceof Challenge(byte[] token)) {
                 verdict = server.next(client.evaluateChallenge(token));
             }

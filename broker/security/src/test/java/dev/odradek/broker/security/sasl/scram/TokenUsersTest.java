@@ -3,13 +3,13 @@ package dev.odradek.broker.security.sasl.scram;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.peer.PeerLogin.Step;
+import dev.odradek.broker.peer.PeerAuthenticator.Step;
 import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Accepted;
 import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Challenge;
-import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Refused;
-import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Verdict;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Outcome;
+import dev.odradek.broker.security.sasl.mechanism.ServerExchange.Rejected;
 import dev.odradek.broker.security.sasl.mechanism.UserPassword;
 import dev.odradek.metadata.ClusterImage;
 import dev.odradek.metadata.ImageDelta;
@@ -64,17 +64,17 @@ class TokenUsersTest {
         return new ScramServer(
                 mechanism,
                 _ -> null,
-                new TokenUsers(mechanism, SECRET, () -> image, clock),
+                new DelegationTokenCredentials(mechanism, SECRET, () -> image, clock),
                 "cluster",
                 new Random(1));
     }
 
-    private static Verdict logIn(
+    private static Outcome logIn(
             ScramServer server, ScramMechanism mechanism, String password, String tokenAuth)
             throws Exception {
         var client = new ScramSaslClient(kafkas(mechanism), answers(password, tokenAuth));
         ServerExchange exchange = server.begin();
-        Verdict verdict = exchange.next(client.evaluateChallenge(new byte[0]));
+        Outcome verdict = exchange.next(client.evaluateChallenge(new byte[0]));
         while (verdict instanceof Challenge(byte[] token)) {
             verdict = exchange.next(client.evaluateChallenge(token));
         }
@@ -130,20 +130,20 @@ class TokenUsersTest {
 
         assertThat(logIn(server, mechanism, SECRET.password("other"), "true"))
                 .isInstanceOfSatisfying(
-                        Refused.class,
+                        Rejected.class,
                         refused -> {
-                            assertThat(refused.told()).isNull();
+                            assertThat(refused.errorMessage()).isNull();
                             assertThat(refused.reason()).contains(ID).doesNotContain(HMAC);
                         });
         // Without the extension it is the name of a user, who does not exist.
-        assertThat(logIn(server, mechanism, HMAC, "false")).isInstanceOf(Refused.class);
+        assertThat(logIn(server, mechanism, HMAC, "false")).isInstanceOf(Rejected.class);
 
         clock.skewWallMs(1_001);
-        assertThat(logIn(server, mechanism, HMAC, "true")).isInstanceOf(Refused.class);
+        assertThat(logIn(server, mechanism, HMAC, "true")).isInstanceOf(Rejected.class);
         clock.skewWallMs(0);
         assertThat(logIn(server, mechanism, HMAC, "true")).isInstanceOf(Accepted.class);
         image = ClusterImage.EMPTY;
-        assertThat(logIn(server, mechanism, HMAC, "true")).isInstanceOf(Refused.class);
+        assertThat(logIn(server, mechanism, HMAC, "true")).isInstanceOf(Rejected.class);
     }
 
     @ParameterizedTest

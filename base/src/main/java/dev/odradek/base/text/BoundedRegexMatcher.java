@@ -1,0 +1,55 @@
+package dev.odradek.base.text;
+
+import java.util.regex.Pattern;
+
+/// Matches regular expressions with a budget of character reads that is shared by all inputs,
+/// because some expressions would otherwise backtrack almost forever.
+public final class BoundedRegexMatcher implements CharSequence {
+    private static final long BASE_READ_BUDGET = 1_000_000;
+
+    /// The extra budget per input character, so that many inputs do not exhaust the budget of a
+    /// harmless expression.
+    private static final long READS_PER_CHARACTER = 100;
+
+    /// Thrown if the expression has exhausted the budget.
+    public static final class BudgetExceededException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        BudgetExceededException() {
+            super("the expression takes too long", null, false, false);
+        }
+    }
+
+    private String text = "";
+    private long readsLeft = BASE_READ_BUDGET;
+
+    /// @throws BudgetExceededException if matching exhausts the budget
+    public boolean matches(Pattern pattern, String next) {
+        text = next;
+        readsLeft += READS_PER_CHARACTER * next.length();
+        return pattern.matcher(this).matches();
+    }
+
+    @Override
+    public int length() {
+        return text.length();
+    }
+
+    @Override
+    public char charAt(int index) {
+        if (--readsLeft < 0) {
+            throw new BudgetExceededException();
+        }
+        return text.charAt(index);
+    }
+
+    @Override
+    public CharSequence subSequence(int start, int end) {
+        return text.subSequence(start, end);
+    }
+
+    @Override
+    public String toString() {
+        return text;
+    }
+}

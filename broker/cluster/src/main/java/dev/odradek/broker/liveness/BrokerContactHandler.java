@@ -1,0 +1,55 @@
+package dev.odradek.broker.liveness;
+
+import dev.odradek.broker.dispatch.DelegatingHandler;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestHandler;
+import dev.odradek.broker.dispatch.Responder;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.Message;
+import dev.odradek.wire.message.BrokerHeartbeatRequest;
+import dev.odradek.wire.message.BrokerHeartbeatResponse;
+import dev.odradek.wire.message.BrokerRegistrationRequest;
+import dev.odradek.wire.message.BrokerRegistrationResponse;
+
+/// Delegates broker requests to another handler, and records which broker the controller accepted
+/// on which connection.
+record BrokerContactHandler<Q extends Message, R extends Message>(
+        RequestHandler<Q, R> delegate, BrokerExitDetector detector)
+        implements DelegatingHandler<Q, R> {
+    @Override
+    public void handle(RequestContext context, Q request, Responder<R> responder) {
+        delegate.handle(
+                context,
+                request,
+                new Responder<>() {
+                    @Override
+                    public void send(R response) {
+                        recordContact(context, request, response);
+                        responder.send(response);
+                    }
+
+                    @Override
+                    public void sendNothing() {
+                        responder.sendNothing();
+                    }
+
+                    @Override
+                    public void closeConnection(String reason) {
+                        responder.closeConnection(reason);
+                    }
+                });
+    }
+
+    private void recordContact(RequestContext context, Q request, R response) {
+        short noError = ErrorCode.NONE.code();
+        if (request instanceof BrokerHeartbeatRequest heartbeat
+                && response instanceof BrokerHeartbeatResponse result
+                && result.errorCode() == noError) {
+            detector.onContact(context.connection(), heartbeat.brokerId(), heartbeat.brokerEpoch());
+        } else if (request instanceof BrokerRegistrationRequest registration
+                && response instanceof BrokerRegistrationResponse result
+                && result.errorCode() == noError) {
+            detector.onContact(context.connection(), registration.brokerId(), result.brokerEpoch());
+        }
+    }
+}

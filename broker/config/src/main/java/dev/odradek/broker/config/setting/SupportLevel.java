@@ -1,0 +1,25 @@
+package dev.odradek.broker.config.setting;
+
+/// The extent to which this broker implements a setting. A test checks that the code matches each
+/// declared level.
+public enum SupportLevel {
+    /// The setting is fully implemented.
+    SUPPORTED,
+    /// The setting is read from the properties file at startup. A dynamic update is accepted, and
+    /// the node warns once that it has no effect.
+    READ_AT_STARTUP,
+    /// The setting applies to controllers. A broker-only node ignores it and warns once at startup.
+    FOR_CONTROLLERS,
+    /// The setting is recognized but not implemented yet. If it is set, the node warns once at
+    /// startup.
+    NOT_IMPLEMENTED,
+    /// The setting is not implemented, and ignoring it would endanger data or access control. If it
+    /// is set, the node refuses to start.
+    UNSUPPORTED,
+    /// The setting applies to SASL listeners only, per listener or for all of them, and is read
+    /// from the properties file at startup.
+    FOR_SASL_LISTENERS,
+    /// The setting applies to TLS listeners only. A dynamic update applies to new connections,
+    /// except for the engine factory.
+    FOR_TLS_LISTENERS
+}

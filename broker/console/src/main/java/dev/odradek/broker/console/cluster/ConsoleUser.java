@@ -1,0 +1,98 @@
+package dev.odradek.broker.console.cluster;
+
+import dev.odradek.base.time.Clock;
+import dev.odradek.broker.console.access.Identity;
+import dev.odradek.broker.dispatch.ConnectionState;
+import dev.odradek.broker.dispatch.RequestContext;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// A user of the console. Handlers and authorizers see a client of the listener whose credentials
+/// were used.
+///
+/// Threads: any.
+public final class ConsoleUser {
+    /// The client ID of console requests, in logs and for quotas.
+    static final String CLIENT_ID = "odradek-console";
+
+    private final ConnectionState connection;
+    private final @Nullable Identity identity;
+    private final Clock clock;
+    private volatile long throttledUntilNanos;
+
+    /// The user's most recent group listing, which records when it was taken.
+    private volatile @Nullable GroupListing groups;
+
+    /// The cached topics that the user may describe.
+    private volatile Topics.@Nullable Visible topics;
+
+    /// Creates a user who did not log in with a password.
+    public ConsoleUser(ConnectionState connection, Clock clock) {
+        this(connection, null, clock);
+    }
+
+    public ConsoleUser(Identity identity, Clock clock) {
+        this(identity.connection(), identity, clock);
+    }
+
+    private ConsoleUser(ConnectionState connection, @Nullable Identity identity, Clock clock) {
+        this.connection = connection;
+        this.identity = identity;
+        this.clock = clock;
+        this.throttledUntilNanos = clock.nanoTime();
+    }
+
+    public ConnectionState connection() {
+        return connection;
+    }
+
+    /// Null unless the user logged in with a password.
+    public @Nullable Identity identity() {
+        return identity;
+    }
+
+    /// Whether the login is known to have expired or to be revoked. Does not block.
+    public boolean isLoggedOut() {
+        return !connection.isOpen() || (identity != null && identity.password().isInvalid());
+    }
+
+    /// The principal, such as `User:alice`; null for an anonymous user.
+    public @Nullable String name() {
+        return connection.isSaslAuthenticated() ? connection.principal().toString() : null;
+    }
+
+    RequestContext context(int apiVersion) {
+        return new RequestContext((short) apiVersion, 0, CLIENT_ID, clock.nanoTime(), connection);
+    }
+
+    /// Throttles the user for `timeMs` after a quota violation.
+    void throttle(int timeMs) {
+        throttledUntilNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeMs);
+    }
+
+    /// Returns the remaining throttle time in ms, or 0.
+    long throttledMs() {
+        return Math.max(0, TimeUnit.NANOSECONDS.toMillis(throttledUntilNanos - clock.nanoTime()));
+    }
+
+    @Nullable GroupListing groups() {
+        return groups;
+    }
+
+    void groups(@Nullable GroupListing listed) {
+        groups = listed;
+    }
+
+    Topics.@Nullable Visible topics() {
+        return topics;
+    }
+
+    void topics(Topics.Visible visible) {
+        topics = visible;
+    }
+
+    /// Closes the user's connection when the session ends.
+    public void endSession() {
+        connection.loop().tryExecute(connection::closed);
+    }
+}

@@ -1,0 +1,174 @@
+package dev.odradek.broker.coordinator;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.broker.partition.OffsetQuery;
+import dev.odradek.broker.partition.PartitionLookup;
+import dev.odradek.broker.peer.ChannelNames;
+import dev.odradek.broker.peer.PeerChannels;
+import dev.odradek.broker.peer.PeerOutcome;
+import dev.odradek.log.OffsetForTime;
+import dev.odradek.metadata.BrokerRegistration;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.Endpoint;
+import dev.odradek.metadata.PartitionRegistration;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.TopicPartition;
+import dev.odradek.wire.codec.Uuid;
+import dev.odradek.wire.message.Apis;
+import dev.odradek.wire.message.ListOffsetsRequest;
+import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsPartition;
+import dev.odradek.wire.message.ListOffsetsRequest.ListOffsetsTopic;
+import dev.odradek.wire.message.ListOffsetsResponse;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Fetches end offsets from partition leaders with ListOffsets, as a consumer would.
+///
+/// Source: Kafka 4.3.1 NetworkPartitionMetadataClient.
+@OwnedBy("any thread")
+public final class LeaderEndOffsets implements EndOffsets {
+    private static final int CONSUMER = -1;
+    private static final int ANY_EPOCH = -1;
+
+    private final int brokerId;
+    private final String listener;
+    private final Supplier<ClusterImage> cluster;
+    private final PartitionLookup lookup;
+    private final PeerChannels channels;
+    private final int timeoutMs;
+
+    /// @param brokerId the ID of this node
+    /// @param listener the inter-broker listener
+    /// @param timeoutMs the timeout of requests to other nodes
+    public LeaderEndOffsets(
+            int brokerId,
+            String listener,
+            Supplier<ClusterImage> cluster,
+            PartitionLookup lookup,
+            PeerChannels channels,
+            int timeoutMs) {
+        this.brokerId = brokerId;
+        this.listener = listener;
+        this.cluster = cluster;
+        this.lookup = lookup;
+        this.channels = channels;
+        this.timeoutMs = timeoutMs;
+    }
+
+    @Override
+    public void find(
+            Collection<TopicPartition> partitions,
+            Consumer<Map<TopicPartition, OffsetQuery>> then) {
+        ClusterImage image = cluster.get();
+        var byLeader = new LinkedHashMap<Integer, List<TopicPartition>>();
+        for (TopicPartition partition : partitions) {
+            PartitionRegistration registration =
+                    image.topics().partition(partition.topic(), partition.partition());
+            int leader =
+                    registration == null ? PartitionRegistration.NO_LEADER : registration.leader();
+            byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(partition);
+        }
+        var results =
+                new ResultCollector<Map<TopicPartition, OffsetQuery>>(
+                        byLeader.size(),
+                        parts -> {
+                            var all = new HashMap<TopicPartition, OffsetQuery>();
+                            parts.forEach(all::putAll);
+                            then.accept(all);
+                        });
+        int index = 0;
+        for (var entry : byLeader.entrySet()) {
+            int position = index;
+            index++;
+            query(image, entry.getKey(), entry.getValue(), result -> results.set(position, result));
+        }
+    }
+
+    private void query(
+            ClusterImage image,
+            int leader,
+            List<TopicPartition> partitions,
+            Consumer<Map<TopicPartition, OffsetQuery>> then) {
+        ListOffsetsRequest request = request(partitions);
+        if (leader == brokerId) {
+            var results = new HashMap<TopicPartition, OffsetQuery>();
+            partitions.forEach(
+                    partition -> results.put(partition, findLocally(partition, request)));
+            then.accept(results);
+            return;
+        }
+        BrokerRegistration broker = image.broker(leader);
+        Endpoint endpoint =
+                broker == null || broker.fenced() ? null : broker.endpoint(listener).orElse(null);
+        if (endpoint == null) {
+            then.accept(failed(partitions, ErrorCode.LEADER_NOT_AVAILABLE));
+            return;
+        }
+        channels.channel(ChannelNames.END_OFFSETS, endpoint.address())
+                .send(
+                        Apis.LIST_OFFSETS,
+                        _ -> request,
+                        timeoutMs,
+                        outcome -> then.accept(results(partitions, outcome)));
+    }
+
+    private static ListOffsetsRequest request(List<TopicPartition> partitions) {
+        var topics = new LinkedHashMap<String, ListOffsetsTopic>();
+        for (TopicPartition partition : partitions) {
+            topics.computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().name(name))
+                    .partitions()
+                    .add(
+                            new ListOffsetsPartition()
+                                    .partitionIndex(partition.partition())
+                                    .currentLeaderEpoch(ANY_EPOCH)
+                                    .timestamp(OffsetForTime.LATEST));
+        }
+        return new ListOffsetsRequest()
+                .replicaId(CONSUMER)
+                .topics(new ArrayList<>(topics.values()));
+    }
+
+    private OffsetQuery findLocally(TopicPartition partition, ListOffsetsRequest request) {
+        return switch (lookup.find(Uuid.ZERO, partition.topic(), partition.partition(), false)) {
+            case PartitionLookup.NotHosted(ErrorCode error) -> new OffsetQuery.Failed(error);
+            case PartitionLookup.Found(var found) ->
+                    OffsetQuery.lookUp(found, OffsetForTime.LATEST, request);
+        };
+    }
+
+    private static Map<TopicPartition, OffsetQuery> results(
+            List<TopicPartition> partitions, PeerOutcome<ListOffsetsResponse> outcome) {
+        if (!(outcome instanceof PeerOutcome.Responded<ListOffsetsResponse>(var response, _))) {
+            return failed(partitions, ErrorCode.NETWORK_EXCEPTION);
+        }
+        Map<TopicPartition, OffsetQuery> results =
+                failed(partitions, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        for (var topic : response.topics()) {
+            for (var partition : topic.partitions()) {
+                ErrorCode error = ErrorCode.of(partition.errorCode());
+                results.put(
+                        new TopicPartition(topic.name(), partition.partitionIndex()),
+                        error == ErrorCode.NONE
+                                ? new OffsetQuery.Found(
+                                        partition.offset(),
+                                        partition.timestamp(),
+                                        partition.leaderEpoch())
+                                : new OffsetQuery.Failed(error));
+            }
+        }
+        return results;
+    }
+
+    private static Map<TopicPartition, OffsetQuery> failed(
+            List<TopicPartition> partitions, ErrorCode error) {
+        var failed = new HashMap<TopicPartition, OffsetQuery>();
+        partitions.forEach(partition -> failed.put(partition, new OffsetQuery.Failed(error)));
+        return failed;
+    }
+}

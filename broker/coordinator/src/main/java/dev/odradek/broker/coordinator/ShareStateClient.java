@@ -1,0 +1,277 @@
+package dev.odradek.broker.coordinator;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.logging.RateLimitedLog;
+import dev.odradek.base.net.PeerAddress;
+import dev.odradek.base.retry.ExponentialBackoff;
+import dev.odradek.base.text.LogText;
+import dev.odradek.broker.coordinator.CoordinatorDirectory.Endpoint;
+import dev.odradek.broker.coordinator.CoordinatorDirectory.LookupResult;
+import dev.odradek.broker.peer.ChannelNames;
+import dev.odradek.broker.peer.PeerOutcome;
+import dev.odradek.groups.sharestate.SharePartitionKey;
+import dev.odradek.groups.sharestate.ShareStateApi;
+import dev.odradek.groups.sharestate.ShareStateApi.Part;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.codec.Message;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A client for one API of the share coordinators. It retries with exponential backoff while a
+/// coordinator is unavailable, moving or loading, and calls this broker's own coordinator without a
+/// connection.
+///
+/// Each share partition is routed independently. Partitions queued for the same broker are batched
+/// into one request per group.
+///
+/// Source: Kafka 4.3.1 PersisterStateManager.
+///
+/// @param <Q> the request type
+/// @param <R> the response type
+/// @param <P> the per-partition request data
+/// @param <A> the per-partition result
+@OwnedBy("any thread")
+final class ShareStateClient<Q extends Message, R extends Message, P, A> {
+    private static final Logger log =
+            LoggerFactory.getLogger("dev.odradek.broker.coordinator.ShareStateAsker");
+
+    private static final long INITIAL_BACKOFF_MS = 20;
+    private static final long MAX_BACKOFF_MS = 1_000;
+
+    /// The maximum number of in-flight requests per broker. At the limit, partitions accumulate for
+    /// the next request.
+    private static final int MAX_IN_FLIGHT = 2;
+
+    private final ShareStateApi<Q, R, P, A> api;
+    private final ShareStateRoutes routes;
+    private final RateLimitedLog timeoutLog;
+    private final Map<Endpoint, Outbox> outboxes = new ConcurrentHashMap<>();
+
+    ShareStateClient(ShareStateApi<Q, R, P, A> api, ShareStateRoutes routes) {
+        this.api = api;
+        this.routes = routes;
+        timeoutLog =
+                RateLimitedLog.forBursts(
+                        log, routes.timers()::schedule, "share state requests timed out");
+    }
+
+    /// @param then called once, on any thread, with the results in request order
+    void submit(Q request, Consumer<R> then) {
+        List<Part<P>> parts = api.parts(request);
+        var results =
+                new ResultCollector<Part<A>>(parts.size(), all -> then.accept(api.response(all)));
+        var pendingRequests = new ArrayList<PendingRequest>(parts.size());
+        for (int i = 0; i < parts.size(); i++) {
+            int index = i;
+            pendingRequests.add(
+                    pendingRequest(
+                            api.key(api.groupId(request), parts.get(i)),
+                            parts.get(i),
+                            result -> results.set(index, result)));
+        }
+        send(pendingRequests);
+    }
+
+    /// @param then called once, on any thread
+    PendingRequest pendingRequest(SharePartitionKey key, Part<P> part, Consumer<Part<A>> then) {
+        return new PendingRequest(key, part, then);
+    }
+
+    void send(List<PendingRequest> pendingRequests) {
+        var remote = new LinkedHashSet<Outbox>();
+        for (PendingRequest pendingRequest : pendingRequests) {
+            int partition = routes.local().runtime().partitionFor(pendingRequest.key.toString());
+            LookupResult located =
+                    routes.directory().locate(CoordinatorType.SHARE, partition, routes.listener());
+            switch (located) {
+                case LookupResult.Found(var endpoint) when endpoint.nodeId() == routes.brokerId() ->
+                        pendingRequest.sendLocally();
+                case LookupResult.Found(var endpoint) -> {
+                    Outbox outbox = outboxes.computeIfAbsent(endpoint, Outbox::new);
+                    outbox.add(pendingRequest);
+                    remote.add(outbox);
+                }
+                case LookupResult.NoTopic _ -> {
+                    routes.directory().createTopic(CoordinatorType.SHARE);
+                    pendingRequest.failed(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+                }
+                case LookupResult.NoLeader _ ->
+                        pendingRequest.failed(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+            }
+        }
+        remote.forEach(Outbox::send);
+    }
+
+    /// The request for one share partition, until it has a result.
+    final class PendingRequest {
+        private final SharePartitionKey key;
+        private final Part<P> part;
+        private final Consumer<Part<A>> then;
+        private final long sinceNanos = routes.clock().nanoTime();
+        private int failures;
+
+        private PendingRequest(SharePartitionKey key, Part<P> part, Consumer<Part<A>> then) {
+            this.key = key;
+            this.part = part;
+            this.then = then;
+        }
+
+        private void sendLocally() {
+            routes.local()
+                    .submit(
+                            api,
+                            api.request(key.groupId(), List.of(part)),
+                            response -> onResult(api.results(response).getFirst()));
+        }
+
+        private void onResult(Part<A> result) {
+            ErrorCode error = api.error(result.content());
+            switch (error) {
+                case COORDINATOR_NOT_AVAILABLE,
+                        COORDINATOR_LOAD_IN_PROGRESS,
+                        NOT_COORDINATOR,
+                        UNKNOWN_TOPIC_OR_PARTITION ->
+                        failed(error);
+                default -> then.accept(result);
+            }
+        }
+
+        /// Schedules a retry, or the failure after the timeout. Neither runs before this method
+        /// returns.
+        private void failed(ErrorCode error) {
+            long tookMs = TimeUnit.NANOSECONDS.toMillis(routes.clock().nanoTime() - sinceNanos);
+            if (tookMs < routes.timeoutMs()) {
+                long backoffMs =
+                        ExponentialBackoff.delayMs(INITIAL_BACKOFF_MS, failures++, MAX_BACKOFF_MS);
+                routes.timers().schedule(backoffMs, () -> send(List.of(this)));
+                return;
+            }
+            timeoutLog.info(() ->
+                    LogText.line(
+                            ("%s for share partition %s timed out after %d ms of retries to the"
+                                            + " share coordinator: %s")
+                                    .formatted(api.api(), key, tookMs, error)));
+            String message =
+                    "The request to the share coordinator timed out after %d ms: %s"
+                            .formatted(tookMs, error.message());
+            if (!routes.timers()
+                    .tryExecute(() -> then.accept(api.errorResult(key, error, message)))) {
+                log.debug(
+                        "Dropped the response to {} because the node is shutting down", api.api());
+            }
+        }
+    }
+
+    /// The queue of requests for another broker.
+    @OwnedBy("its monitor, which is not held while sending or running callbacks")
+    private final class Outbox {
+        private final Endpoint broker;
+        private final List<PendingRequest> queued = new ArrayList<>();
+        private int inFlight;
+
+        Outbox(Endpoint broker) {
+            this.broker = broker;
+        }
+
+        synchronized void add(PendingRequest pendingRequest) {
+            queued.add(pendingRequest);
+        }
+
+        void send() {
+            for (List<PendingRequest> batch = take(); !batch.isEmpty(); batch = take()) {
+                List<PendingRequest> sent = batch;
+                Q request =
+                        api.request(
+                                sent.getFirst().key.groupId(),
+                                sent.stream().map(pendingRequest -> pendingRequest.part).toList());
+                routes.channels()
+                        .channel(
+                                ChannelNames.SHARE_STATE,
+                                new PeerAddress(broker.host(), broker.port()))
+                        .send(
+                                api.api(),
+                                _ -> request,
+                                routes.timeoutMs(),
+                                outcome -> onOutcome(sent, outcome));
+            }
+        }
+
+        /// Removes and returns the queued partitions of the group that has waited longest. Returns
+        /// an empty list if nothing can be sent now.
+        private synchronized List<PendingRequest> take() {
+            if (inFlight == MAX_IN_FLIGHT || queued.isEmpty()) {
+                return List.of();
+            }
+            inFlight++;
+            String groupId = queued.getFirst().key.groupId();
+            var taken = new LinkedHashMap<SharePartitionKey, PendingRequest>();
+            for (Iterator<PendingRequest> each = queued.iterator(); each.hasNext(); ) {
+                PendingRequest pendingRequest = each.next();
+                // A response has only one result per partition.
+                if (pendingRequest.key.groupId().equals(groupId)
+                        && taken.putIfAbsent(pendingRequest.key, pendingRequest) == null) {
+                    each.remove();
+                }
+            }
+            return List.copyOf(taken.values());
+        }
+
+        private void onOutcome(List<PendingRequest> sent, PeerOutcome<R> outcome) {
+            synchronized (this) {
+                inFlight--;
+            }
+            switch (outcome) {
+                case PeerOutcome.Responded<R>(var response, _) -> onResponse(sent, response);
+                case PeerOutcome.Unsupported<R> _ -> {
+                    String message =
+                            "Broker %d has no share coordinator.".formatted(broker.nodeId());
+                    sent.forEach(pendingRequest ->
+                            pendingRequest.then.accept(
+                                    api.errorResult(
+                                            pendingRequest.key,
+                                            ErrorCode.UNSUPPORTED_VERSION,
+                                            message)));
+                }
+                case PeerOutcome.Failed<R> failed -> {
+                    log.debug(
+                            "{} request to broker {} failed: {}",
+                            api.api(),
+                            broker.nodeId(),
+                            failed.reason());
+                    sent.forEach(
+                            pendingRequest -> pendingRequest.failed(ErrorCode.NETWORK_EXCEPTION));
+                }
+            }
+            send();
+        }
+
+        private void onResponse(List<PendingRequest> sent, R response) {
+            var results = new HashMap<SharePartitionKey, Part<A>>();
+            String groupId = sent.getFirst().key.groupId();
+            for (Part<A> result : api.results(response)) {
+                var key =
+                        new SharePartitionKey(
+                                groupId, result.topicId(), api.index(result.content()));
+                results.put(key, result);
+            }
+            for (PendingRequest pendingRequest : sent) {
+                Part<A> result = results.get(pendingRequest.key);
+                if (result == null) {
+                    pendingRequest.failed(ErrorCode.UNKNOWN_SERVER_ERROR);
+                } else {
+                    pendingRequest.onResult(result);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,230 @@
+package dev.odradek.broker.net.http;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sends the response to one HTTP request. May be called on any thread.
+final class HttpResponder implements HttpPages.Responder {
+    private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.net.HttpReply");
+
+    /// The time that a client has to read a short response, or the end of a long one.
+    private static final long SEND_TIMEOUT_MS = 15_000;
+
+    /// The time that a client has to read a streamed response, during which the writing thread
+    /// serves no other client.
+    private static final long STREAM_TIMEOUT_MS = 60_000;
+
+    /// Smaller responses are not worth compressing.
+    private static final int MIN_COMPRESSED_BYTES = 1024;
+
+    private static final int NOT_MODIFIED = 304;
+
+    private final Channel channel;
+    private final Runnable onResponded;
+    private final boolean isHead;
+    private final boolean acceptsGzip;
+    private final boolean isChunked;
+    private boolean keepsAlive;
+
+    /// @param onResponded called on the event loop when the next request may be read
+    HttpResponder(Channel channel, HttpRequest request, Runnable onResponded) {
+        this.channel = channel;
+        this.onResponded = onResponded;
+        isHead = request.method().equals(HttpMethod.HEAD);
+        isChunked = request.protocolVersion().equals(HttpVersion.HTTP_1_1);
+        keepsAlive = isChunked && HttpUtil.isKeepAlive(request);
+        acceptsGzip =
+                !isLocal(channel)
+                        && acceptsGzip(request.headers().getAll(HttpHeaderNames.ACCEPT_ENCODING));
+    }
+
+    static boolean acceptsGzip(List<String> accepted) {
+        return accepted.stream()
+                .flatMap(line -> List.of(line.split(",")).stream())
+                .map(each -> each.replace(" ", "").toLowerCase(Locale.ROOT))
+                .anyMatch(each ->
+                        each.equals("gzip")
+                                || (each.startsWith("gzip;q=")
+                                        && !each.matches("gzip;q=0(\\.0*)?")));
+    }
+
+    /// Whether the client is local, in which case copying is faster than compressing.
+    private static boolean isLocal(Channel channel) {
+        return channel.remoteAddress() instanceof InetSocketAddress client
+                && channel.localAddress() instanceof InetSocketAddress own
+                && client.getAddress().equals(own.getAddress());
+    }
+
+    /// Like [#text], but as the last response on the connection, because the start of the next
+    /// request is unknown.
+    ///
+    /// @param onSent called on the event loop; must close the connection
+    void last(int status, String line, Runnable onSent) {
+        keepsAlive = false;
+        sendEnd(full(status, line)).addListener(_ -> onSent.run());
+    }
+
+    /// Sends the last part of the response, and closes the connection if the client does not read
+    /// it in time.
+    private ChannelFuture sendEnd(Object last) {
+        ChannelFuture sent = channel.writeAndFlush(last);
+        Future<?> limit = closeAfter(SEND_TIMEOUT_MS);
+        return sent.addListener(_ -> limit.cancel(false));
+    }
+
+    private Future<?> closeAfter(long ms) {
+        Runnable end =
+                () -> {
+                    var _ = channel.close();
+                };
+        return channel.eventLoop().schedule(end, ms, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void text(int status, String line) {
+        send(full(status, line));
+    }
+
+    @Override
+    public void requireAuthentication(String line) {
+        var response = full(401, line);
+        response.headers()
+                .set(
+                        HttpHeaderNames.WWW_AUTHENTICATE,
+                        "Basic realm=\"odradek\", charset=\"UTF-8\"");
+        send(response);
+    }
+
+    @Override
+    public void send(int status, Map<String, String> headers, byte[] content) {
+        boolean isCompressed = acceptsGzip && content.length >= MIN_COMPRESSED_BYTES;
+        var response = full(status, isCompressed ? compressed(content) : content);
+        headers.forEach((name, value) -> response.headers().set(name, value));
+        if (isCompressed) {
+            response.headers().set(HttpHeaderNames.CONTENT_ENCODING, HttpHeaderValues.GZIP);
+        }
+        send(response);
+    }
+
+    private static byte[] compressed(byte[] content) {
+        var compressed = new ByteArrayOutputStream(content.length / 4);
+        try (var gzip = new FastGzipOutputStream(compressed)) {
+            gzip.write(content);
+            gzip.finish();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return compressed.toByteArray();
+    }
+
+    private DefaultFullHttpResponse full(int status, String line) {
+        var response = full(status, (line + "\n").getBytes(StandardCharsets.UTF_8));
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, "text/plain; charset=utf-8");
+        return response;
+    }
+
+    private DefaultFullHttpResponse full(int status, byte[] content) {
+        var response =
+                new DefaultFullHttpResponse(
+                        HttpVersion.HTTP_1_1,
+                        HttpResponseStatus.valueOf(status),
+                        isHead ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(content));
+        if (status != NOT_MODIFIED) {
+            response.headers().set(HttpHeaderNames.CONTENT_LENGTH, content.length);
+        }
+        addCommonHeaders(response);
+        return response;
+    }
+
+    private void addCommonHeaders(HttpResponse response) {
+        response.headers()
+                .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
+                .set("X-Content-Type-Options", "nosniff");
+        if (!keepsAlive) {
+            response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+        }
+    }
+
+    private void send(Object last) {
+        ChannelFuture sent = sendEnd(last);
+        if (keepsAlive) {
+            sent.addListener(done -> {
+                if (done.isSuccess()) {
+                    onResponded.run();
+                }
+            });
+        } else {
+            sent.addListener(ChannelFutureListener.CLOSE);
+        }
+    }
+
+    @Override
+    public void stream(String contentType, HttpPages.Body body) {
+        var response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+        addCommonHeaders(response);
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, contentType);
+        HttpUtil.setTransferEncodingChunked(response, isChunked);
+        response.headers().set(HttpHeaderNames.VARY, HttpHeaderNames.ACCEPT_ENCODING);
+        if (acceptsGzip) {
+            response.headers().set(HttpHeaderNames.CONTENT_ENCODING, HttpHeaderValues.GZIP);
+        }
+        var _ = channel.write(response);
+        if (!isHead) {
+            Future<?> limit = closeAfter(STREAM_TIMEOUT_MS);
+            try (var out = new HttpResponseOutputStream(channel)) {
+                if (acceptsGzip) {
+                    var buffered =
+                            new BufferedOutputStream(out, HttpResponseOutputStream.CHUNK_BYTES);
+                    try (var compressed = new FastGzipOutputStream(buffered)) {
+                        body.writeTo(compressed);
+                        compressed.finish();
+                    }
+                    buffered.flush();
+                } else {
+                    body.writeTo(out);
+                }
+            } catch (IOException | UncheckedIOException e) {
+                log.debug(
+                        "Failed to send the HTTP response to {}: {}",
+                        channel.remoteAddress(),
+                        e.toString());
+                var _ = channel.close();
+                return;
+            } catch (RuntimeException | Error e) {
+                // Close the connection so that the client does not mistake a truncated response for
+                // a complete one.
+                var _ = channel.close();
+                throw e;
+            } finally {
+                limit.cancel(false);
+            }
+        }
+        send(LastHttpContent.EMPTY_LAST_CONTENT);
+    }
+}

@@ -1,0 +1,25 @@
+package dev.odradek.broker.net.response;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.FileRegion;
+import io.netty.channel.MessageSizeEstimator;
+
+/// Counts file regions like bytes in memory, so that a client that does not read its responses is
+/// detected in both cases.
+public enum ResponseSizeEstimator implements MessageSizeEstimator, MessageSizeEstimator.Handle {
+    INSTANCE;
+
+    @Override
+    public Handle newHandle() {
+        return this;
+    }
+
+    @Override
+    public int size(Object message) {
+        return switch (message) {
+            case ByteBuf bytes -> bytes.readableBytes();
+            case FileRegion region -> Math.toIntExact(region.count());
+            default -> 0;
+        };
+    }
+}

@@ -1,0 +1,290 @@
+package dev.odradek.broker.request.produce;
+
+import dev.odradek.base.check.OwnedBy;
+import dev.odradek.base.task.ScheduledTask;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.Responder;
+import dev.odradek.broker.partition.BatchAppender;
+import dev.odradek.broker.partition.CommitWaiter;
+import dev.odradek.broker.partition.Partition;
+import dev.odradek.broker.request.CurrentLeaders;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.message.ProduceResponse;
+import dev.odradek.wire.message.ProduceResponse.BatchIndexAndErrorMessage;
+import dev.odradek.wire.message.ProduceResponse.PartitionProduceResponse;
+import dev.odradek.wire.message.ProduceResponse.TopicProduceResponse;
+import dev.odradek.wire.record.ValidationOutcome.RecordError;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The response to one Produce request. It is sent when the last partition has a result, or on
+/// timeout.
+@OwnedBy("the connection's event loop")
+final class DelayedProduce {
+    private static final Logger log =
+            LoggerFactory.getLogger("dev.odradek.broker.request.ProduceAnswer");
+    private static final int FIRST_VERSION_WITH_LEADERS = 10;
+    private static final int FIRST_VERSION_BY_ID = 13;
+    private static final short ACKS_NONE = 0;
+    private static final short ACKS_ALL = -1;
+    private static final long NO_OFFSET = -1;
+
+    /// The minimum append timeout. Kafka applies a request's timeout only to replication, so
+    /// clients may send a very short one.
+    private static final int MIN_APPEND_TIMEOUT_MS = 5000;
+
+    private final short acks;
+    private final int timeoutMs;
+    private final RequestContext context;
+    private final Responder<ProduceResponse> reply;
+    private final CurrentLeaders leaders;
+    private final ProduceResponse response = new ProduceResponse();
+    private final List<PartitionWaiter> waiting = new ArrayList<>();
+    private @Nullable ScheduledTask timer;
+    private @Nullable ErrorCode firstError;
+    private final Runnable expirePending = this::expirePending;
+    // The initial number of partitions that are waited for.
+    private int awaited;
+    // The number of appends in progress, plus one until all have started.
+    private int appending = 1;
+    private boolean responded;
+
+    DelayedProduce(
+            short acks,
+            int timeoutMs,
+            RequestContext context,
+            Responder<ProduceResponse> reply,
+            CurrentLeaders leaders) {
+        this.leaders = leaders;
+        this.acks = acks;
+        this.timeoutMs = timeoutMs;
+        this.context = context;
+        this.reply = reply;
+    }
+
+    /// A partition whose records are appended but not yet committed.
+    private final class PartitionWaiter implements CommitWaiter {
+        private final Partition partition;
+        private final PartitionProduceResponse pending;
+
+        PartitionWaiter(Partition partition, PartitionProduceResponse pending) {
+            this.partition = partition;
+            this.pending = pending;
+        }
+
+        @Override
+        public void onComplete(ErrorCode error) {
+            if (context.loop().isOwner()) {
+                completePartition(this, error);
+            } else if (!context.loop().offer(() -> completePartition(this, error))) {
+                // Either the event loop's queue is full and the timer will respond, or the loop has
+                // shut down with its connections.
+                log.debug(
+                        "Dropped a produce result for {} because its event loop is overloaded"
+                                + " or has shut down",
+                        context.connection());
+            }
+        }
+    }
+
+    /// Returns whether all ISR members must have the records (acks=all).
+    boolean awaitsAll() {
+        return acks == ACKS_ALL;
+    }
+
+    ProduceResponse response() {
+        return response;
+    }
+
+    /// Records an error for a partition whose batch was not appended.
+    void failed(PartitionProduceResponse pending, ErrorCode error, @Nullable String message) {
+        if (firstError == null) {
+            firstError = error;
+        }
+        pending.errorCode(error.code())
+                .baseOffset(NO_OFFSET)
+                .logAppendTimeMs(-1)
+                .logStartOffset(NO_OFFSET)
+                .errorMessage(message);
+    }
+
+    /// Records the result of a partition's append, which may be a rejection.
+    ///
+    /// @param leaderEpoch the partition's leader epoch before the append
+    void appendResult(
+            PartitionProduceResponse pending,
+            Partition partition,
+            int leaderEpoch,
+            BatchAppender.Result appendResult) {
+        switch (appendResult) {
+            case BatchAppender.Rejected rejected -> rejected(pending, rejected);
+            case BatchAppender.Appended appended -> {
+                pending.baseOffset(appended.baseOffset())
+                        .logAppendTimeMs(appended.logAppendTimeMs())
+                        .logStartOffset(appended.logStartOffset());
+                awaitAcknowledgement(pending, partition, leaderEpoch, appended.lastOffset() + 1);
+            }
+        }
+    }
+
+    private void awaitAcknowledgement(
+            PartitionProduceResponse pending,
+            Partition partition,
+            int leaderEpoch,
+            long endOffset) {
+        if (acks == ACKS_NONE) {
+            return;
+        }
+        var waiter = new PartitionWaiter(partition, pending);
+        waiting.add(waiter);
+        if (acks == ACKS_ALL) {
+            partition.whenCommitted(endOffset, leaderEpoch, waiter);
+        } else if (!partition.whenFlushed(endOffset, waiter)) {
+            waiting.remove(waiter);
+        }
+    }
+
+    private void rejected(PartitionProduceResponse pending, BatchAppender.Rejected rejected) {
+        failed(pending, rejected.error(), rejected.message());
+        for (RecordError error : rejected.recordErrors()) {
+            pending.recordErrors()
+                    .add(
+                            new BatchIndexAndErrorMessage()
+                                    .batchIndex(error.batchIndex())
+                                    .batchIndexErrorMessage(error.message()));
+        }
+    }
+
+    /// Returns how long an append may wait for its log directory. With acks=0 there is no limit,
+    /// because the producer would not retry.
+    int appendTimeoutMs() {
+        return acks == ACKS_NONE
+                ? PartitionAppend.NO_TIMEOUT
+                : Math.max(timeoutMs, MIN_APPEND_TIMEOUT_MS);
+    }
+
+    void onAppendStarted() {
+        appending++;
+    }
+
+    void onAppendDelayed() {
+        reply.frameProgress().delayed();
+    }
+
+    void onAppendEnded(long workNanos) {
+        reply.frameProgress().recordWork(workNanos);
+        countDown();
+    }
+
+    /// Called when every partition has been rejected or has started its append.
+    void allStarted() {
+        countDown();
+    }
+
+    /// After the last append, responds immediately or waits for the partitions that still need
+    /// acknowledgment.
+    private void countDown() {
+        if (--appending > 0) {
+            return;
+        }
+        if (waiting.isEmpty()) {
+            respond();
+            return;
+        }
+        awaited = waiting.size();
+        waiting.getFirst().partition.meters().broker().produces().begin(awaited);
+        timer = context.loop().schedule(Math.max(timeoutMs, 0), this::onTimeout);
+        context.connection().whenClosed(expirePending);
+        reply.frameProgress().finished();
+    }
+
+    /// Closes the connection, because it is unknown how much of the request was processed.
+    void abort() {
+        if (!responded) {
+            responded = true;
+            reply.closeConnection("a produce request failed");
+        }
+    }
+
+    private void completePartition(PartitionWaiter waiter, ErrorCode error) {
+        if (!waiting.remove(waiter)) {
+            return;
+        }
+        // Keep the offsets in the response, as Kafka does, because the records are in the log.
+        waiter.pending.errorCode(error.code());
+        if (appending == 0 && waiting.isEmpty()) {
+            waiter.partition.meters().broker().produces().end(awaited);
+            respond();
+        }
+    }
+
+    /// Adds the current leaders of the partitions that this broker does not lead (KIP-951).
+    private void addLeaders() {
+        if (context.apiVersion() < FIRST_VERSION_WITH_LEADERS) {
+            return;
+        }
+        Set<Integer> named = new HashSet<>();
+        for (TopicProduceResponse topic : response.responses()) {
+            for (PartitionProduceResponse partition : topic.partitionResponses()) {
+                if (partition.errorCode() != ErrorCode.NOT_LEADER_OR_FOLLOWER.code()) {
+                    continue;
+                }
+                var leader =
+                        leaders.of(
+                                topic.topicId(),
+                                topic.name(),
+                                partition.index(),
+                                context.apiVersion() >= FIRST_VERSION_BY_ID);
+                partition.currentLeader().leaderId(leader.id()).leaderEpoch(leader.epoch());
+                var endpoint = leaders.endpoint(leader.id(), context.listener());
+                if (endpoint.isPresent() && named.add(leader.id())) {
+                    response.nodeEndpoints()
+                            .add(
+                                    new ProduceResponse.NodeEndpoint()
+                                            .nodeId(leader.id())
+                                            .host(endpoint.get().host())
+                                            .port(endpoint.get().port())
+                                            .rack(leaders.rack(leader.id())));
+                }
+            }
+        }
+    }
+
+    private void onTimeout() {
+        waiting.forEach(waiter -> waiter.partition.onExpired());
+        expirePending();
+    }
+
+    private void expirePending() {
+        for (PartitionWaiter waiter : List.copyOf(waiting)) {
+            waiter.partition.removeWaiter(waiter);
+            completePartition(waiter, ErrorCode.REQUEST_TIMED_OUT);
+        }
+    }
+
+    private void respond() {
+        if (responded) {
+            return;
+        }
+        responded = true;
+        if (timer != null) {
+            timer.cancel();
+        }
+        context.connection().removeCloseListener(expirePending);
+        if (acks != ACKS_NONE) {
+            addLeaders();
+            reply.send(response);
+        } else if (firstError == null) {
+            reply.sendNothing();
+        } else {
+            // The producer expects no response. Closing the connection makes it refresh its
+            // metadata.
+            reply.closeConnection("a produce request with acks=0 failed with " + firstError);
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package dev.odradek.broker.dispatch;
+
+/// Progress callbacks from a handler that [RequestHandler#readsFrame()], invoked before it
+/// responds. Called on the connection's event loop.
+///
+/// The connection's next request starts once the handler has finished with the frame or has
+/// responded. This keeps appends in order and makes them visible to later requests.
+public interface FrameProgress {
+    /// For a request without a connection.
+    FrameProgress NONE = new FrameProgress() {};
+
+    /// Reports that the request is waiting for a disk, so reading more from its connection would
+    /// only consume memory.
+    default void delayed() {}
+
+    /// Reports `nanos` of work done for the request after the handler returned. Counts toward
+    /// quotas.
+    default void recordWork(long nanos) {}
+
+    /// Releases the frame, which is no longer needed. Sending the response implies this call.
+    default void finished() {}
+}

@@ -1,0 +1,46 @@
+package dev.odradek.broker.peer;
+
+/// The channel names for [PeerChannels#channel]. As in Kafka, each kind of inter-node traffic has
+/// its own connection.
+public final class ChannelNames {
+    /// Metadata quorum traffic.
+    public static final String RAFT = "raft";
+
+    /// Broker registration and heartbeats.
+    public static final String HEARTBEAT = "heartbeat";
+
+    /// ISR changes by partition leaders.
+    public static final String ALTER_PARTITION = "alter-partition";
+
+    /// All other requests to the active controller.
+    public static final String FORWARDING = "forwarding";
+
+    /// Transaction markers from coordinators to partition leaders.
+    public static final String TRANSACTION_MARKERS = "transaction-markers";
+
+    /// Requests from partition leaders to transaction coordinators.
+    public static final String TRANSACTIONS = "transactions";
+
+    /// Requests from brokers to share coordinators.
+    public static final String SHARE_STATE = "share-state";
+
+    /// End offset lookups from group coordinators to partition leaders.
+    public static final String END_OFFSETS = "end-offsets";
+
+    /// Console queries for state that only another broker has.
+    public static final String CONSOLE = "console";
+
+    /// Console fetches from partitions that other brokers lead.
+    public static final String CONSOLE_FETCH = "console-fetch";
+
+    private ChannelNames() {}
+
+    /// Whether channels with this name connect to controllers, and therefore belong on the control
+    /// loop.
+    static boolean isControl(String purpose) {
+        return switch (purpose) {
+            case RAFT, HEARTBEAT, ALTER_PARTITION, FORWARDING -> true;
+            default -> false;
+        };
+    }
+}

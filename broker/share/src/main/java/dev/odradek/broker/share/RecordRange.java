@@ -1,0 +1,91 @@
+package dev.odradek.broker.share;
+
+import dev.odradek.base.check.OwnedBy;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// A range of consecutive records in a batch that have the same state. The ranges of a batch are
+/// linked in offset order.
+@OwnedBy("its InFlightRecords")
+final class RecordRange {
+    /// The member ID of records that are not acquired.
+    static final String NO_MEMBER = "";
+
+    long firstOffset;
+    long lastOffset;
+    RecordState state;
+    int deliveryCount;
+    String member = NO_MEMBER;
+
+    /// The time at which the acquisition lock of `member` expires, or 0 if there is no lock.
+    long lockedUntilMs;
+
+    /// The unwritten change that produced the current state, or null if the state has been written.
+    @Nullable StateChange change;
+
+    /// Whether the records stay archived even if `change` cannot be written.
+    boolean isPermanentlyArchived;
+
+    @Nullable RecordRange next;
+
+    RecordRange(long firstOffset, long lastOffset, RecordState state, int deliveryCount) {
+        this.firstOffset = firstOffset;
+        this.lastOffset = lastOffset;
+        this.state = state;
+        this.deliveryCount = deliveryCount;
+    }
+
+    int size() {
+        return (int) (lastOffset - firstOffset + 1);
+    }
+
+    /// Whether the records can be delivered.
+    boolean isAvailable() {
+        return state == RecordState.AVAILABLE && change == null;
+    }
+
+    boolean isSettled() {
+        return state.isFinal() && change == null;
+    }
+
+    /// Splits off and returns the part of this range within `[from, to]`, which must not be empty.
+    RecordRange within(long from, long to) {
+        RecordRange part = this;
+        if (firstOffset < from) {
+            splitBefore(from);
+            part = Objects.requireNonNull(next);
+        }
+        if (part.lastOffset > to) {
+            part.splitBefore(to + 1);
+        }
+        return part;
+    }
+
+    private void splitBefore(long offset) {
+        var rest = new RecordRange(offset, lastOffset, state, deliveryCount);
+        rest.member = member;
+        rest.lockedUntilMs = lockedUntilMs;
+        rest.change = change;
+        rest.isPermanentlyArchived = isPermanentlyArchived;
+        rest.next = next;
+        lastOffset = offset - 1;
+        next = rest;
+    }
+
+    /// Merges the following ranges into this one while they have the same state.
+    @SuppressWarnings("ReferenceEquality") // Changes are compared by identity.
+    void mergeNext() {
+        for (RecordRange other = next;
+                other != null
+                        && other.state == state
+                        && other.change == change
+                        && other.deliveryCount == deliveryCount
+                        && other.lockedUntilMs == lockedUntilMs
+                        && other.isPermanentlyArchived == isPermanentlyArchived
+                        && other.member.equals(member);
+                other = next) {
+            lastOffset = other.lastOffset;
+            next = other.next;
+        }
+    }
+}

@@ -1,0 +1,271 @@
+package dev.odradek.groups.sharestate;
+
+import dev.odradek.groups.shard.CoordinatorResult;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.coordinator.ShareUpdateValue;
+import dev.odradek.wire.message.DeleteShareGroupStateRequest;
+import dev.odradek.wire.message.DeleteShareGroupStateResponse;
+import dev.odradek.wire.message.InitializeShareGroupStateRequest;
+import dev.odradek.wire.message.InitializeShareGroupStateResponse;
+import dev.odradek.wire.message.ReadShareGroupStateRequest;
+import dev.odradek.wire.message.ReadShareGroupStateResponse;
+import dev.odradek.wire.message.ReadShareGroupStateSummaryRequest;
+import dev.odradek.wire.message.ReadShareGroupStateSummaryResponse;
+import dev.odradek.wire.message.WriteShareGroupStateRequest;
+import dev.odradek.wire.message.WriteShareGroupStateResponse;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Handles the share state requests for one share partition: computes the result and the records to
+/// write.
+///
+/// Source of rules and errors: Kafka 4.3.1 ShareCoordinatorShard.
+final class ShareStateHandlers {
+    private static final int NO_EPOCH = -1;
+    private static final int UNKNOWN = -1;
+
+    private ShareStateHandlers() {}
+
+    /// Replaces the state with an empty one at the given start offset. A request that timed out is
+    /// retried, and either copy may arrive last, after members have already settled records. Such a
+    /// duplicate succeeds without changing anything.
+    static InitializeShareGroupStateResponse.PartitionResult initialize(
+            ShareCoordinatorShard shard,
+            SharePartitionKey key,
+            InitializeShareGroupStateRequest.PartitionData request,
+            CoordinatorResult result) {
+        Rejection rejection = rejection(shard, key, NO_EPOCH, request.stateEpoch());
+        if (rejection != null) {
+            return rejection.partitionResult(ShareStateApis.INITIALIZE, key);
+        }
+        var partitionResult =
+                new InitializeShareGroupStateResponse.PartitionResult().partition(key.partition());
+        ShareState before = shard.state(key);
+        if (before != null && isDuplicate(request, before, shard.hasProgress(key))) {
+            return partitionResult;
+        }
+        var state =
+                new ShareState(
+                        before == null ? 0 : before.snapshotEpoch() + 1,
+                        request.stateEpoch(),
+                        0,
+                        request.startOffset(),
+                        request.startOffset() == UNKNOWN ? UNKNOWN : 0,
+                        List.of(),
+                        result.nowMs(),
+                        result.nowMs());
+        result.append(state.snapshot(key));
+        return partitionResult;
+    }
+
+    /// Returns whether the request is a duplicate. Only a reset discards progress, and a reset has
+    /// an offset and a new state epoch, because the group epoch is bumped when the members that
+    /// made the progress leave. A stored start offset counts as progress within its epoch, because
+    /// a snapshot alone does not show which request set it.
+    private static boolean isDuplicate(
+            InitializeShareGroupStateRequest.PartitionData request,
+            ShareState state,
+            boolean hasProgress) {
+        boolean sameEpoch = request.stateEpoch() == state.stateEpoch();
+        if (request.startOffset() == UNKNOWN) {
+            return hasProgress || (sameEpoch && state.startOffset() != UNKNOWN);
+        }
+        return hasProgress && sameEpoch && request.stateEpoch() != NO_EPOCH;
+    }
+
+    /// Merges a leader's changes into the state. Writes can arrive out of order after a timeout, so
+    /// the state only moves forward.
+    static WriteShareGroupStateResponse.PartitionResult write(
+            ShareCoordinatorShard shard,
+            SharePartitionKey key,
+            WriteShareGroupStateRequest.PartitionData request,
+            CoordinatorResult result) {
+        ShareState state = shard.state(key);
+        if (state == null) {
+            return notInitialized(key).partitionResult(ShareStateApis.WRITE, key);
+        }
+        Rejection rejection = rejection(shard, key, request.leaderEpoch(), request.stateEpoch());
+        List<StateBatch> batches = request.stateBatches().stream().map(StateBatch::of).toList();
+        if (rejection == null && isOfDeletedState(request, state)) {
+            rejection =
+                    new Rejection(
+                            ErrorCode.FENCED_STATE_EPOCH, ErrorCode.FENCED_STATE_EPOCH.message());
+        }
+        if (rejection == null) {
+            rejection = rejection(batches);
+        }
+        if (rejection != null) {
+            return rejection.partitionResult(ShareStateApis.WRITE, key);
+        }
+        var update =
+                new ShareUpdateValue()
+                        .leaderEpoch(state.leaderEpoch())
+                        .startOffset(request.startOffset())
+                        .deliveryCompleteCount(request.deliveryCompleteCount());
+        keepPosition(update, state);
+        writeChange(
+                shard,
+                key,
+                state,
+                update,
+                StateBatches.keepSettled(state.batches(), batches),
+                result);
+        return new WriteShareGroupStateResponse.PartitionResult().partition(key.partition());
+    }
+
+    /// Returns whether the write belongs to a deleted group with the same ID. A leader writes with
+    /// the state epoch that it read, so only such a group can have a higher epoch than the current
+    /// one.
+    private static boolean isOfDeletedState(
+            WriteShareGroupStateRequest.PartitionData request, ShareState state) {
+        return state.stateEpoch() != NO_EPOCH && request.stateEpoch() > state.stateEpoch();
+    }
+
+    /// Prevents an update from lowering the start offset, or the number of completed deliveries
+    /// after the same start offset.
+    private static void keepPosition(ShareUpdateValue update, ShareState state) {
+        long startOffset = update.startOffset();
+        if (startOffset == StateBatches.SAME_START_OFFSET || startOffset == state.startOffset()) {
+            update.deliveryCompleteCount(
+                    Math.max(update.deliveryCompleteCount(), state.deliveryCompleteCount()));
+        } else if (startOffset < state.startOffset()) {
+            update.startOffset(state.startOffset())
+                    .deliveryCompleteCount(state.deliveryCompleteCount());
+        }
+    }
+
+    /// Returns the state and fences leaders with an earlier epoch than the requester's.
+    static ReadShareGroupStateResponse.PartitionResult read(
+            ShareCoordinatorShard shard,
+            SharePartitionKey key,
+            ReadShareGroupStateRequest.PartitionData request,
+            CoordinatorResult result) {
+        ShareState state = shard.state(key);
+        if (state == null) {
+            return notInitialized(key).partitionResult(ShareStateApis.READ, key);
+        }
+        Rejection rejection = rejection(shard, key, request.leaderEpoch(), NO_EPOCH);
+        if (rejection != null) {
+            return rejection.partitionResult(ShareStateApis.READ, key);
+        }
+        if (request.leaderEpoch() != NO_EPOCH && shard.isNewLeader(key, request.leaderEpoch())) {
+            writeChange(
+                    shard,
+                    key,
+                    state,
+                    new ShareUpdateValue()
+                            .leaderEpoch(request.leaderEpoch())
+                            .startOffset(state.startOffset())
+                            .deliveryCompleteCount(state.deliveryCompleteCount()),
+                    List.of(),
+                    result);
+        }
+        return new ReadShareGroupStateResponse.PartitionResult()
+                .partition(key.partition())
+                .stateEpoch(state.stateEpoch())
+                .startOffset(state.startOffset())
+                .stateBatches(state.batches().stream().map(StateBatch::toResponseBatch).toList());
+    }
+
+    static ReadShareGroupStateSummaryResponse.PartitionResult summarize(
+            ShareCoordinatorShard shard,
+            SharePartitionKey key,
+            ReadShareGroupStateSummaryRequest.PartitionData request,
+            CoordinatorResult result) {
+        Rejection rejection = rejection(shard, key, NO_EPOCH, NO_EPOCH);
+        if (rejection != null) {
+            return rejection.partitionResult(ShareStateApis.SUMMARIZE, key);
+        }
+        ShareState state = shard.state(key);
+        var summary =
+                new ReadShareGroupStateSummaryResponse.PartitionResult().partition(key.partition());
+        return state == null
+                ? summary.startOffset(UNKNOWN).deliveryCompleteCount(UNKNOWN)
+                : summary.stateEpoch(state.stateEpoch())
+                        .leaderEpoch(state.leaderEpoch())
+                        .startOffset(state.startOffset())
+                        .deliveryCompleteCount(state.deliveryCompleteCount());
+    }
+
+    static DeleteShareGroupStateResponse.PartitionResult delete(
+            ShareCoordinatorShard shard,
+            SharePartitionKey key,
+            DeleteShareGroupStateRequest.PartitionData request,
+            CoordinatorResult result) {
+        Rejection rejection = rejection(shard, key, NO_EPOCH, NO_EPOCH);
+        if (rejection != null) {
+            return rejection.partitionResult(ShareStateApis.DELETE, key);
+        }
+        if (shard.state(key) != null) {
+            result.append(ShareState.tombstone(key));
+        }
+        return new DeleteShareGroupStateResponse.PartitionResult().partition(key.partition());
+    }
+
+    /// Writes the change as an update, or as a full snapshot if one is due.
+    private static void writeChange(
+            ShareCoordinatorShard shard,
+            SharePartitionKey key,
+            ShareState state,
+            ShareUpdateValue update,
+            List<StateBatch> batches,
+            CoordinatorResult result) {
+        if (shard.isSnapshotDue(key)) {
+            update.stateBatches(batches.stream().map(StateBatch::toUpdateBatch).toList());
+            result.append(state.after(update).next(result.nowMs(), result.nowMs()).snapshot(key));
+        } else {
+            update.stateBatches(
+                    StateBatches.combine(List.of(), batches, update.startOffset()).stream()
+                            .map(StateBatch::toUpdateBatch)
+                            .toList());
+            result.append(state.update(key, update));
+        }
+    }
+
+    /// The error with which a request is rejected.
+    private record Rejection(ErrorCode error, String message) {
+        <A> A partitionResult(ShareStateApi<?, ?, ?, A> api, SharePartitionKey key) {
+            return api.errorResult(key, error, message).content();
+        }
+    }
+
+    private static Rejection notInitialized(SharePartitionKey key) {
+        return new Rejection(
+                ErrorCode.INVALID_REQUEST,
+                key.partition() < 0
+                        ? "Invalid partition index " + key.partition() + "."
+                        : "The state of " + key + " must be initialized first.");
+    }
+
+    /// @param leaderEpoch the requester's leader epoch, or -1 for none
+    /// @param stateEpoch the requester's state epoch, or -1 for none
+    private static @Nullable Rejection rejection(
+            ShareCoordinatorShard shard, SharePartitionKey key, int leaderEpoch, int stateEpoch) {
+        if (key.partition() < 0) {
+            return notInitialized(key);
+        }
+        ErrorCode error =
+                leaderEpoch != NO_EPOCH && shard.isFencedLeader(key, leaderEpoch)
+                        ? ErrorCode.FENCED_LEADER_EPOCH
+                        : stateEpoch != NO_EPOCH && shard.isFencedState(key, stateEpoch)
+                                ? ErrorCode.FENCED_STATE_EPOCH
+                                : shard.partitionExists(key)
+                                        ? ErrorCode.NONE
+                                        : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+        return error == ErrorCode.NONE ? null : new Rejection(error, error.message());
+    }
+
+    /// Rejects batches with an inverted offset range. Kafka accepts them and can then loop forever
+    /// while combining them.
+    private static @Nullable Rejection rejection(List<StateBatch> batches) {
+        for (StateBatch batch : batches) {
+            if (batch.isEmpty()) {
+                return new Rejection(
+                        ErrorCode.INVALID_REQUEST,
+                        "Invalid state batch: first offset %d is greater than last offset %d."
+                                .formatted(batch.firstOffset(), batch.lastOffset()));
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,362 @@
+package dev.odradek.groups.streams;
+
+import dev.odradek.groups.heartbeat.HeartbeatError;
+import dev.odradek.groups.heartbeat.MemberTimers;
+import dev.odradek.groups.heartbeat.TopicsHash;
+import dev.odradek.groups.heartbeat.TopicsView;
+import dev.odradek.groups.shard.ClientContext;
+import dev.odradek.groups.shard.CoordinatorRecord;
+import dev.odradek.groups.shard.CoordinatorResult;
+import dev.odradek.groups.streams.ConfiguredTopology.Problem;
+import dev.odradek.groups.streams.ConfiguredTopology.SubtopologyTasks;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.coordinator.StreamsGroupTopologyValue;
+import dev.odradek.wire.message.StreamsGroupHeartbeatRequest;
+import dev.odradek.wire.message.StreamsGroupHeartbeatRequest.TaskIds;
+import dev.odradek.wire.message.StreamsGroupHeartbeatResponse;
+import dev.odradek.wire.message.StreamsGroupHeartbeatResponse.Status;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Processes one heartbeat of a joining or existing member. The outcome is a response and records
+/// that take effect after the operation.
+///
+/// ```
+/// member -> topology -> its topics -> group epoch -> target assignment -> member's tasks
+/// ```
+///
+/// Source: Kafka 4.3.1 GroupMetadataManager.streamsGroupHeartbeat.
+final class HeartbeatProcessor {
+    private static final int JOINING = 0;
+    private static final int UNCHANGED = -1;
+    private static final int NOT_READY = -1;
+
+    /// The member's target tasks and the group epoch for which they were computed.
+    private record Target(int epoch, TaskSet tasks) {}
+
+    private final StreamsGroupHeartbeatRequest request;
+    private final StreamsGroup group;
+    private final StreamsMember before;
+    private final StreamsSettings.PerGroup settings;
+    private final TopicsView topics;
+    private final InitialDelays delays;
+    private final List<CoordinatorRecord> records = new ArrayList<>();
+    private final List<Status> statuses = new ArrayList<>();
+    private final StreamsGroupHeartbeatResponse response = new StreamsGroupHeartbeatResponse();
+    private StreamsMember member;
+
+    /// Whether the group epoch must be bumped.
+    private boolean needsEpochBump;
+
+    /// @param group the member's group; [StreamsGroupStore#newDetachedGroup] if the group is new
+    /// @param before the member's state before this heartbeat
+    /// @param topics the topic metadata for this operation
+    HeartbeatProcessor(
+            ClientContext client,
+            StreamsGroupHeartbeatRequest request,
+            StreamsGroup group,
+            StreamsMember before,
+            StreamsSettings.PerGroup settings,
+            TopicsView topics,
+            InitialDelays delays) {
+        this.request = request;
+        this.group = group;
+        this.before = before;
+        this.settings = settings;
+        this.topics = topics;
+        this.delays = delays;
+        member = before.with(profile(before.profile(), client, request));
+    }
+
+    /// Merges the fields that the request sets into the member's previous profile.
+    private static MemberProfile profile(
+            MemberProfile before, ClientContext client, StreamsGroupHeartbeatRequest q) {
+        StreamsGroupHeartbeatRequest.Endpoint endpoint = q.userEndpoint();
+        Map<String, String> tags = before.clientTags();
+        if (q.clientTags() != null) {
+            tags = new HashMap<>();
+            for (var tag : q.clientTags()) {
+                tags.put(tag.key(), tag.value());
+            }
+        }
+        return new MemberProfile(
+                before.instanceId(),
+                q.rackId() == null ? before.rackId() : q.rackId(),
+                client.clientId(),
+                client.clientHost(),
+                q.rebalanceTimeoutMs() == UNCHANGED
+                        ? before.rebalanceTimeoutMs()
+                        : q.rebalanceTimeoutMs(),
+                q.topology() == null ? before.topologyEpoch() : q.topology().epoch(),
+                q.processId() == null ? before.processId() : q.processId(),
+                endpoint == null
+                        ? before.endpoint()
+                        : new MemberProfile.Endpoint(endpoint.host(), endpoint.port()),
+                tags);
+    }
+
+    /// Returns the tasks that the member reports as owned, or null if not reported.
+    static @Nullable TaskSet owned(StreamsGroupHeartbeatRequest q) {
+        return q.activeTasks() == null || q.standbyTasks() == null || q.warmupTasks() == null
+                ? null
+                : new TaskSet(
+                        tasks(q.activeTasks()), tasks(q.standbyTasks()), tasks(q.warmupTasks()));
+    }
+
+    private static Set<TaskId> tasks(List<TaskIds> all) {
+        var tasks = new HashSet<TaskId>();
+        all.forEach(each ->
+                each.partitions().forEach(p -> tasks.add(new TaskId(each.subtopologyId(), p))));
+        return tasks;
+    }
+
+    /// Processes the heartbeat. The changes are not visible until the caller appends [#records].
+    ///
+    /// @param result receives timer changes
+    /// @return the error, or null on success
+    @Nullable HeartbeatError process(CoordinatorResult result) {
+        String groupId = group.groupId();
+        if (!member.equals(before)) {
+            records.add(StreamsRecords.profile(groupId, member));
+            needsEpochBump = true;
+        }
+        Topology topology = group.topology();
+        StreamsGroupTopologyValue sent =
+                request.topology() == null ? null : StreamsRecords.topology(request.topology());
+        if (topology == null && sent != null) {
+            topology = Topology.of(sent);
+            records.add(StreamsRecords.topology(groupId, sent));
+        } else if (topology == null) {
+            return new HeartbeatError(
+                    ErrorCode.FENCED_MEMBER_EPOCH,
+                    "The group has no stored topology. The member must rejoin with its"
+                            + " topology.");
+        } else if (sent != null
+                && sent.epoch() >= topology.epoch()
+                && !Topology.of(sent).equals(topology)) {
+            return new HeartbeatError(
+                    ErrorCode.INVALID_REQUEST, "Topology updates are not supported yet.");
+        }
+        if (group.topology() != null && member.profile().topologyEpoch() < topology.epoch()) {
+            addStatus(
+                    StatusCode.STALE_TOPOLOGY,
+                    "The member's topology epoch "
+                            + member.profile().topologyEpoch()
+                            + " is behind the group's topology epoch "
+                            + topology.epoch()
+                            + ".");
+        }
+
+        long metadataHash = configure(topology);
+        ConfiguredTopology configured = Objects.requireNonNull(group.configured());
+        HeartbeatError rejection = check(configured);
+        if (rejection != null) {
+            return rejection;
+        }
+        int epoch =
+                maybeBumpEpoch(metadataHash, configured.isReady() ? topology.epoch() : NOT_READY);
+        reconcile(assign(epoch, configured, result), result);
+        respond(topology, configured.problem());
+        return null;
+    }
+
+    /// Resolves the topology again if its topics changed.
+    ///
+    /// @return the hash of the topology's topics
+    private long configure(Topology topology) {
+        long knownHash = group.epochs().metadataHash();
+        boolean isConfigured = group.topology() != null && group.configured() != null;
+        if (isConfigured && group.isChecked(topics.contentVersion())) {
+            return knownHash;
+        }
+        long hash = TopicsHash.of(topology.requiredTopics(), topics);
+        if (!isConfigured || hash != knownHash) {
+            group.configured(TopologySetup.configure(topology, topics));
+        }
+        needsEpochBump |= hash != knownHash;
+        group.markChecked(topics.contentVersion(), hash);
+        return hash;
+    }
+
+    private @Nullable HeartbeatError check(ConfiguredTopology configured) {
+        Problem problem = configured.problem();
+        if (problem != null) {
+            return problem.status() == null
+                    ? new HeartbeatError(ErrorCode.STREAMS_INVALID_TOPOLOGY, problem.detail())
+                    : null;
+        }
+        String validationError = validationError(request.activeTasks(), configured.subtopologies());
+        validationError =
+                validationError == null
+                        ? validationError(request.standbyTasks(), configured.subtopologies())
+                        : validationError;
+        return validationError == null
+                ? null
+                : new HeartbeatError(ErrorCode.INVALID_REQUEST, validationError);
+    }
+
+    private static @Nullable String validationError(
+            @Nullable List<TaskIds> tasks, Map<String, SubtopologyTasks> subtopologies) {
+        for (TaskIds each : tasks == null ? List.<TaskIds>of() : tasks) {
+            SubtopologyTasks subtopology = subtopologies.get(each.subtopologyId());
+            if (subtopology == null) {
+                return "Subtopology " + each.subtopologyId() + " does not exist in the topology.";
+            }
+            for (int partition : each.partitions()) {
+                if (partition < 0 || partition >= subtopology.taskCount()) {
+                    return "Task "
+                            + partition
+                            + " for subtopology "
+                            + each.subtopologyId()
+                            + " is invalid. Number of tasks for this subtopology: "
+                            + subtopology.taskCount();
+                }
+            }
+        }
+        return null;
+    }
+
+    /// @return the group epoch, after a bump if one was needed
+    private int maybeBumpEpoch(long metadataHash, int validatedTopology) {
+        StreamsGroup.Epochs epochs = group.epochs();
+        Map<String, String> configs = TargetTasks.configs(settings);
+        needsEpochBump |=
+                validatedTopology != epochs.validatedTopology()
+                        || !configs.equals(epochs.assignmentConfigs());
+        if (!needsEpochBump) {
+            return epochs.group();
+        }
+        StreamsGroup.Epochs bumped =
+                epochs.withGroupEpoch(epochs.group() + 1, metadataHash, validatedTopology, configs);
+        records.add(StreamsRecords.group(group.groupId(), bumped));
+        return bumped.group();
+    }
+
+    private Target assign(int epoch, ConfiguredTopology configured, CoordinatorResult result) {
+        StreamsGroup.Epochs epochs = group.epochs();
+        if (group.isEmpty()) {
+            delays.begin(group.groupId(), settings.initialDelayMs(), result);
+        }
+        if (delays.isWaiting(group.groupId())) {
+            addStatus(
+                    StatusCode.ASSIGNMENT_DELAYED,
+                    "Assignment delayed due to the configured initial rebalance delay.");
+            return new Target(epochs.assignment(), TaskSet.NONE);
+        }
+        boolean hasIntervalElapsed =
+                TargetTasks.hasIntervalElapsed(
+                        group, settings.assignmentIntervalMs(), result.nowMs());
+        if (epochs.assignment() >= epoch || !hasIntervalElapsed) {
+            if (epochs.assignment() < epoch) {
+                addStatus(
+                        StatusCode.ASSIGNMENT_DELAYED,
+                        "Assignment delayed due to the configured assignment interval.");
+            }
+            TaskSet last = group.target(member.memberId());
+            return new Target(epochs.assignment(), last == null ? TaskSet.NONE : last);
+        }
+        Map<String, TaskSet> assigned =
+                TargetTasks.assign(
+                        group,
+                        member,
+                        configured,
+                        epoch,
+                        TargetTasks.configs(settings),
+                        result.nowMs(),
+                        records);
+        return new Target(epoch, assigned.getOrDefault(member.memberId(), TaskSet.NONE));
+    }
+
+    private void reconcile(Target target, CoordinatorResult result) {
+        if (member.current().isReconciledTo(target.epoch())) {
+            return;
+        }
+        CurrentTasks next =
+                new TaskReconciliation(
+                                group.owners(),
+                                member,
+                                target.epoch(),
+                                target.tasks(),
+                                owned(request))
+                        .next();
+        if (!next.equals(member.current())) {
+            member = member.with(next);
+            records.add(StreamsRecords.current(group.groupId(), member));
+            MemberTimers.awaitRevocation(group, member, result);
+        }
+    }
+
+    private void respond(Topology topology, @Nullable Problem problem) {
+        if (request.shutdownApplication()) {
+            group.requestShutdown(member.memberId());
+        }
+        AssignedTasks assigned = member.current().assigned();
+        response.memberId(member.memberId())
+                .memberEpoch(member.epoch())
+                .heartbeatIntervalMs(settings.heartbeatIntervalMs())
+                .status(statuses);
+        boolean isNew =
+                request.memberEpoch() == JOINING || !assigned.equals(before.current().assigned());
+        if (isNew && member.profile().endpoint() != null) {
+            group.bumpEndpointsEpoch();
+        }
+        // Resend the assignment if the member owns other tasks: the last response may have been
+        // lost, and its tasks would never be run.
+        TaskSet owned = owned(request);
+        if (isNew || (owned != null && !owned.equals(assigned.tasks()))) {
+            response.activeTasks(taskIds(assigned.active().keySet()))
+                    .standbyTasks(taskIds(assigned.standby()))
+                    .warmupTasks(taskIds(assigned.warmup()));
+        }
+        if (group.endpointsEpoch() != request.endpointInformationEpoch()) {
+            response.partitionsByUserEndpoint(UserEndpoints.of(group, member, topology, topics));
+        }
+        if (problem != null && problem.status() != null) {
+            addStatus(problem.status(), problem.detail());
+        }
+        if (group.shutdownRequester() != null) {
+            addStatus(
+                    StatusCode.SHUTDOWN_APPLICATION,
+                    "Streams group member "
+                            + group.shutdownRequester()
+                            + " encountered a fatal error and requested a shutdown for the entire"
+                            + " application.");
+        }
+    }
+
+    private void addStatus(StatusCode status, String detail) {
+        statuses.add(status.with(detail));
+    }
+
+    private static List<StreamsGroupHeartbeatResponse.TaskIds> taskIds(Collection<TaskId> tasks) {
+        var all = new ArrayList<StreamsGroupHeartbeatResponse.TaskIds>();
+        StreamsRecords.bySubtopology(tasks)
+                .forEach((id, partitions) ->
+                        all.add(
+                                new StreamsGroupHeartbeatResponse.TaskIds()
+                                        .subtopologyId(id)
+                                        .partitions(partitions)));
+        return all;
+    }
+
+    /// Returns the records to append.
+    List<CoordinatorRecord> records() {
+        return records;
+    }
+
+    /// Returns whether the group epoch was bumped.
+    boolean isRebalance() {
+        return needsEpochBump;
+    }
+
+    StreamsGroupHeartbeatResponse response() {
+        return response;
+    }
+}

@@ -1,0 +1,78 @@
+package dev.odradek.log.node;
+
+import dev.odradek.base.logging.BugLog;
+import dev.odradek.log.LogFailureException;
+import dev.odradek.log.LogMaintenance;
+import dev.odradek.log.PartitionLog;
+import java.util.Collection;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The periodic tasks of one log directory: retention, `flush.ms`, producer expiry and checkpoints.
+/// They run on the directory's workers and touch no other directory.
+final class DirectoryMaintenance {
+    private static final Logger log = LoggerFactory.getLogger(DirectoryMaintenance.class);
+    private static final BugLog bugs = new BugLog(log);
+
+    // Delayed until after startup, which has more urgent work.
+    private static final long WATCH_DELAY_MS = 1_000;
+
+    private final LogDirectory directory;
+    private final Collection<PartitionLog> logs;
+    private final LogCheckpoints checkpoints;
+
+    /// @param logs a live view of the logs of all directories
+    DirectoryMaintenance(
+            LogDirectory directory, Collection<PartitionLog> logs, LogCheckpoints checkpoints) {
+        this.directory = directory;
+        this.logs = logs;
+        this.checkpoints = checkpoints;
+    }
+
+    void start(LogDirectorySettings settings) {
+        DirectoryWorkers workers = directory.workers();
+        long delayMs = settings.initialDelayMs();
+        workers.schedule(WATCH_DELAY_MS, () -> directory.fileSystem().watch());
+        workers.scheduleWithFixedDelay(
+                delayMs,
+                settings.retentionCheckMs(),
+                () -> forEach(LogMaintenance::applyRetention));
+        workers.scheduleWithFixedDelay(
+                delayMs,
+                settings.flushCheckMs(),
+                () -> forEach(LogMaintenance::flushIfIntervalElapsed));
+        workers.scheduleWithFixedDelay(
+                settings.producerExpirationCheckMs(),
+                settings.producerExpirationCheckMs(),
+                () -> forEach(LogMaintenance::expireProducers));
+        workers.scheduleWithFixedDelay(
+                delayMs,
+                settings.recoveryPointCheckpointMs(),
+                () -> checkpoints.writeRecoveryPoints(directory));
+        workers.scheduleWithFixedDelay(
+                delayMs,
+                settings.logStartCheckpointMs(),
+                () -> checkpoints.writeLogStarts(directory));
+        workers.scheduleWithFixedDelay(
+                settings.highWatermarkCheckpointMs(),
+                settings.highWatermarkCheckpointMs(),
+                () -> checkpoints.writeHighWatermarks(directory));
+    }
+
+    /// Applies `action` to each log in the directory. A failure in one log does not skip the
+    /// others.
+    private void forEach(Consumer<LogMaintenance> action) {
+        for (PartitionLog each : logs) {
+            try {
+                if (directory.contains(each)) {
+                    action.accept(each.maintenance());
+                }
+            } catch (LogFailureException e) {
+                log.error("{}", e.toString());
+            } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
+                bugs.report("running periodic maintenance on " + each.topicPartition(), bug);
+            }
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package dev.odradek.testing.node;
+
+import dev.odradek.base.task.QueueLoad;
+import dev.odradek.base.task.TaskQueue;
+import dev.odradek.base.task.Tasks;
+import dev.odradek.base.task.WorkerPool;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/// Tasks whose queues can be woken up after the clock has advanced. A queue otherwise sleeps for
+/// the delay that it computed for its next timer.
+final class WakeableTasks implements Tasks {
+    private final Tasks tasks;
+    private final List<TaskQueue> queues = new CopyOnWriteArrayList<>();
+
+    WakeableTasks(Tasks tasks) {
+        this.tasks = tasks;
+    }
+
+    /// Wakes all queues. The future completes when each has run the timers that are now due.
+    CompletableFuture<Void> wake() {
+        return CompletableFuture.allOf(
+                queues.stream().map(WakeableTasks::wake).toArray(CompletableFuture[]::new));
+    }
+
+    /// A queue runs its due timers before its next task.
+    private static CompletableFuture<Void> wake(TaskQueue queue) {
+        var awake = new CompletableFuture<Void>();
+        if (!queue.offer(() -> awake.complete(null))) {
+            // The queue is closed, or so full that it is already awake.
+            awake.complete(null);
+        }
+        return awake;
+    }
+
+    @Override
+    public TaskQueue queue(String name, int capacity) {
+        return track(tasks.queue(name, capacity));
+    }
+
+    @Override
+    public TaskQueue queue(String name, int capacity, QueueLoad load) {
+        return track(tasks.queue(name, capacity, load));
+    }
+
+    private TaskQueue track(TaskQueue queue) {
+        queues.add(queue);
+        return queue;
+    }
+
+    @Override
+    public WorkerPool pool(String name, int threads) {
+        return tasks.pool(name, threads);
+    }
+}
