@@ -12,7 +12,7 @@ const axe = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8')
 
 const WIDE = { width: 1280, height: 900 }
 const NARROW = { width: 390, height: 900 }
-const AFAR_MS = 200
+const LATENCY_MS = 200
 
 const FLAGS = [
   '--headless',
@@ -24,8 +24,8 @@ const FLAGS = [
   '--disable-sync'
 ]
 
-/** Opens the console, and closes it after `test`. */
-export async function withConsole({ base, pictures }, test) {
+/** Opens the console in a new browser, runs `test` and closes the browser. */
+export async function withConsole({ base, screenshotDir }, test) {
   const profile = mkdtempSync(join(tmpdir(), 'odradek-browser-'))
   const context = await chromium.launchPersistentContext(profile, {
     executablePath: process.env.CHROMIUM,
@@ -35,85 +35,87 @@ export async function withConsole({ base, pictures }, test) {
   })
   try {
     context.setDefaultTimeout(30_000)
-    mkdirSync(pictures, { recursive: true })
+    mkdirSync(screenshotDir, { recursive: true })
     const page = context.pages()[0]
-    const faults = []
-    page.on('pageerror', error => faults.push(error.stack))
+    const errors = []
+    page.on('pageerror', error => errors.push(error.stack))
     page.on('console', message => {
-      // Refusals of the node are part of the test, and the browser writes each of them down.
+      // Tests provoke error responses on purpose, and the browser logs each one.
       if (message.type() === 'error' && !message.text().startsWith('Failed to load resource'))
-        faults.push(message.text())
+        errors.push(message.text())
     })
-    const look = new Look(page, base, pictures, faults)
-    await test(page, look)
-    assert.equal(faults.join('\n'), '', 'what went wrong in the browser')
+    const driver = new ConsoleDriver(page, base, screenshotDir, errors)
+    await test(page, driver)
+    assert.equal(errors.join('\n'), '', 'errors in the browser')
   } finally {
     await context.close()
     rmSync(profile, { recursive: true, force: true, maxRetries: 5 })
   }
 }
 
-/** Waits until the page has heard of the link that was followed last, and has all answers that it needs for it. */
-export async function isLoaded(page) {
-  await page.evaluate(() => new Promise(done => requestAnimationFrame(() => setTimeout(done))))
+/** Waits until the page has handled the last navigation and received all the responses that it needs. */
+export async function waitUntilLoaded(page) {
+  await page.evaluate(() => new Promise(resolve => requestAnimationFrame(() => setTimeout(resolve))))
   await page.waitForFunction(() => !document.querySelector('.loading, [aria-busy=true]'))
 }
 
-class Look {
-  constructor(page, base, pictures, faults) {
-    Object.assign(this, { page, base, pictures, faults, shown: 0 })
+class ConsoleDriver {
+  constructor(page, base, screenshotDir, errors) {
+    Object.assign(this, { page, base, screenshotDir, errors, screenshotCount: 0 })
   }
 
-  /** Goes to an address of the console, and waits until all of it is there. */
-  async at(address) {
+  /** Navigates to a console URL and waits until the page has loaded. */
+  async goto(address) {
     await this.page.goto(`${this.base}/${address}`)
-    await this.isThere()
+    await this.waitForPage()
   }
 
-  async isThere() {
+  async waitForPage() {
     await this.page.locator('h1').first().waitFor()
-    await isLoaded(this.page)
+    await waitUntilLoaded(this.page)
   }
 
   /** Delays responses from now on, so that a test that does not wait for one fails every time, not occasionally. */
-  async fromAfar() {
+  async addLatency() {
     const browser = await this.page.context().newCDPSession(this.page)
     await browser.send('Network.enable')
     await browser.send('Network.emulateNetworkConditions', {
       offline: false,
-      latency: AFAR_MS,
+      latency: LATENCY_MS,
       downloadThroughput: -1,
       uploadThroughput: -1
     })
   }
 
-  /** Keeps a picture, and notes what axe finds in anybody's way. */
+  /** Saves a screenshot and records the accessibility violations that axe finds. */
   async check(name, rules) {
-    await this.isThere()
-    await this.picture(name)
+    await this.waitForPage()
+    await this.screenshot(name)
     const options = { resultTypes: ['violations'], ...(rules && { runOnly: rules }) }
     const { violations } = await this.page.evaluate(`${axe}; axe.run(document, ${JSON.stringify(options)})`)
     for (const { id, help, nodes } of violations) {
-      this.faults.push(
+      this.errors.push(
         `${name}: ${help} (${id})\n${nodes.map(node => `  ${node.html}\n  ${node.failureSummary}`).join('\n')}`
       )
     }
   }
 
-  picture(name) {
-    return this.page.screenshot({ path: join(this.pictures, `${String(++this.shown).padStart(2, '0')}-${name}.png`) })
+  screenshot(name) {
+    return this.page.screenshot({
+      path: join(this.screenshotDir, `${String(++this.screenshotCount).padStart(2, '0')}-${name}.png`)
+    })
   }
 
-  /** The same in light and dark, and on a narrow screen, which only tables may be wider than. */
+  /** Runs `check` in the light and dark themes, then checks that only tables overflow a narrow screen. */
   async checkAll(name) {
     await this.check(name)
     await this.page.emulateMedia({ colorScheme: 'dark' })
     await this.check(`${name}-dark`, ['color-contrast'])
     await this.page.emulateMedia({ colorScheme: 'light' })
     await this.page.setViewportSize(NARROW)
-    await this.picture(`${name}-narrow`)
+    await this.screenshot(`${name}-narrow`)
     if (await this.page.evaluate(() => document.documentElement.scrollWidth > innerWidth))
-      this.faults.push(`${name} is too wide`)
+      this.errors.push(`${name} is too wide`)
     await this.page.setViewportSize(WIDE)
   }
 }

@@ -2,23 +2,26 @@
 // the active controller.
 import assert from 'node:assert/strict'
 
-/** What a person with a mouse does and sees. */
+/** Returns mouse actions and assertions for a page. */
 function mouse(page) {
   const dialog = page.getByRole('dialog')
   return {
-    press: name => page.getByRole('button', { name, exact: true }).click(),
-    follow: name => page.getByRole('main').getByRole('link', { name, exact: true }).first().click(),
+    clickButton: name => page.getByRole('button', { name, exact: true }).click(),
+    clickLink: name => page.getByRole('main').getByRole('link', { name, exact: true }).first().click(),
     fill: (label, text) => dialog.getByLabel(label, { exact: true }).fill(text),
     confirm: name => dialog.getByRole('button', { name, exact: true }).click(),
-    refused: text => dialog.getByRole('alert').filter({ hasText: text }).waitFor(),
-    shown: text => page.getByText(text).first().waitFor(),
-    fact: (name, value) => page.locator('.facts div', { hasText: new RegExp(`^${name}${value}$`) }).waitFor(),
-    /** Waits for a row whose cells match expressions, by the names of their columns. */
-    async row(cells) {
+    expectError: text => dialog.getByRole('alert').filter({ hasText: text }).waitFor(),
+    expectText: text => page.getByText(text).first().waitFor(),
+    expectSummary: (name, value) =>
+      page.locator('.summary div', { hasText: new RegExp(`^${name}${value}$`) }).waitFor(),
+    /** Waits for a row whose cells match the given regular expressions, keyed by column name. */
+    async expectRow(cells) {
       try {
         await page.waitForFunction(hasRow, cells, { polling: 50 })
       } catch (cause) {
-        throw new Error(`no row is ${JSON.stringify(cells)}:\n${await page.getByRole('main').innerText()}`, { cause })
+        throw new Error(`no row matches ${JSON.stringify(cells)}:\n${await page.getByRole('main').innerText()}`, {
+          cause
+        })
       }
     }
   }
@@ -26,138 +29,155 @@ function mouse(page) {
 
 /** Runs in the browser. */
 const hasRow = cells =>
-  [...document.querySelectorAll('tbody tr')].some(row => {
-    const columns = [...row.closest('table').rows[0].cells].map(each => each.textContent)
+  [...document.querySelectorAll('tbody tr')].some(tr => {
+    const columns = [...tr.closest('table').rows[0].cells].map(each => each.textContent)
     return Object.entries(cells).every(([name, text]) =>
-      new RegExp(`^(${text})$`).test(row.cells[columns.indexOf(name)]?.innerText.trim())
+      new RegExp(`^(${text})$`).test(tr.cells[columns.indexOf(name)]?.innerText.trim())
     )
   })
 
-const SOME_TIME = '[1-9].* (ms|s|min)'
+const NONZERO_DURATION = '[1-9].* (ms|s|min)'
 
-/** The share group `workers` has 5 of the 20 `jobs` left, and the Streams group `counter` has read all `words`. */
-export async function runningClients(page, look) {
-  const { press, follow, fill, confirm, refused, shown, fact, row } = mouse(page)
-  async function staysAsItIs(group) {
-    await press('Reset offsets')
+/**
+ * The share group `workers` has a lag of 5 in the 20 records of `jobs`. The Streams group `counter` has consumed all of
+ * `words`.
+ */
+export async function runningClients(page, driver) {
+  const { clickButton, clickLink, fill, confirm, expectError, expectText, expectSummary, expectRow } = mouse(page)
+  async function assertResetAndDeleteRejected(group) {
+    await clickButton('Reset offsets')
     await confirm('Preview')
     await fill(`Type ${group} to reset`, group)
     await confirm('Reset')
-    await refused('stop them first')
+    await expectError('stop them before resetting offsets')
     await confirm('Cancel')
-    await press('Delete')
+    await clickButton('Delete')
     await fill(`Type ${group} to delete`, group)
     await confirm('Delete')
-    await refused('NON_EMPTY_GROUP')
+    await expectError('NON_EMPTY_GROUP')
     await confirm('Cancel')
   }
 
-  await look.at('#/groups/workers')
-  await row({ Topic: 'jobs', Lag: '5', 'Lag in time': SOME_TIME, 'Start offset': '\\d+', End: '20' })
-  await look.checkAll('share')
-  await staysAsItIs('workers')
-  await follow('Members')
-  await row({ Client: 'worker', Host: '127.0.0.1', Partitions: 'jobs: 0' })
-  await follow('Settings')
-  await row({ Name: 'share.auto.offset.reset', Value: 'earliest', Source: 'group' })
+  await driver.goto('#/groups/workers')
+  await expectRow({
+    Topic: 'jobs',
+    'Consumer lag': '5',
+    'Time lag': NONZERO_DURATION,
+    'Start offset': '\\d+',
+    'End offset': '20'
+  })
+  await driver.checkAll('share')
+  await assertResetAndDeleteRejected('workers')
+  await clickLink('Members')
+  await expectRow({ 'Client ID': 'worker', Host: '127.0.0.1', Partitions: 'jobs: 0' })
+  await clickLink('Settings')
+  await expectRow({ Name: 'share.auto.offset.reset', Value: 'earliest', Source: 'group' })
 
-  await look.at('#/groups/counter')
-  for (const Partition of ['0', '1']) await row({ Topic: 'words', Partition, Lag: '0', Committed: '20' })
-  await fact('Type', 'streams')
-  await staysAsItIs('counter')
-  await follow('Members')
-  await row({
-    Client: 'counter-.*',
+  await driver.goto('#/groups/counter')
+  for (const Partition of ['0', '1'])
+    await expectRow({ Topic: 'words', Partition, 'Consumer lag': '0', 'Committed offset': '20' })
+  await expectSummary('Type', 'streams')
+  await assertResetAndDeleteRejected('counter')
+  await clickLink('Members')
+  await expectRow({
+    'Client ID': 'counter-.*',
     Partitions: 'counter-spread-repartition: 0, 1\nwords: 0, 1',
     Tasks: 'active: 0_0, 0_1, 1_0, 1_1'
   })
-  await look.checkAll('streams-members')
+  await driver.checkAll('streams-members')
 
-  await follow('Groups')
-  await row({ Id: 'workers', Type: 'share', State: 'Stable', Members: '1', Lag: '5' })
-  await row({ Id: 'counter', Type: 'streams', State: 'Stable', Members: '1', Lag: '0' })
-  await look.checkAll('groups')
+  await clickLink('Groups')
+  await expectRow({ 'Group ID': 'workers', Type: 'share', State: 'Stable', Members: '1', 'Consumer lag': '5' })
+  await expectRow({ 'Group ID': 'counter', Type: 'streams', State: 'Stable', Members: '1', 'Consumer lag': '0' })
+  await driver.checkAll('groups')
 
-  await look.at('')
-  for (const Id of ['1', '2', '3']) await row({ Id, State: 'alive' })
-  await look.at('#/quorum')
-  for (const Node of ['1', '2', '3']) await row({ Node })
-  await shown('Every node votes.')
+  await driver.goto('')
+  for (const ID of ['1', '2', '3']) await expectRow({ ID, State: 'online' })
+  await driver.goto('#/quorum')
+  for (const Node of ['1', '2', '3']) await expectRow({ Node })
+  await expectText('No observers. All nodes are voters.')
 }
 
-/** Both groups have lost their members. */
-export async function stoppedClients(page, look) {
-  const { press, fill, confirm, shown, fact, row } = mouse(page)
+/** Both groups are empty. */
+export async function stoppedClients(page, driver) {
+  const { clickButton, fill, confirm, expectText, expectSummary, expectRow } = mouse(page)
   for (const [group, Topic] of Object.entries({ workers: 'jobs', counter: 'words' })) {
-    await look.at(`#/groups/${group}`)
-    await fact('State', 'Empty')
-    await press('Reset offsets')
+    await driver.goto(`#/groups/${group}`)
+    await expectSummary('State', 'Empty')
+    await clickButton('Reset offsets')
     await page.getByRole('dialog').getByLabel('Topic').selectOption(Topic)
-    await page.getByRole('dialog').getByLabel('To', { exact: true }).selectOption('offset')
+    await page.getByRole('dialog').getByLabel('Reset to', { exact: true }).selectOption('offset')
     await fill('Offset', '2')
     await confirm('Preview')
-    await row({ Topic, Partition: '0', To: '2' })
+    await expectRow({ Topic, Partition: '0', 'New offset': '2' })
     await fill(`Type ${group} to reset`, group)
     await confirm('Reset')
-    await row({ Topic, Partition: '0', Lag: '18', 'Lag in time': SOME_TIME })
-    await press('Delete')
+    await expectRow({ Topic, Partition: '0', 'Consumer lag': '18', 'Time lag': NONZERO_DURATION })
+    await clickButton('Delete')
     await fill(`Type ${group} to delete`, group)
     await confirm('Delete')
-    await shown(`${group} was deleted`)
+    await expectText(`Deleted group ${group}`)
   }
-  await shown('No consumer has joined a group yet.')
+  await expectText('No groups exist yet.')
 }
 
-/** `heavy` has 4 MiB on node 3 alone, and its replicas are throttled once there is a rate. */
-export async function movingReplicas(page, look) {
-  const { press, fill, confirm, refused, shown, row } = mouse(page)
+/** Topic `heavy` has 4 MiB and one replica, on broker 3. Its replication is throttled once a rate is set. */
+export async function reassignPartitions(page, driver) {
+  const { clickButton, fill, confirm, expectError, expectText, expectRow } = mouse(page)
   const RATE = 'leader.replication.throttled.rate'
-  async function move(replicas) {
-    await look.at('#/moves')
-    await press('Move a partition')
+  async function reassign(replicas) {
+    await driver.goto('#/moves')
+    await clickButton('Reassign partition')
     await fill('Topic', 'heavy')
     await fill('Partition', '0')
     await fill('Replicas', replicas)
-    await confirm('Move')
+    await confirm('Reassign')
   }
-  async function isOn(nodes) {
-    await shown('No replica is on its way')
-    await look.at('#/topics/heavy')
-    await row({ Partition: '0', State: 'in sync', Replicas: nodes, End: '256' })
+  async function expectReplicas(nodes) {
+    await expectText('No reassignments are in progress')
+    await driver.goto('#/topics/heavy')
+    await expectRow({ Partition: '0', State: 'in sync', Replicas: nodes, 'End offset': '256' })
   }
 
-  await look.at('#/settings/node-3')
-  await press('Add a setting')
+  await driver.goto('#/settings/node-3')
+  await clickButton('Add setting')
   await fill('Name', RATE)
   await fill('Value', '40000')
   await confirm('Add')
-  await shown('was set')
+  await expectText(`Set ${RATE}.`)
   await page.getByLabel('Search settings').fill(RATE)
-  await row({ Name: RATE, Value: '40000' })
+  await expectRow({ Name: RATE, Value: '40000' })
 
-  await move('9')
-  await refused('INVALID_REPLICA_ASSIGNMENT')
-  await look.check('refused')
+  await reassign('9')
+  await expectError('INVALID_REPLICA_ASSIGNMENT')
+  await driver.check('rejected')
   await confirm('Cancel')
 
-  await move('1')
-  await row({ Topic: 'heavy', Coming: '1', Going: '3', Copied: 'node 1: .*iB of 4.* MiB' })
+  await reassign('1')
+  await expectRow({
+    Topic: 'heavy',
+    'Adding replicas': '1',
+    'Removing replicas': '3',
+    Progress: 'broker 1: .*iB of 4.* MiB'
+  })
   const bar = page.getByRole('progressbar')
   const before = await bar.evaluate(each => each.position)
-  assert.ok(before > 0 && before < 1, `${before} is copied`)
-  await look.checkAll('moving')
-  await page.waitForFunction(part => document.querySelector('progress')?.position > part, before, { polling: 50 })
-  await press('Cancel the move of heavy, partition 0')
-  await confirm('Cancel the move')
-  await isOn('3')
+  assert.ok(before > 0 && before < 1, `expected partial progress, but was ${before}`)
+  await driver.checkAll('reassigning')
+  await page.waitForFunction(position => document.querySelector('progress')?.position > position, before, {
+    polling: 50
+  })
+  await clickButton('Cancel reassignment of heavy, partition 0')
+  await confirm('Cancel reassignment')
+  await expectReplicas('3')
 
-  await move('2, 1')
-  await row({ Topic: 'heavy', Copied: 'node 1: .* of 4.* MiB\nnode 2: .* of 4.* MiB' })
-  await look.at('#/settings/node-3')
+  await reassign('2, 1')
+  await expectRow({ Topic: 'heavy', Progress: 'broker 1: .* of 4.* MiB\nbroker 2: .* of 4.* MiB' })
+  await driver.goto('#/settings/node-3')
   await page.getByLabel('Search settings').fill(RATE)
-  await press(`Reset ${RATE}`)
+  await clickButton(`Reset ${RATE}`)
   await confirm('Reset')
-  await shown('was reset')
-  await look.at('#/moves')
-  await isOn('2, 1')
+  await expectText(`Reset ${RATE}.`)
+  await driver.goto('#/moves')
+  await expectReplicas('2, 1')
 }

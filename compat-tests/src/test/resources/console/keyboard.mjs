@@ -1,19 +1,19 @@
-// The console without a mouse: every action by Tab, Enter, Space, arrows and typing.
+// Keyboard-only tests: every action is performed with Tab, Enter, Space, the arrow keys and typing.
 import assert from 'node:assert/strict'
-import { isLoaded } from './browser.mjs'
+import { waitUntilLoaded } from './browser.mjs'
 
-const TABS_MAX = 300
-/** Tables, which arrows scroll, and the browser's own window have the focus in between. */
+const MAX_TABS = 300
+/** Additional tab stops: scrollable tables and the browser window also take the focus. */
 const EXTRA_TABS = 10
 
-/** What a person at a keyboard does and sees. */
-export class Hands {
+/** Keyboard actions and assertions for a page. */
+export class Keyboard {
   constructor(page) {
     this.page = page
     this.keys = page.keyboard
   }
 
-  /** What has the focus, as a screen reader calls it. */
+  /** Returns the accessible name of the focused element. */
   focused() {
     return this.page.evaluate(() => {
       const element = document.activeElement
@@ -21,29 +21,29 @@ export class Hands {
     })
   }
 
-  hasFocus(name) {
-    return this.page.waitForFunction(wanted => {
+  expectFocus(name) {
+    return this.page.waitForFunction(expected => {
       const element = document.activeElement
-      return (element.ariaLabel ?? (element.labels?.[0] ?? element).textContent).trim() === wanted
+      return (element.ariaLabel ?? (element.labels?.[0] ?? element).textContent).trim() === expected
     }, name)
   }
 
-  /** Presses Tab, or another key, until the focus is there, where it must be seen. */
+  /** Presses `key` until the named element has the focus, and asserts that the focus is visible. */
   async tabTo(name, key = 'Tab') {
-    // Until then the keys would pass the page, and find a link of the same name at its side.
-    await isLoaded(this.page)
-    for (let i = 0; i < TABS_MAX; i++) {
+    // Before the page has loaded, Tab would skip its content and could reach a sidebar link of the same name.
+    await waitUntilLoaded(this.page)
+    for (let i = 0; i < MAX_TABS; i++) {
       await this.keys.press(key)
       if ((await this.focused()) === name) {
-        assert.ok(await this.page.evaluate(isSeen), `the focus on ${name} is not seen`)
+        assert.ok(await this.page.evaluate(isFocusVisible), `the focus on ${name} is not visible`)
         return
       }
     }
-    assert.fail(`${key} does not lead to ${name}`)
+    assert.fail(`${key} does not reach ${name}`)
   }
 
-  /** Everything that a mouse could press on this page. */
-  async reachAll() {
+  /** Asserts that Tab reaches every clickable element on the page. */
+  async assertAllReachable() {
     await this.page.evaluate(() => {
       window.reached = new Set()
       addEventListener('focusin', event => window.reached.add(event.target))
@@ -55,7 +55,7 @@ export class Hands {
           .map(each => each.outerHTML)
       )
     for (let i = (await missed()).length + EXTRA_TABS; i > 0; i--) await this.keys.press('Tab')
-    assert.deepEqual(await missed(), [], 'Tab does not lead to everything')
+    assert.deepEqual(await missed(), [], 'Tab does not reach every control')
   }
 
   async enter(name) {
@@ -63,7 +63,7 @@ export class Hands {
     await this.keys.press('Enter')
   }
 
-  /** In place of what is there. */
+  /** Replaces the content of a field. */
   async fill(label, text) {
     await this.tabTo(label)
     await this.type(text)
@@ -77,36 +77,36 @@ export class Hands {
 
   async choose(label, option) {
     await this.tabTo(label)
-    const chosen = () => this.page.evaluate(() => document.activeElement.selectedOptions[0].textContent)
+    const selected = () => this.page.evaluate(() => document.activeElement.selectedOptions[0].textContent)
     await this.keys.press('Home')
-    for (let now = await chosen(), before; now !== option; now = await chosen()) {
-      assert.notEqual(now, before, `${label} has no ${option}`)
-      before = now
+    for (let current = await selected(), previous; current !== option; current = await selected()) {
+      assert.notEqual(current, previous, `${label} has no option ${option}`)
+      previous = current
       await this.keys.press('ArrowDown')
     }
   }
 
-  /** Goes to a page by the links at the side. */
+  /** Opens a page from the sidebar. */
   async open(name, title = name) {
     await this.enter(name)
-    await this.hasFocus(title)
-    await isLoaded(this.page)
+    await this.expectFocus(title)
+    await waitUntilLoaded(this.page)
   }
 
-  said(text) {
-    return this.page.locator('.said', { hasText: text }).waitFor()
+  expectNotification(text) {
+    return this.page.locator('.notification', { hasText: text }).waitFor()
   }
 
-  shown(text) {
+  expectText(text) {
     return this.page.getByText(text).first().waitFor()
   }
 
-  /** Waits until a list has so many items: `1 topic`, which is a part of `10,001 topics`, too. */
-  listed(total) {
+  /** Waits for the total of a list. The match is exact because `10,001 topics` contains `1 topic`. */
+  expectTotal(total) {
     return this.page.locator('.total').getByText(total, { exact: true }).waitFor()
   }
 
-  /** Types the word that a dialog wants before it destroys something. */
+  /** Types the confirmation text of a destructive dialog and submits it. */
   async confirm(word) {
     await this.page.getByRole('dialog').locator('.danger').waitFor()
     await this.keys.type(word)
@@ -115,7 +115,7 @@ export class Hands {
 }
 
 /** Runs in the browser. */
-function isSeen() {
+function isFocusVisible() {
   const { outlineStyle, outlineWidth } = getComputedStyle(document.activeElement)
   const { top, bottom, left, right } = document.activeElement.getBoundingClientRect()
   return (
@@ -133,288 +133,288 @@ function isSeen() {
  * the paths with those of the node. Later entries depend on the state that earlier ones leave.
  */
 export const CHANGES = {
-  async 'topics/create'(hands) {
-    await hands.open('Topics')
-    await hands.enter('Create a topic')
-    await hands.hasFocus('Name')
-    await hands.keys.press('Escape')
-    await hands.hasFocus('Create a topic')
-    await hands.keys.press('Space')
-    await hands.keys.type('no such name!')
-    await hands.enter('Create')
-    await hands.page.getByRole('alert').waitFor()
-    await hands.hasFocus('Create')
-    await hands.tabTo('Name', 'Shift+Tab')
-    await hands.type('typed')
-    await hands.fill('Partitions', '2')
-    await hands.fill('Settings', 'retention.ms=5000000')
-    await hands.enter('Create')
-    await hands.said('typed was created')
-    await hands.hasFocus('Topics / typed')
+  async 'topics/create'(keyboard) {
+    await keyboard.open('Topics')
+    await keyboard.enter('Create topic')
+    await keyboard.expectFocus('Name')
+    await keyboard.keys.press('Escape')
+    await keyboard.expectFocus('Create topic')
+    await keyboard.keys.press('Space')
+    await keyboard.keys.type('no such name!')
+    await keyboard.enter('Create')
+    await keyboard.page.getByRole('alert').waitFor()
+    await keyboard.expectFocus('Create')
+    await keyboard.tabTo('Name', 'Shift+Tab')
+    await keyboard.type('typed')
+    await keyboard.fill('Partitions', '2')
+    await keyboard.fill('Settings', 'retention.ms=5000000')
+    await keyboard.enter('Create')
+    await keyboard.expectNotification('Created topic typed')
+    await keyboard.expectFocus('Topics / typed')
   },
-  async 'topics/partitions'(hands) {
-    await hands.enter('Add partitions')
-    await hands.hasFocus('Partitions in all')
-    await hands.keys.press('ArrowUp')
-    await hands.keys.press('Enter')
-    await hands.said('typed gets 4 partitions')
-    await hands.hasFocus('Add partitions')
+  async 'topics/partitions'(keyboard) {
+    await keyboard.enter('Add partitions')
+    await keyboard.expectFocus('Total partitions')
+    await keyboard.keys.press('ArrowUp')
+    await keyboard.keys.press('Enter')
+    await keyboard.expectNotification('Increased the partition count of typed to 4')
+    await keyboard.expectFocus('Add partitions')
   },
-  async 'records/produce'(hands) {
-    await hands.enter('Records')
-    await hands.enter('Produce a record')
-    await hands.fill('Key', 'a key')
-    await hands.fill('Value', 'by hand')
-    await hands.tabTo('No value: null, which deletes the key in a compacted topic')
-    await hands.keys.press('Space')
-    await hands.keys.press('Space')
-    await hands.fill('Headers', 'trace=1')
-    await hands.enter('Produce')
-    await hands.said('has offset 0')
-    await hands.hasFocus('Produce a record')
+  async 'records/produce'(keyboard) {
+    await keyboard.enter('Records')
+    await keyboard.enter('Produce record')
+    await keyboard.fill('Key', 'a key')
+    await keyboard.fill('Value', 'by hand')
+    await keyboard.tabTo('Null value (a tombstone, which deletes the key in a compacted topic)')
+    await keyboard.keys.press('Space')
+    await keyboard.keys.press('Space')
+    await keyboard.fill('Headers', 'trace=1')
+    await keyboard.enter('Produce')
+    await keyboard.expectNotification('at offset 0')
+    await keyboard.expectFocus('Produce record')
   },
-  async 'configs/alter'(hands) {
-    await hands.open('Client metrics', 'Metrics of clients')
-    await hands.enter('Add a subscription')
-    await hands.hasFocus('Name')
-    await hands.keys.type('consumers')
-    await hands.fill('Metrics', 'org.apache.kafka.consumer.')
-    await hands.keys.press('Enter')
-    await hands.shown('org.apache.kafka.consumer.')
-    await hands.enter('Change consumers')
-    await hands.fill('Interval in ms', '420000')
-    await hands.keys.press('Enter')
-    await hands.shown('7 min')
-    await hands.enter('Delete consumers')
-    await hands.confirm('consumers')
-    await hands.said('consumers was deleted')
-    await hands.page.getByRole('button', { name: 'Delete consumers' }).waitFor({ state: 'detached' })
-    await hands.open('Settings', 'Settings of nodes')
-    await hands.enter('Add a setting')
-    await hands.hasFocus('Name')
-    await hands.keys.type('log.retention.ms')
-    await hands.fill('Value', '86400000')
-    await hands.keys.press('Enter')
-    await hands.said('log.retention.ms was set')
-    await hands.hasFocus('Add a setting')
-    await hands.open('Topics')
-    await hands.fill('Search topics', 'typed')
-    await hands.listed('1 topic')
-    await hands.enter('typed')
-    await hands.hasFocus('Topics / typed')
-    await hands.enter('Settings')
-    await hands.enter('Change retention.ms')
-    await hands.hasFocus('Value')
-    await hands.type('ever')
-    await hands.keys.press('Enter')
-    await hands.page.getByRole('alert').waitFor()
-    await hands.hasFocus('Value')
-    await hands.type('3600000')
-    await hands.keys.press('Enter')
-    await hands.said('retention.ms was changed')
-    await hands.hasFocus('Change retention.ms')
-    await hands.enter('Reset retention.ms')
-    await hands.enter('Reset')
-    await hands.said('retention.ms was reset')
-    // The button has gone with the value.
-    await hands.hasFocus('Change retention.ms')
+  async 'configs/alter'(keyboard) {
+    await keyboard.open('Client metrics')
+    await keyboard.enter('Add subscription')
+    await keyboard.expectFocus('Name')
+    await keyboard.keys.type('consumers')
+    await keyboard.fill('Metrics', 'org.apache.kafka.consumer.')
+    await keyboard.keys.press('Enter')
+    await keyboard.expectText('org.apache.kafka.consumer.')
+    await keyboard.enter('Edit consumers')
+    await keyboard.fill('Push interval (ms)', '420000')
+    await keyboard.keys.press('Enter')
+    await keyboard.expectText('7 min')
+    await keyboard.enter('Delete consumers')
+    await keyboard.confirm('consumers')
+    await keyboard.expectNotification('Deleted subscription consumers')
+    await keyboard.page.getByRole('button', { name: 'Delete consumers' }).waitFor({ state: 'detached' })
+    await keyboard.open('Settings', 'Broker settings')
+    await keyboard.enter('Add setting')
+    await keyboard.expectFocus('Name')
+    await keyboard.keys.type('log.retention.ms')
+    await keyboard.fill('Value', '86400000')
+    await keyboard.keys.press('Enter')
+    await keyboard.expectNotification('Set log.retention.ms')
+    await keyboard.expectFocus('Add setting')
+    await keyboard.open('Topics')
+    await keyboard.fill('Search topics', 'typed')
+    await keyboard.expectTotal('1 topic')
+    await keyboard.enter('typed')
+    await keyboard.expectFocus('Topics / typed')
+    await keyboard.enter('Settings')
+    await keyboard.enter('Edit retention.ms')
+    await keyboard.expectFocus('Value')
+    await keyboard.type('ever')
+    await keyboard.keys.press('Enter')
+    await keyboard.page.getByRole('alert').waitFor()
+    await keyboard.expectFocus('Value')
+    await keyboard.type('3600000')
+    await keyboard.keys.press('Enter')
+    await keyboard.expectNotification('Updated retention.ms')
+    await keyboard.expectFocus('Edit retention.ms')
+    await keyboard.enter('Reset retention.ms')
+    await keyboard.enter('Reset')
+    await keyboard.expectNotification('Reset retention.ms')
+    // The Reset button was removed along with the override.
+    await keyboard.expectFocus('Edit retention.ms')
   },
-  async 'topics/delete'(hands) {
-    await hands.enter('Partitions')
-    await hands.enter('Delete')
-    await hands.confirm('typed')
-    await hands.said('typed was deleted')
-    await hands.hasFocus('Topics')
+  async 'topics/delete'(keyboard) {
+    await keyboard.enter('Partitions')
+    await keyboard.enter('Delete')
+    await keyboard.confirm('typed')
+    await keyboard.expectNotification('Deleted topic typed')
+    await keyboard.expectFocus('Topics')
   },
-  async 'groups/reset'(hands) {
-    await hands.open('Groups')
-    await hands.enter('billing')
-    await hands.hasFocus('Groups / billing')
-    await hands.enter('Reset offsets')
-    await hands.choose('To', 'so many records on or back')
-    await hands.fill('Records', '-5')
-    await hands.keys.press('Enter')
-    await hands.hasFocus('Type billing to reset')
-    await hands.confirm('billing')
-    await hands.said('offsets of billing were reset')
-    await hands.hasFocus('Reset offsets')
+  async 'groups/reset'(keyboard) {
+    await keyboard.open('Groups')
+    await keyboard.enter('billing')
+    await keyboard.expectFocus('Groups / billing')
+    await keyboard.enter('Reset offsets')
+    await keyboard.choose('Reset to', 'current offset, shifted')
+    await keyboard.fill('Shift by', '-5')
+    await keyboard.keys.press('Enter')
+    await keyboard.expectFocus('Type billing to reset')
+    await keyboard.confirm('billing')
+    await keyboard.expectNotification('Reset 3 offsets of group billing')
+    await keyboard.expectFocus('Reset offsets')
   },
-  async 'groups/delete'(hands) {
-    await hands.enter('Delete')
-    await hands.confirm('billing')
-    await hands.said('billing was deleted')
-    await hands.hasFocus('Groups')
+  async 'groups/delete'(keyboard) {
+    await keyboard.enter('Delete')
+    await keyboard.confirm('billing')
+    await keyboard.expectNotification('Deleted group billing')
+    await keyboard.expectFocus('Groups')
   },
-  async 'users/set'(hands) {
-    await hands.open('Users')
-    await hands.enter('Add a user')
-    await hands.hasFocus('Name')
-    await hands.keys.type('zoe')
-    await hands.choose('Mechanism', 'SCRAM-SHA-256')
-    await hands.fill('Password', 'secret')
-    await hands.keys.press('Enter')
-    await hands.said('zoe logs in')
-    await hands.hasFocus('Add a user')
-    await hands.enter('New password for alice')
-    await hands.fill('Password', 'another')
-    await hands.keys.press('Enter')
-    await hands.said('alice logs in')
-    await hands.hasFocus('New password for alice')
+  async 'users/set'(keyboard) {
+    await keyboard.open('Users')
+    await keyboard.enter('Add user')
+    await keyboard.expectFocus('Name')
+    await keyboard.keys.type('zoe')
+    await keyboard.choose('Mechanism', 'SCRAM-SHA-256')
+    await keyboard.fill('Password', 'secret')
+    await keyboard.keys.press('Enter')
+    await keyboard.expectNotification('Set the password for zoe')
+    await keyboard.expectFocus('Add user')
+    await keyboard.enter('Change password for alice')
+    await keyboard.fill('Password', 'another')
+    await keyboard.keys.press('Enter')
+    await keyboard.expectNotification('Set the password for alice')
+    await keyboard.expectFocus('Change password for alice')
   },
-  async 'users/delete'(hands) {
-    await hands.enter('Delete SCRAM-SHA-256 of zoe')
-    await hands.confirm('zoe')
-    await hands.said('SCRAM-SHA-256 of zoe was deleted')
-    // The row above.
-    await hands.hasFocus('New password for alice')
+  async 'users/delete'(keyboard) {
+    await keyboard.enter('Delete SCRAM-SHA-256 credential of zoe')
+    await keyboard.confirm('zoe')
+    await keyboard.expectNotification('Deleted the SCRAM-SHA-256 credential of zoe')
+    // The focus moves to the previous row.
+    await keyboard.expectFocus('Change password for alice')
   },
-  async 'acls/create'(hands) {
-    await hands.open('ACLs')
-    await hands.enter('Create an ACL')
-    await hands.hasFocus('Principal')
-    await hands.keys.type('User:zoe')
-    await hands.choose('Permission', 'deny')
-    await hands.choose('Operation', 'write')
-    await hands.fill('Name', 'orders')
-    await hands.keys.press('Enter')
-    await hands.said('User:zoe may not write topic orders')
-    await hands.hasFocus('Create an ACL')
+  async 'acls/create'(keyboard) {
+    await keyboard.open('ACLs')
+    await keyboard.enter('Create ACL')
+    await keyboard.expectFocus('Principal')
+    await keyboard.keys.type('User:zoe')
+    await keyboard.choose('Permission', 'deny')
+    await keyboard.choose('Operation', 'write')
+    await keyboard.fill('Resource name', 'orders')
+    await keyboard.keys.press('Enter')
+    await keyboard.expectNotification('deny write on topic orders for User:zoe')
+    await keyboard.expectFocus('Create ACL')
   },
-  async 'acls/delete'(hands) {
-    await hands.enter('Delete: User:zoe may not write topic orders')
-    await hands.confirm('User:zoe')
-    await hands.said('The ACL was deleted')
+  async 'acls/delete'(keyboard) {
+    await keyboard.enter('Delete ACL: deny write on topic orders for User:zoe')
+    await keyboard.confirm('User:zoe')
+    await keyboard.expectNotification('Deleted the ACL')
   },
-  async 'quotas/alter'(hands) {
-    await hands.open('Quotas')
-    await hands.enter('Set a quota')
-    await hands.fill('User', 'alice')
-    await hands.fill('Bytes produced a second', '1048576')
-    await hands.keys.press('Enter')
-    await hands.said('The quota of user alice holds')
-    await hands.enter('Change quota of user alice')
-    await hands.fill('Bytes fetched a second', '2097152')
-    await hands.keys.press('Enter')
-    await hands.shown('2097152')
-    await hands.hasFocus('Change quota of user alice')
-    await hands.enter('Delete quota of user alice')
-    await hands.confirm('user alice')
-    await hands.said('was deleted')
+  async 'quotas/alter'(keyboard) {
+    await keyboard.open('Quotas')
+    await keyboard.enter('Set quota')
+    await keyboard.fill('User', 'alice')
+    await keyboard.fill('Producer byte rate (bytes/s)', '1048576')
+    await keyboard.keys.press('Enter')
+    await keyboard.expectNotification('Set the quota for user alice')
+    await keyboard.enter('Edit quota for user alice')
+    await keyboard.fill('Consumer byte rate (bytes/s)', '2097152')
+    await keyboard.keys.press('Enter')
+    await keyboard.expectText('2097152')
+    await keyboard.expectFocus('Edit quota for user alice')
+    await keyboard.enter('Delete quota for user alice')
+    await keyboard.confirm('user alice')
+    await keyboard.expectNotification('Deleted the quota for user alice')
     // No row is left.
-    await hands.hasFocus('Set a quota')
+    await keyboard.expectFocus('Set quota')
   },
-  async 'moves/start'(hands) {
-    await hands.open('Moves', 'Moves of replicas')
-    await hands.enter('Move a partition')
-    await hands.keys.type('orders')
-    await hands.fill('Partition', '2')
-    await hands.fill('Replicas', '4, 1, 2')
-    await hands.keys.press('Enter')
-    await hands.said('Partition 2 of orders is on its way')
-    await hands.hasFocus('Move a partition')
+  async 'moves/start'(keyboard) {
+    await keyboard.open('Reassignments', 'Partition reassignments')
+    await keyboard.enter('Reassign partition')
+    await keyboard.keys.type('orders')
+    await keyboard.fill('Partition', '2')
+    await keyboard.fill('Replicas', '4, 1, 2')
+    await keyboard.keys.press('Enter')
+    await keyboard.expectNotification('Started reassignment of orders-2')
+    await keyboard.expectFocus('Reassign partition')
   },
-  async 'moves/cancel'(hands) {
-    await hands.enter('Cancel the move of orders, partition 2')
-    await hands.enter('Cancel the move')
-    await hands.said('stays where it was')
-    await hands.hasFocus('Move a partition')
+  async 'moves/cancel'(keyboard) {
+    await keyboard.enter('Cancel reassignment of orders, partition 2')
+    await keyboard.enter('Cancel reassignment')
+    await keyboard.expectNotification('Canceled reassignment of orders-2')
+    await keyboard.expectFocus('Reassign partition')
   }
 }
 
-/** What changes nothing in the cluster. */
+/** The keyboard steps for read-only actions. */
 export const VIEWS = {
-  async 'skip what is on every page'(hands) {
-    await hands.keys.press('Tab')
-    await hands.hasFocus('Skip to the page')
-    await hands.keys.press('Enter')
-    await hands.page.waitForFunction(() => document.activeElement.matches('main'))
+  async 'skip to the main content'(keyboard) {
+    await keyboard.keys.press('Tab')
+    await keyboard.expectFocus('Skip to main content')
+    await keyboard.keys.press('Enter')
+    await keyboard.page.waitForFunction(() => document.activeElement.matches('main'))
   },
-  async 'choose the colours'(hands) {
-    await hands.choose('Colours', 'Dark')
-    await hands.page.waitForFunction(() => document.documentElement.dataset.theme === 'dark')
-    await hands.keys.press('Home')
-    await hands.page.waitForFunction(() => document.documentElement.dataset.theme === '')
+  async 'select the theme'(keyboard) {
+    await keyboard.choose('Theme', 'Dark')
+    await keyboard.page.waitForFunction(() => document.documentElement.dataset.theme === 'dark')
+    await keyboard.keys.press('Home')
+    await keyboard.page.waitForFunction(() => document.documentElement.dataset.theme === '')
   },
-  async 'search, filter and turn pages'(hands) {
-    await hands.open('Topics')
-    await hands.fill('Search topics', 'topic-00')
-    await hands.listed('100 topics')
-    await hands.hasFocus('Search topics')
-    await hands.type('topic-0')
-    await hands.listed('1,000 topics')
-    await hands.enter('Next page')
-    await hands.shown('Page 2')
-    await hands.hasFocus('Next page')
+  async 'search, filter and paginate'(keyboard) {
+    await keyboard.open('Topics')
+    await keyboard.fill('Search topics', 'topic-00')
+    await keyboard.expectTotal('100 topics')
+    await keyboard.expectFocus('Search topics')
+    await keyboard.type('topic-0')
+    await keyboard.expectTotal('1,000 topics')
+    await keyboard.enter('Next page')
+    await keyboard.expectText('Page 2')
+    await keyboard.expectFocus('Next page')
     for (let page = 3; page <= 20; page++) {
-      await hands.keys.press('Enter')
-      await hands.shown(`Page ${page}`)
+      await keyboard.keys.press('Enter')
+      await keyboard.expectText(`Page ${page}`)
     }
     // There is no next page.
-    await hands.hasFocus('First page')
-    await hands.fill('Search topics', '')
-    await hands.tabTo('Only those with problems')
-    await hands.keys.press('Space')
-    await hands.listed('1 topic')
-    await hands.hasFocus('Only those with problems')
+    await keyboard.expectFocus('First page')
+    await keyboard.fill('Search topics', '')
+    await keyboard.tabTo('Only offline or under-replicated')
+    await keyboard.keys.press('Space')
+    await keyboard.expectTotal('1 topic')
+    await keyboard.expectFocus('Only offline or under-replicated')
   },
-  async 'read records'(hands) {
-    await hands.enter('ill')
-    await hands.open('Topics')
-    await hands.fill('Search topics', 'orders')
-    await hands.listed('1 topic')
-    await hands.enter('orders')
-    await hands.hasFocus('Topics / orders')
-    await hands.enter('Records')
-    await hands.fill('Partition', '0')
-    await hands.choose('From', 'an offset')
-    await hands.fill('Offset', '5')
-    await hands.choose('Show', 'hex')
-    await hands.enter('Read')
-    await hands.shown('order-5')
-    await hands.hasFocus('Read')
-    await hands.enter('Next records')
-    await hands.shown('order-55')
-    await hands.keys.press('Alt+ArrowLeft')
-    await hands.shown('order-5')
-    await hands.tabTo('Records')
-    // The link to this part has the same name as its table.
-    await hands.tabTo('Records')
-    await hands.keys.press('Tab')
-    await hands.keys.press('Enter')
-    await hands.shown('000000  ')
-    await hands.keys.press('Space')
-    await hands.page.locator('.below').waitFor({ state: 'detached' })
+  async 'read records'(keyboard) {
+    await keyboard.enter('degraded')
+    await keyboard.open('Topics')
+    await keyboard.fill('Search topics', 'orders')
+    await keyboard.expectTotal('1 topic')
+    await keyboard.enter('orders')
+    await keyboard.expectFocus('Topics / orders')
+    await keyboard.enter('Records')
+    await keyboard.fill('Partition', '0')
+    await keyboard.choose('From', 'offset')
+    await keyboard.fill('Offset', '5')
+    await keyboard.choose('Format', 'hex')
+    await keyboard.enter('Read')
+    await keyboard.expectText('order-5')
+    await keyboard.expectFocus('Read')
+    await keyboard.enter('Next records')
+    await keyboard.expectText('order-55')
+    await keyboard.keys.press('Alt+ArrowLeft')
+    await keyboard.expectText('order-5')
+    await keyboard.tabTo('Records')
+    // The tab link has the same name as its table.
+    await keyboard.tabTo('Records')
+    await keyboard.keys.press('Tab')
+    await keyboard.keys.press('Enter')
+    await keyboard.expectText('000000  ')
+    await keyboard.keys.press('Space')
+    await keyboard.page.locator('.details').waitFor({ state: 'detached' })
   },
-  async 'see the rest of a long table'(hands) {
-    await hands.open('Groups')
-    await hands.fill('Search groups', 'wide')
-    await hands.listed('1 group')
-    await hands.enter('wide')
-    await hands.hasFocus('Groups / wide')
-    await hands.enter('Show more')
-    await hands.shown('250 of 450 partitions')
-    await hands.keys.press('Enter')
-    // All is shown, and the button has gone.
-    await hands.page.locator('.pager').waitFor({ state: 'detached' })
-    await hands.page.waitForFunction(() => document.activeElement.closest('tr') !== null)
+  async 'show more rows of a long table'(keyboard) {
+    await keyboard.open('Groups')
+    await keyboard.fill('Search groups', 'wide')
+    await keyboard.expectTotal('1 group')
+    await keyboard.enter('wide')
+    await keyboard.expectFocus('Groups / wide')
+    await keyboard.enter('Show more')
+    await keyboard.expectText('250 of 450 partitions')
+    await keyboard.keys.press('Enter')
+    // All rows are shown, so the button is removed.
+    await keyboard.page.locator('.pager').waitFor({ state: 'detached' })
+    await keyboard.page.waitForFunction(() => document.activeElement.closest('tr') !== null)
   },
-  async 'open the menu of a narrow screen'(hands) {
-    const size = hands.page.viewportSize()
-    await hands.page.setViewportSize({ ...size, width: 390 })
-    await hands.enter('Menu')
-    await hands.open('Quorum')
-    await hands.page.getByRole('button', { name: 'Menu', expanded: false }).waitFor()
-    await hands.page.setViewportSize(size)
+  async 'open the menu on a narrow screen'(keyboard) {
+    const size = keyboard.page.viewportSize()
+    await keyboard.page.setViewportSize({ ...size, width: 390 })
+    await keyboard.enter('Menu')
+    await keyboard.open('Quorum')
+    await keyboard.page.getByRole('button', { name: 'Menu', expanded: false }).waitFor()
+    await keyboard.page.setViewportSize(size)
   },
-  async 'search settings'(hands) {
-    await hands.open('Settings', 'Settings of nodes')
-    await hands.enter('Node 1')
-    await hands.fill('Search settings', 'cleaner')
-    await hands.listed('1 setting')
-    await hands.enter('log.cleaner.threads')
-    await hands.shown('Threads that compact logs')
-    await hands.tabTo('Only what is set', 'Shift+Tab')
-    await hands.keys.press('Space')
-    await hands.shown('No setting is like that')
+  async 'search settings'(keyboard) {
+    await keyboard.open('Settings', 'Broker settings')
+    await keyboard.enter('Broker 1')
+    await keyboard.fill('Search settings', 'cleaner')
+    await keyboard.expectTotal('1 setting')
+    await keyboard.enter('log.cleaner.threads')
+    await keyboard.expectText('The number of log cleaner threads')
+    await keyboard.tabTo('Hide defaults', 'Shift+Tab')
+    await keyboard.keys.press('Space')
+    await keyboard.expectText('No matching settings')
   }
 }

@@ -1,11 +1,11 @@
-// How long each page of the console takes, on the cluster of `ConsoleSpeedIT`.
+// Measures the load time of each console page on the cluster of `ConsoleSpeedIT`.
 import assert from 'node:assert/strict'
 
 const ROUNDS = 10
 const LOADS = 5
 const LIMIT_MS = 100
 
-/** Every page, and the rows that it has at least when all of it is there. None has anything of the page before it. */
+/** Each page with its minimum row count when fully loaded. Consecutive pages share no content. */
 const PAGES = {
   '': 3,
   topics: 50,
@@ -33,38 +33,38 @@ const PAGES = {
   'client-metrics/values': 50
 }
 
-/** Runs in the browser, before the console: `drawn()` waits for the frame that has all of a page. */
-function watch() {
-  const isWhole = () => document.querySelector('h1') && !document.querySelector('.loading, [aria-busy=true]')
-  // What is there when a frame begins is in it, and a task from there runs when it is painted.
+/** Runs in the browser before the console loads. `waitForPaint()` waits for the first frame with the complete page. */
+function installPaintTimer() {
+  const isComplete = () => document.querySelector('h1') && !document.querySelector('.loading, [aria-busy=true]')
+  // The DOM at the start of a frame is painted in that frame, and a task queued then runs after the paint.
   const frame = () =>
-    new Promise(done =>
+    new Promise(resolve =>
       requestAnimationFrame(() => {
-        const seen = isWhole() && {
+        const snapshot = isComplete() && {
           rows: document.querySelectorAll('tbody tr').length,
           problem: document.querySelector('.problem')?.textContent
         }
-        setTimeout(() => done(seen))
+        setTimeout(() => resolve(snapshot))
       })
     )
-  window.drawn = async start => {
+  window.waitForPaint = async start => {
     while (performance.now() - start < 30_000) {
-      const seen = await frame()
-      if (seen) return { ...seen, ms: performance.now() - start }
+      const snapshot = await frame()
+      if (snapshot) return { ...snapshot, ms: performance.now() - start }
     }
-    throw new Error(`${location.hash} does not come`)
+    throw new Error(`${location.hash} did not load within 30 s`)
   }
-  window.loaded = window.drawn(0)
+  window.loaded = window.waitForPaint(0)
 }
 
 /** Runs in the browser. */
-async function follow(address) {
+async function navigate(route) {
   const link = document.createElement('a')
-  link.href = `#/${address}`
+  link.href = `#/${route}`
   const start = performance.now()
   link.click()
-  await new Promise(done => addEventListener('hashchange', done, { once: true }))
-  return window.drawn(start)
+  await new Promise(resolve => addEventListener('hashchange', resolve, { once: true }))
+  return window.waitForPaint(start)
 }
 
 const median = times => times.toSorted((a, b) => a - b)[Math.floor(times.length / 2)]
@@ -74,39 +74,39 @@ const print = (name, times) =>
       [times[0], median(times), Math.max(...times.slice(1))].map(ms => ms.toFixed(0).padStart(6)).join('')
   )
 
-/** Prints the times, and fails where the median of a page is above the limit. */
-export async function measure(page, look) {
-  await page.addInitScript(watch)
-  await look.at('#/nowhere')
+/** Prints the load times, and fails if the median of any page exceeds the limit. */
+export async function measure(page, driver) {
+  await page.addInitScript(installPaintTimer)
+  await driver.goto('#/nowhere')
   const login = await page.evaluate(() => window.loaded)
   await page.getByLabel('User').fill('alice')
   await page.getByLabel('Password').fill('alice-secret')
   await page.keyboard.press('Enter')
-  await page.getByRole('heading', { name: 'There is no such page' }).waitFor()
+  await page.getByRole('heading', { name: 'Page not found' }).waitFor()
 
-  const times = new Map(Object.keys(PAGES).map(address => [address, []]))
+  const times = new Map(Object.keys(PAGES).map(route => [route, []]))
   for (let i = 0; i < ROUNDS; i++) {
-    for (const [address, rowsMin] of Object.entries(PAGES)) {
-      const { ms, rows, problem } = await page.evaluate(follow, address)
-      assert.ok(rows >= rowsMin && !problem, `${address} has ${rows} rows: ${problem}`)
-      times.get(address).push(ms)
+    for (const [route, minRows] of Object.entries(PAGES)) {
+      const { ms, rows, problem } = await page.evaluate(navigate, route)
+      assert.ok(rows >= minRows && !problem, `${route} has ${rows} rows: ${problem}`)
+      times.get(route).push(ms)
     }
   }
-  console.log('ms from the click until all rows are drawn: first, median, longest after the first')
-  for (const [address, each] of times) print(address || 'overview', each)
+  console.log('Time from click until all rows are painted, in ms: first, median, maximum excluding the first')
+  for (const [route, each] of times) print(route || 'overview', each)
 
-  console.log(`ms with the console's own files; the login, in a new browser: ${login.ms.toFixed(0)}`)
-  for (const address of ['', 'topics', 'groups']) {
-    await page.evaluate(follow, address)
+  console.log(`Full page load including static files, in ms. Login page in a new browser: ${login.ms.toFixed(0)}`)
+  for (const route of ['', 'topics', 'groups']) {
+    await page.evaluate(navigate, route)
     const loads = []
     for (let i = 0; i < LOADS; i++) {
       await page.reload({ waitUntil: 'commit' })
       loads.push((await page.evaluate(() => window.loaded)).ms)
     }
-    print(`reload ${address || 'overview'}`, loads)
+    print(`reload ${route || 'overview'}`, loads)
   }
   assert.deepEqual(
-    [...times.keys()].filter(address => median(times.get(address)) > LIMIT_MS),
+    [...times.keys()].filter(route => median(times.get(route)) > LIMIT_MS),
     [],
     `pages take more than ${LIMIT_MS} ms`
   )

@@ -1,6 +1,6 @@
-// What the stub of a node knows, and how it changes.
+// The state of the stub cluster and the API operations on it.
 
-export class Refusal extends Error {
+export class ApiError extends Error {
   constructor(status, error, message) {
     super(message)
     this.status = status
@@ -22,14 +22,14 @@ function resetTarget(to, { committed, end }) {
   return to.offset ?? (to.shift == null ? 5 : committed + to.shift)
 }
 
-function page(items, nameOf, { search = '', after, limit = 100 }) {
-  const found = items
+function paginate(items, nameOf, { search = '', after, limit = 100 }) {
+  const matches = items
     .filter(each => nameOf(each).toLowerCase().includes(search.toLowerCase()))
     .sort((a, b) => byName(nameOf(a), nameOf(b)))
-  const from = after == null ? 0 : found.findIndex(each => nameOf(each) > after)
-  const some = from < 0 ? [] : found.slice(from, from + Number(limit))
-  const isLast = from < 0 || from + some.length >= found.length
-  return { total: found.length, items: some, next: isLast ? null : nameOf(some.at(-1)) }
+  const from = after == null ? 0 : matches.findIndex(each => nameOf(each) > after)
+  const selected = from < 0 ? [] : matches.slice(from, from + Number(limit))
+  const isLast = from < 0 || from + selected.length >= matches.length
+  return { total: matches.length, items: selected, next: isLast ? null : nameOf(selected.at(-1)) }
 }
 
 const setting = (name, value, source, type, documentation) => ({
@@ -45,23 +45,17 @@ const setting = (name, value, source, type, documentation) => ({
 
 const DEFAULTS = {
   topic: [
-    setting('cleanup.policy', 'delete', 'default', 'list', 'What becomes of old segments: delete, compact, or both.'),
-    setting('max.message.bytes', '1048588', 'default', 'int', 'The largest record batch that is taken.'),
-    setting(
-      'min.insync.replicas',
-      '1',
-      'default',
-      'int',
-      'How many replicas must have a record before it is acknowledged.'
-    ),
-    setting('retention.ms', '604800000', 'default', 'long', 'How long records are kept.')
+    setting('cleanup.policy', 'delete', 'default', 'list', 'The cleanup policy: delete, compact, or both.'),
+    setting('max.message.bytes', '1048588', 'default', 'int', 'The maximum size of a record batch.'),
+    setting('min.insync.replicas', '1', 'default', 'int', 'The minimum ISR size for writes with acks=all.'),
+    setting('retention.ms', '604800000', 'default', 'long', 'How long records are retained.')
   ],
   broker: [
-    setting('log.cleaner.threads', '1', 'default', 'int', 'Threads that compact logs.'),
-    { ...setting('node.id', '1', 'properties file', 'int', 'The id of this node.'), readOnly: true },
+    setting('log.cleaner.threads', '1', 'default', 'int', 'The number of log cleaner threads.'),
+    { ...setting('node.id', '1', 'properties file', 'int', 'The ID of this node.'), readOnly: true },
     setting('ssl.keystore.password', null, 'properties file', 'password', 'The password of the key store.')
   ],
-  group: [setting('consumer.session.timeout.ms', '45000', 'default', 'int', 'When a silent member is given up.')],
+  group: [setting('consumer.session.timeout.ms', '45000', 'default', 'int', 'The session timeout of group members.')],
   'client-metrics': []
 }
 
@@ -88,7 +82,7 @@ const record = (partition, offset, key, value, headers = []) => ({
   headers
 })
 
-function topicsAtFirst() {
+function initialTopics() {
   const topics = new Map()
   for (let i = 0; i < 10_000; i++) {
     const name = `topic-${String(i).padStart(4, '0')}`
@@ -123,8 +117,12 @@ function topicsAtFirst() {
   topics.set('odd', { name: 'odd', id: 'odd', internal: false, partitions: [partition(0, odd)] })
   const far = partition(0, [record(0, BIG, data('far'), data('away'))])
   topics.set('far', { name: 'far', id: 'far', internal: false, partitions: [{ ...far, start: BIG, end: BIG + 1n }] })
-  const ill = [0, 1, 2].map(id => ({ ...partition(id), leader: id === 0 ? -1 : 1, isr: id === 2 ? [1, 2, 3] : [1] }))
-  topics.set('ill', { name: 'ill', id: 'ill', internal: false, partitions: ill })
+  const degraded = [0, 1, 2].map(id => ({
+    ...partition(id),
+    leader: id === 0 ? -1 : 1,
+    isr: id === 2 ? [1, 2, 3] : [1]
+  }))
+  topics.set('degraded', { name: 'degraded', id: 'degraded', internal: false, partitions: degraded })
   topics.set('__consumer_offsets', {
     name: '__consumer_offsets',
     id: 'offsets',
@@ -134,7 +132,7 @@ function topicsAtFirst() {
   return topics
 }
 
-function groupsAtFirst() {
+function initialGroups() {
   const offsets = ends =>
     ends.map((committed, partition) => ({
       topic: 'orders',
@@ -195,7 +193,7 @@ function groupsAtFirst() {
   return new Map(groups.map(group => [group.id, group]))
 }
 
-const RIGHTS = [
+const PERMISSIONS = [
   'createTopics',
   'alterCluster',
   'describeCluster',
@@ -207,11 +205,11 @@ const RIGHTS = [
   'seeConfigs',
   'alterConfigs'
 ]
-const MAY = Object.fromEntries(RIGHTS.map(each => [each, true]))
+const ALL_PERMISSIONS = Object.fromEntries(PERMISSIONS.map(each => [each, true]))
 
 export function cluster() {
-  const topics = topicsAtFirst()
-  const groups = groupsAtFirst()
+  const topics = initialTopics()
+  const groups = initialGroups()
   const settings = new Map()
   const users = new Map([['alice', [{ mechanism: 'SCRAM-SHA-512', iterations: 4096 }]]])
   let acls = [
@@ -226,23 +224,28 @@ export function cluster() {
     }
   ]
   const quotas = new Map()
-  const moves = new Map()
+  const reassignments = new Map()
   const subscriptions = new Map()
 
-  const found = (map, name, what) =>
-    map.get(name) ?? refuse(404, `UNKNOWN_${what.toUpperCase()}`, `There is no ${what} ${name}.`)
-  const refuse = (status, error, message) => {
-    throw new Refusal(status, error, message)
+  const lookup = (map, name, kind) =>
+    map.get(name) ??
+    reject(
+      404,
+      `UNKNOWN_${kind.toUpperCase()}`,
+      `${kind[0].toUpperCase()}${kind.slice(1)} ${name} does not exist, or you are not authorized to describe it`
+    )
+  const reject = (status, error, message) => {
+    throw new ApiError(status, error, message)
   }
   const lag = (group, name) => group.offsets.reduce((sum, each) => sum + each[name], 0)
 
   function items(type, name) {
-    const own = settings.get(`${type} ${name}`) ?? {}
+    const overrides = settings.get(`${type} ${name}`) ?? {}
     const defaults = DEFAULTS[type].map(each =>
-      each.name in own ? { ...each, value: own[each.name], default: false, source: type } : each
+      each.name in overrides ? { ...each, value: overrides[each.name], default: false, source: type } : each
     )
-    const others = Object.keys(own).filter(each => !DEFAULTS[type].some(known => known.name === each))
-    return [...defaults, ...others.map(each => setting(each, own[each], type, 'string', ''))]
+    const others = Object.keys(overrides).filter(each => !DEFAULTS[type].some(known => known.name === each))
+    return [...defaults, ...others.map(each => setting(each, overrides[each], type, 'string', ''))]
   }
 
   function read(partition, from, limit) {
@@ -258,7 +261,7 @@ export function cluster() {
         clusterId: 'Lq3tQbVyTBKxvyqPpXhUqA',
         nodeId: 1,
         version: '0.1.0',
-        may: MAY
+        may: ALL_PERMISSIONS
       }),
       overview: () => {
         const upMs = Date.now() - START_MS
@@ -297,12 +300,14 @@ export function cluster() {
         }
       },
       topics: parameters => {
-        const isIll = topic => topic.partitions.some(each => each.isr.length < 3)
+        const isUnderReplicated = topic => topic.partitions.some(each => each.isr.length < 3)
         const shown = [...topics.values()].filter(
-          each => (parameters.internal === 'true' || !each.internal) && (parameters.troubled !== 'true' || isIll(each))
+          each =>
+            (parameters.internal === 'true' || !each.internal) &&
+            (parameters.troubled !== 'true' || isUnderReplicated(each))
         )
-        const listed = page(shown, each => each.name, parameters)
-        const items = listed.items.map(({ name, internal, partitions }) => ({
+        const result = paginate(shown, each => each.name, parameters)
+        const items = result.items.map(({ name, internal, partitions }) => ({
           name,
           internal,
           partitions: partitions.length,
@@ -312,45 +317,48 @@ export function cluster() {
           size: partitions.reduce((sum, each) => sum + each.size, 0),
           cleanupPolicy: 'delete'
         }))
-        return { ...listed, items }
+        return { ...result, items }
       },
       topic: ({ name, after = -1, limit = 100 }) => {
-        const { partitions, ...topic } = found(topics, name, 'topic')
-        const some = partitions.filter(each => each.id > after).slice(0, limit)
-        const rest = partitions.some(each => each.id > (some.at(-1)?.id ?? Infinity))
+        const { partitions, ...topic } = lookup(topics, name, 'topic')
+        const selected = partitions.filter(each => each.id > after).slice(0, limit)
+        const rest = partitions.some(each => each.id > (selected.at(-1)?.id ?? Infinity))
         return {
           ...topic,
           partitions: {
             total: partitions.length,
-            items: some.map(({ records, ...each }) => each),
-            next: rest ? some.at(-1).id : null
+            items: selected.map(({ records, ...each }) => each),
+            next: rest ? selected.at(-1).id : null
           },
           may: { delete: true, alter: true, read: true, write: true, seeConfigs: true, alterConfigs: true }
         }
       },
       records: async ({ topic, partition, offset, time, last, from, limit = 100, maxWaitMs = 0 }) => {
-        const { partitions } = found(topics, topic, 'topic')
+        const { partitions } = lookup(topics, topic, 'topic')
         if (from != null) {
-          const places = from.split(',').map(each => each.split(':'))
-          const found = () => places.flatMap(([id, at]) => read(partitions[id], BigInt(at), Number(limit)))
+          const positions = from.split(',').map(each => each.split(':'))
+          const available = () => positions.flatMap(([id, at]) => read(partitions[id], BigInt(at), Number(limit)))
           const end = Date.now() + Number(maxWaitMs)
-          while (found().length === 0 && Date.now() < end) await new Promise(done => setTimeout(done, 20))
-          const next = places.map(([id, at]) => [id, read(partitions[id], BigInt(at), Number(limit)).at(-1)?.offset])
+          while (available().length === 0 && Date.now() < end) await new Promise(resolve => setTimeout(resolve, 20))
+          const next = positions.map(([id, at]) => [id, read(partitions[id], BigInt(at), Number(limit)).at(-1)?.offset])
           return {
-            records: found(),
+            records: available(),
             next: Object.fromEntries(
-              next.map(([id, seen], i) => [id, seen == null ? BigInt(places[i][1]) : BigInt(seen) + 1n])
+              next.map(([id, lastOffset], i) => [
+                id,
+                lastOffset == null ? BigInt(positions[i][1]) : BigInt(lastOffset) + 1n
+              ])
             )
           }
         }
-        const asked =
+        const requested =
           partition == null
             ? partitions
             : [
                 partitions[partition] ??
-                  refuse(404, 'UNKNOWN_TOPIC_OR_PARTITION', `${topic} has no partition ${partition}.`)
+                  reject(404, 'UNKNOWN_TOPIC_OR_PARTITION', `${topic} has no partition ${partition}.`)
               ]
-        const some = asked
+        const selected = requested
           .flatMap(each => {
             if (last != null) return each.records.slice(-last)
             return time == null
@@ -358,37 +366,37 @@ export function cluster() {
               : each.records.filter(one => one.timestamp >= time)
           })
           .sort((a, b) => a.timestamp - b.timestamp)
-        const records = last == null ? some.slice(0, limit) : some.slice(-last)
-        if (partition == null) return { records, next: Object.fromEntries(asked.map(each => [each.id, each.end])) }
-        const [{ start, end }] = asked
-        const seen = records.at(-1)?.offset
+        const records = last == null ? selected.slice(0, limit) : selected.slice(-last)
+        if (partition == null) return { records, next: Object.fromEntries(requested.map(each => [each.id, each.end])) }
+        const [{ start, end }] = requested
+        const lastOffset = records.at(-1)?.offset
         const unread = offset == null ? end : BigInt(offset)
-        return { records, nextOffset: seen == null ? unread : BigInt(seen) + 1n, start, end }
+        return { records, nextOffset: lastOffset == null ? unread : BigInt(lastOffset) + 1n, start, end }
       },
       groups: parameters => {
-        const listed = page([...groups.values()], each => each.id, parameters)
-        const items = listed.items.map(({ offsets, members, ...group }) => ({
+        const result = paginate([...groups.values()], each => each.id, parameters)
+        const items = result.items.map(({ offsets, members, ...group }) => ({
           ...group,
           members: members.length,
           lagRecords: lag({ offsets }, 'lagRecords'),
           lagMs: offsets.length === 0 ? null : Math.max(...offsets.map(each => each.lagMs))
         }))
-        return { ...listed, items, missing: [] }
+        return { ...result, items, missing: [] }
       },
       group: ({ id }) => ({
-        ...found(groups, id, 'group'),
+        ...lookup(groups, id, 'group'),
         may: { reset: true, delete: true, seeConfigs: true, alterConfigs: true }
       }),
       configs: ({ type, name = '' }) => ({ items: items(type, name) }),
       users: parameters =>
-        page(
+        paginate(
           [...users].map(([name, mechanisms]) => ({ name, mechanisms })),
           each => each.name,
           parameters
         ),
-      acls: parameters => page(acls, each => each.principal, parameters),
-      quotas: parameters => page([...quotas.values()], each => JSON.stringify(each.entity), parameters),
-      moves: parameters => page([...moves.values()], each => `${each.topic} ${each.partition}`, parameters),
+      acls: parameters => paginate(acls, each => each.principal, parameters),
+      quotas: parameters => paginate([...quotas.values()], each => JSON.stringify(each.entity), parameters),
+      moves: parameters => paginate([...reassignments.values()], each => `${each.topic} ${each.partition}`, parameters),
       quorum: () => ({
         leaderId: 2,
         epoch: 7,
@@ -402,7 +410,7 @@ export function cluster() {
         observers: []
       }),
       'client-metrics/values': parameters =>
-        page(
+        paginate(
           [
             {
               clientId: MARKUP,
@@ -417,17 +425,17 @@ export function cluster() {
           each => each.name,
           parameters
         ),
-      'client-metrics': parameters => page([...subscriptions.values()], each => each.name, parameters)
+      'client-metrics': parameters => paginate([...subscriptions.values()], each => each.name, parameters)
     },
 
     post: {
       'topics/create': ({ name, partitions, configs }) => {
-        if (topics.has(name)) refuse(409, 'TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`)
+        if (topics.has(name)) reject(409, 'TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`)
         if (!/^[\w.-]+$/.test(name))
-          refuse(
+          reject(
             400,
             'INVALID_TOPIC_EXCEPTION',
-            `The name ${name} has other characters than letters, digits, '.', '_' and '-'.`
+            `Topic name ${name} contains characters other than letters, digits, '.', '_' and '-'.`
           )
         const count = partitions < 0 ? 1 : partitions
         topics.set(name, {
@@ -440,62 +448,65 @@ export function cluster() {
         return {}
       },
       'topics/delete': ({ name }) => {
-        found(topics, name, 'topic')
+        lookup(topics, name, 'topic')
         topics.delete(name)
         return {}
       },
       'topics/partitions': ({ name, count }) => {
-        const { partitions } = found(topics, name, 'topic')
+        const { partitions } = lookup(topics, name, 'topic')
         if (count <= partitions.length)
-          refuse(400, 'INVALID_PARTITIONS', `${name} has ${partitions.length} partitions already.`)
+          reject(400, 'INVALID_PARTITIONS', `Topic ${name} already has ${partitions.length} partitions.`)
         for (let id = partitions.length; id < count; id++) partitions.push(partition(id))
         return {}
       },
       'records/produce': ({ topic, partition, key, value, headers }) => {
-        const { partitions } = found(topics, topic, 'topic')
+        const { partitions } = lookup(topics, topic, 'topic')
         const to = partitions[partition ?? 0]
         const offset = to.end++
         to.records.push({ ...record(to.id, offset, key, value, headers), timestamp: Date.now() })
         return { partition: to.id, offset }
       },
-      'groups/reset': ({ id, topics: wanted, to, preview }) => {
-        const group = found(groups, id, 'group')
-        if (group.members.length > 0) refuse(409, 'UNKNOWN_MEMBER_ID', `Group ${id} has members: stop them first.`)
-        const asked = group.offsets.filter(each =>
-          wanted.some(({ topic, partitions }) => topic === each.topic && (partitions?.includes(each.partition) ?? true))
+      'groups/reset': ({ id, topics: requestedTopics, to, preview }) => {
+        const group = lookup(groups, id, 'group')
+        if (group.members.length > 0)
+          reject(409, 'UNKNOWN_MEMBER_ID', `Group ${id} has active members; stop them before resetting offsets`)
+        const requested = group.offsets.filter(each =>
+          requestedTopics.some(
+            ({ topic, partitions }) => topic === each.topic && (partitions?.includes(each.partition) ?? true)
+          )
         )
-        const offsets = asked.map(each => ({
+        const offsets = requested.map(each => ({
           topic: each.topic,
           partition: each.partition,
           from: each.committed,
           to: resetTarget(to, each)
         }))
         if (!preview) {
-          for (const [i, each] of asked.entries()) {
+          for (const [i, each] of requested.entries()) {
             Object.assign(each, { committed: offsets[i].to, lagRecords: each.end - offsets[i].to })
           }
         }
         return { offsets }
       },
       'groups/delete': ({ id }) => {
-        if (found(groups, id, 'group').members.length > 0) refuse(409, 'NON_EMPTY_GROUP', 'The group is not empty.')
+        if (lookup(groups, id, 'group').members.length > 0) reject(409, 'NON_EMPTY_GROUP', 'The group is not empty.')
         groups.delete(id)
         return {}
       },
-      'configs/alter': ({ type, name, set, delete: gone }) => {
+      'configs/alter': ({ type, name, set, delete: deleted }) => {
         if (set['retention.ms'] === 'ever')
-          refuse(400, 'INVALID_CONFIG', 'Invalid value ever for configuration retention.ms: Not a number of type LONG')
-        const own = { ...settings.get(`${type} ${name}`), ...set }
-        for (const each of gone) delete own[each]
-        settings.set(`${type} ${name}`, own)
+          reject(400, 'INVALID_CONFIG', 'Invalid value ever for configuration retention.ms: Not a number of type LONG')
+        const overrides = { ...settings.get(`${type} ${name}`), ...set }
+        for (const each of deleted) delete overrides[each]
+        settings.set(`${type} ${name}`, overrides)
         if (type === 'client-metrics') {
-          if (Object.keys(own).length === 0) subscriptions.delete(name)
+          if (Object.keys(overrides).length === 0) subscriptions.delete(name)
           else
             subscriptions.set(name, {
               name,
-              metrics: own.metrics ?? '',
-              intervalMs: own['interval.ms'] ?? '300000',
-              match: own.match ?? ''
+              metrics: overrides.metrics ?? '',
+              intervalMs: overrides['interval.ms'] ?? '300000',
+              match: overrides.match ?? ''
             })
         }
         return {}
@@ -506,7 +517,7 @@ export function cluster() {
         return {}
       },
       'users/delete': ({ name, mechanism }) => {
-        const others = found(users, name, 'user').filter(each => each.mechanism !== mechanism)
+        const others = lookup(users, name, 'user').filter(each => each.mechanism !== mechanism)
         if (others.length > 0) users.set(name, others)
         else users.delete(name)
         return {}
@@ -521,17 +532,17 @@ export function cluster() {
         )
         return {}
       },
-      'quotas/alter': ({ entity, set, delete: gone }) => {
+      'quotas/alter': ({ entity, set, delete: deleted }) => {
         const key = JSON.stringify(entity)
         const values = { ...quotas.get(key)?.values, ...set }
-        for (const each of gone) delete values[each]
+        for (const each of deleted) delete values[each]
         if (Object.keys(values).length > 0) quotas.set(key, { entity, values })
         else quotas.delete(key)
         return {}
       },
       'moves/start': ({ topic, partition, replicas }) => {
-        found(topics, topic, 'topic')
-        moves.set(`${topic} ${partition}`, {
+        lookup(topics, topic, 'topic')
+        reassignments.set(`${topic} ${partition}`, {
           topic,
           partition,
           replicas: [...new Set([...replicas, 1, 2, 3])],
@@ -544,7 +555,7 @@ export function cluster() {
         return {}
       },
       'moves/cancel': ({ topic, partition }) => {
-        moves.delete(`${topic} ${partition}`)
+        reassignments.delete(`${topic} ${partition}`)
         return {}
       }
     }

@@ -1,12 +1,12 @@
-// An in-memory stand-in for a node. Arguments: `<port> <folder of the pages>...`. It has 10,000 topics and names full
-// of markup. It follows the console's API as far as the pages can see, and its state changes as a cluster's would.
+// An in-memory stub of a node. Arguments: `<port> <web directory>...`. It has 10,000 topics and names that contain
+// markup. It implements the parts of the console API that the pages use, and changes state as a cluster would.
 
 import { existsSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { extname, join, normalize } from 'node:path'
-import { cluster, Refusal } from './stub-cluster.mjs'
+import { ApiError, cluster } from './stub-cluster.mjs'
 
-const [port, ...folders] = process.argv.slice(2)
+const [port, ...directories] = process.argv.slice(2)
 
 const TYPES = {
   '.html': 'text/html',
@@ -22,19 +22,21 @@ const POLICY =
 const state = cluster()
 
 createServer(async (request, response) => {
-  const address = new URL(request.url, `http://${request.headers.host}`)
-  const path = address.pathname === '/' ? '/console/index.html' : address.pathname
+  const url = new URL(request.url, `http://${request.headers.host}`)
+  const path = url.pathname === '/' ? '/console/index.html' : url.pathname
   if (path.startsWith('/console/api/')) {
-    const { status, body } = await answer(
+    const { status, body } = await handle(
       request,
       path.slice('/console/api/'.length),
-      Object.fromEntries(address.searchParams)
+      Object.fromEntries(url.searchParams)
     )
     response.writeHead(status, { 'Content-Type': 'application/json', 'Cache-Control': 'no-store' })
-    response.end(written(body))
+    response.end(toJson(body))
     return
   }
-  const file = folders.map(folder => join(folder, normalize(path.replace(/^\/console\//, '/')))).find(existsSync)
+  const file = directories
+    .map(directory => join(directory, normalize(path.replace(/^\/console\//, '/'))))
+    .find(existsSync)
   if (!file || !TYPES[extname(file)]) {
     response.writeHead(404).end()
     return
@@ -48,27 +50,31 @@ createServer(async (request, response) => {
   response.end(readFileSync(file))
 }).listen(Number(port), '127.0.0.1', () => console.log('listening'))
 
-async function answer(request, path, parameters) {
+async function handle(request, path, parameters) {
   try {
-    const body = request.method === 'POST' ? await posted(request) : undefined
-    const act = state[request.method === 'POST' ? 'post' : 'get'][path]
-    if (!act) throw new Refusal(404, 'BAD_REQUEST', `There is no ${path}.`)
-    return { status: 200, body: await act(body ?? parameters) }
+    const body = request.method === 'POST' ? await readBody(request) : undefined
+    const handler = state[request.method === 'POST' ? 'post' : 'get'][path]
+    if (!handler) throw new ApiError(404, 'BAD_REQUEST', `Unknown operation: ${request.method} /console/api/${path}`)
+    return { status: 200, body: await handler(body ?? parameters) }
   } catch (e) {
-    if (!(e instanceof Refusal)) console.error(e)
+    if (!(e instanceof ApiError)) console.error(e)
     return { status: e.status ?? 500, body: { error: e.error ?? 'UNKNOWN_SERVER_ERROR', message: e.message } }
   }
 }
 
-async function posted(request) {
-  const { 'content-type': type, 'x-odradek-console': mark } = request.headers
-  if (type !== 'application/json' || mark !== '1')
-    throw new Refusal(403, 'BAD_REQUEST', 'Such a request comes from another site.')
+async function readBody(request) {
+  const { 'content-type': type, 'x-odradek-console': consoleHeader } = request.headers
+  if (type !== 'application/json' || consoleHeader !== '1')
+    throw new ApiError(
+      403,
+      'BAD_REQUEST',
+      'POST requests require the headers Content-Type: application/json and X-Odradek-Console: 1'
+    )
   let text = ''
-  for await (const piece of request) text += piece
+  for await (const chunk of request) text += chunk
   return JSON.parse(text)
 }
 
-/** Offsets past 2^53 are BigInts here. */
-const written = body =>
+/** Serializes a response. Offsets above 2^53 are BigInts. */
+const toJson = body =>
   JSON.stringify(body, (_, value) => (typeof value === 'bigint' ? `big:${value}` : value)).replace(/"big:(\d+)"/g, '$1')

@@ -3,38 +3,38 @@ import { ClientMetrics } from './pages/client-metrics.js'
 import { Group } from './pages/group.js'
 import { Groups } from './pages/groups.js'
 import { Login } from './pages/login.js'
-import { Moves } from './pages/moves.js'
 import { NodeSettings } from './pages/nodes.js'
 import { Overview } from './pages/overview.js'
 import { Quorum } from './pages/quorum.js'
 import { Quotas } from './pages/quotas.js'
+import { Reassignments } from './pages/reassignments.js'
 import { Topic } from './pages/topic.js'
 import { Topics } from './pages/topics.js'
 import { Users } from './pages/users.js'
 import { h, render, useEffect, useLayoutEffect, useRef, useState } from './ui/dom.js'
 import { keepFocus } from './ui/focus.js'
 import { NavLink, Page } from './ui/layout.js'
-import { to, useRoute } from './ui/route.js'
+import { routeUrl, useRoute } from './ui/route.js'
 import { post, useServer } from './ui/server.js'
-import { Loaded, Said, say } from './ui/states.js'
-import { plain, Typed } from './ui/text.js'
+import { Loaded, notify, StatusMessage } from './ui/states.js'
+import { escapeInvisible, UntrustedText } from './ui/text.js'
 import { Theme } from './ui/theme.js'
 
 /**
- * The pages by the first segment of their URL. `one` is the page of the item that the second segment names. `may` is
- * the permission without which the menu omits the page.
+ * The pages, keyed by the first segment of their URL. `detail` is the page of the item that the second segment names.
+ * The menu omits a page if the user lacks its `permission`.
  */
 const PAGES = {
-  '': { name: 'Overview', all: Overview },
-  topics: { name: 'Topics', all: Topics, one: Topic },
-  groups: { name: 'Groups', all: Groups, one: Group },
-  settings: { name: 'Settings', all: NodeSettings, may: 'seeConfigs' },
-  users: { name: 'Users', all: Users, may: 'seeUsers' },
-  acls: { name: 'ACLs', all: Acls, may: 'seeAcls' },
-  quotas: { name: 'Quotas', all: Quotas, may: 'seeQuotas' },
-  moves: { name: 'Moves', all: Moves, may: 'seeMoves' },
-  quorum: { name: 'Quorum', all: Quorum, may: 'seeQuorum' },
-  'client-metrics': { name: 'Client metrics', all: ClientMetrics, may: 'seeConfigs' }
+  '': { name: 'Overview', component: Overview },
+  topics: { name: 'Topics', component: Topics, detail: Topic },
+  groups: { name: 'Groups', component: Groups, detail: Group },
+  settings: { name: 'Settings', component: NodeSettings, permission: 'seeConfigs' },
+  users: { name: 'Users', component: Users, permission: 'seeUsers' },
+  acls: { name: 'ACLs', component: Acls, permission: 'seeAcls' },
+  quotas: { name: 'Quotas', component: Quotas, permission: 'seeQuotas' },
+  moves: { name: 'Reassignments', component: Reassignments, permission: 'seeMoves' },
+  quorum: { name: 'Quorum', component: Quorum, permission: 'seeQuorum' },
+  'client-metrics': { name: 'Client metrics', component: ClientMetrics, permission: 'seeConfigs' }
 }
 
 function Console() {
@@ -43,11 +43,11 @@ function Console() {
     addEventListener('login-needed', me.reload)
     return () => removeEventListener('login-needed', me.reload)
   }, [])
-  const content = known =>
-    known.loginNeeded
-      ? h(Login, { obstacle: known.loginObstacle, onDone: me.reload })
-      : h(Shell, { key: known.user, me: known, reload: me.reload })
-  return h(Loaded, { from: me, children: content })
+  const content = session =>
+    session.loginNeeded
+      ? h(Login, { obstacle: session.loginObstacle, onSuccess: me.reload })
+      : h(Shell, { key: session.user, me: session, reload: me.reload })
+  return h(Loaded, { result: me, children: content })
 }
 
 function Shell({ me, reload }) {
@@ -58,18 +58,18 @@ function Shell({ me, reload }) {
   const path = JSON.stringify(route.parts.slice(0, 2))
   useTitle([name, page?.name])
   useFocus(content, path)
-  const Content = name != null && page?.one ? page.one : (page?.all ?? Nowhere)
+  const Content = name != null && page?.detail ? page.detail : (page?.component ?? NotFound)
   return h(
     'div',
     { class: 'shell' },
-    h('button', { type: 'button', class: 'skip', onClick: () => content.current.focus() }, 'Skip to the page'),
-    h(Side, { me, first, reload }),
-    h('main', { ref: content, tabIndex: -1 }, h(Content, { key: page?.one ? path : first, route, me })),
-    h(Said)
+    h('button', { type: 'button', class: 'skip', onClick: () => content.current.focus() }, 'Skip to main content'),
+    h(Sidebar, { me, first, reload }),
+    h('main', { ref: content, tabIndex: -1 }, h(Content, { key: page?.detail ? path : first, route, me })),
+    h(StatusMessage)
   )
 }
 
-function Side({ me, first, reload }) {
+function Sidebar({ me, first, reload }) {
   const [isOpen, setOpen] = useState(false)
   useLayoutEffect(() => setOpen(false), [first])
   return h(
@@ -77,7 +77,7 @@ function Side({ me, first, reload }) {
     { class: isOpen ? 'side open' : 'side' },
     h(
       'a',
-      { class: 'home', href: to([]) },
+      { class: 'home', href: routeUrl([]) },
       h('img', { src: '/console/spool.svg', alt: '', width: 22, height: 22 }),
       'Odradek'
     ),
@@ -88,39 +88,41 @@ function Side({ me, first, reload }) {
 }
 
 function Menu({ me, current }) {
-  const offered = Object.entries(PAGES).filter(([, { may }]) => may === undefined || me.may[may])
+  const visiblePages = Object.entries(PAGES).filter(
+    ([, { permission }]) => permission === undefined || me.may[permission]
+  )
   const link = ([path, { name }]) =>
     h(NavLink, { key: path, parts: path === '' ? [] : [path], isCurrent: path === current }, name)
-  return h('nav', { 'aria-label': 'Pages of the console' }, offered.map(link))
+  return h('nav', { 'aria-label': 'Main navigation' }, visiblePages.map(link))
 }
 
 function About({ me, reload }) {
   const logout = async () => {
-    await post('logout').catch(failure => say(failure.message))
+    await post('logout').catch(failure => notify(failure.message))
     reload()
   }
   return h(
     'div',
     { class: 'about' },
     h('span', null, `Node ${me.nodeId}, Odradek ${me.version}`),
-    h('span', { class: 'cluster' }, 'Cluster ', h(Typed, { text: me.clusterId })),
-    me.user != null && h('span', null, h(Typed, { text: me.user })),
+    h('span', { class: 'cluster' }, 'Cluster ', h(UntrustedText, { text: me.clusterId })),
+    me.user != null && h('span', null, h(UntrustedText, { text: me.user })),
     h(Theme),
     me.user != null && h('button', { type: 'button', onClick: logout }, 'Log out')
   )
 }
 
-const Nowhere = () =>
-  h(Page, { title: 'There is no such page' }, h('p', null, h('a', { href: to([]) }, 'To the overview')))
+const NotFound = () =>
+  h(Page, { title: 'Page not found' }, h('p', null, h('a', { href: routeUrl([]) }, 'Go to the overview')))
 
 function useTitle(names) {
-  const title = [...names.filter(Boolean).map(plain), 'Odradek'].join(' – ')
+  const title = [...names.filter(Boolean).map(escapeInvisible), 'Odradek'].join(' – ')
   useEffect(() => {
     document.title = title
   }, [title])
 }
 
-/** Who follows a link gets to the new page's title, with keyboard and screen reader, too. */
+/** Moves the focus to the heading of the new page after a navigation, for keyboard and screen reader users. */
 function useFocus(content, path) {
   const isFirst = useRef(true)
   useLayoutEffect(() => {

@@ -1,11 +1,11 @@
 import { h } from '../ui/dom.js'
-import { Ask, Field, Opener, sends } from '../ui/form.js'
+import { DialogButton, Field, FormDialog, postAction } from '../ui/form.js'
 import { Page } from '../ui/layout.js'
 import { Badge } from '../ui/states.js'
 import { List } from '../ui/table.js'
-import { plain, Typed } from '../ui/text.js'
+import { escapeInvisible, UntrustedText } from '../ui/text.js'
 
-const RESOURCES = ['TOPIC', 'GROUP', 'CLUSTER', 'TRANSACTIONAL_ID', 'DELEGATION_TOKEN', 'USER']
+const RESOURCE_TYPES = ['TOPIC', 'GROUP', 'CLUSTER', 'TRANSACTIONAL_ID', 'DELEGATION_TOKEN', 'USER']
 const OPERATIONS = [
   'READ',
   'WRITE',
@@ -23,16 +23,15 @@ const OPERATIONS = [
   'ALL'
 ]
 
-const words = name => name.toLowerCase().replaceAll('_', ' ')
-const choices = names => names.map(name => [name, words(name)])
+const displayName = name => name.toLowerCase().replaceAll('_', ' ')
+const toOptions = names => names.map(name => [name, displayName(name)])
 
-function sentence({ principal, permission, operation, resourceType, name }) {
-  const may = permission === 'DENY' ? 'may not' : 'may'
-  return `${principal} ${may} ${words(operation)} ${words(resourceType)} ${name}`
+function describe({ principal, permission, operation, resourceType, name }) {
+  return `${displayName(permission)} ${displayName(operation)} on ${displayName(resourceType)} ${name} for ${principal}`
 }
 
 export function Acls({ route, me }) {
-  const mayAlter = me.may.alterCluster && me.may.seeAcls
+  const canAlter = me.may.alterCluster && me.may.seeAcls
   return h(
     Page,
     { title: 'ACLs' },
@@ -42,45 +41,45 @@ export function Acls({ route, me }) {
       route,
       keyOf: acl => JSON.stringify(acl),
       empty:
-        'There is no ACL. With an authorizer, only super users may do anything then, ' +
+        'No ACLs are defined. If an authorizer is configured, only super users have access, ' +
         'unless allow.everyone.if.no.acl.found is true.',
       columns: reload => [
-        { name: 'Principal', cell: acl => h(Typed, { text: acl.principal }) },
+        { name: 'Principal', cell: acl => h(UntrustedText, { text: acl.principal }) },
         {
           name: 'Permission',
-          cell: acl => h(Badge, { kind: acl.permission === 'DENY' ? 'warn' : '' }, words(acl.permission))
+          cell: acl => h(Badge, { kind: acl.permission === 'DENY' ? 'warn' : '' }, displayName(acl.permission))
         },
-        { name: 'Operation', cell: acl => words(acl.operation) },
-        { name: 'Resource', cell: acl => words(acl.resourceType) },
-        { name: 'Name', cell: acl => h(Typed, { text: acl.name }) },
-        { name: 'Pattern', cell: acl => words(acl.pattern) },
-        { name: 'Host', cell: acl => h(Typed, { text: acl.host }) },
+        { name: 'Operation', cell: acl => displayName(acl.operation) },
+        { name: 'Resource type', cell: acl => displayName(acl.resourceType) },
+        { name: 'Resource name', cell: acl => h(UntrustedText, { text: acl.name }) },
+        { name: 'Pattern type', cell: acl => displayName(acl.pattern) },
+        { name: 'Host', cell: acl => h(UntrustedText, { text: acl.host }) },
         {
-          name: 'Change',
+          name: 'Actions',
           cell: acl =>
-            mayAlter &&
-            h(Opener, { label: 'Delete', name: `Delete: ${plain(sentence(acl))}` }, onClose =>
-              h(Delete, { acl, onClose, onDone: reload })
+            canAlter &&
+            h(DialogButton, { label: 'Delete', name: `Delete ACL: ${escapeInvisible(describe(acl))}` }, onClose =>
+              h(Delete, { acl, onClose, onSuccess: reload })
             )
         }
       ],
-      bar: reload =>
-        mayAlter &&
-        h(Opener, { label: 'Create an ACL', kind: 'main' }, onClose => h(Create, { onClose, onDone: reload }))
+      toolbar: reload =>
+        canAlter &&
+        h(DialogButton, { label: 'Create ACL', kind: 'main' }, onClose => h(Create, { onClose, onSuccess: reload }))
     })
   )
 }
 
 const Create = dialog =>
   h(
-    Ask,
+    FormDialog,
     {
-      title: 'Create an ACL',
+      title: 'Create ACL',
       action: 'Create',
-      act: sends(
+      onConfirm: postAction(
         'acls/create',
         acl => acl,
-        acl => `From now on ${sentence(acl)}.`
+        acl => `Created ACL: ${describe(acl)}.`
       ),
       ...dialog
     },
@@ -90,31 +89,31 @@ const Create = dialog =>
       required: true,
       pattern: '[^:]+:.+',
       placeholder: 'User:alice',
-      hint: 'User:* is everybody.',
+      hint: 'User:* matches all users.',
       autofocus: true
     }),
-    h(Field, { label: 'Permission', name: 'permission', options: choices(['ALLOW', 'DENY']) }),
-    h(Field, { label: 'Operation', name: 'operation', options: choices(OPERATIONS) }),
-    h(Field, { label: 'Resource', name: 'resourceType', options: choices(RESOURCES) }),
+    h(Field, { label: 'Permission', name: 'permission', options: toOptions(['ALLOW', 'DENY']) }),
+    h(Field, { label: 'Operation', name: 'operation', options: toOptions(OPERATIONS) }),
+    h(Field, { label: 'Resource type', name: 'resourceType', options: toOptions(RESOURCE_TYPES) }),
     h(Field, {
-      label: 'Name',
+      label: 'Resource name',
       name: 'name',
       required: true,
-      hint: '* is every name; that of the cluster is kafka-cluster.'
+      hint: '* matches all resources. The cluster resource is named kafka-cluster.'
     }),
-    h(Field, { label: 'Pattern', name: 'pattern', options: choices(['LITERAL', 'PREFIXED']) }),
+    h(Field, { label: 'Pattern type', name: 'pattern', options: toOptions(['LITERAL', 'PREFIXED']) }),
     h(Field, { label: 'Host', name: 'host', required: true, defaultValue: '*' })
   )
 
 function Delete({ acl, ...dialog }) {
-  const act = sends(
+  const onConfirm = postAction(
     'acls/delete',
     () => acl,
-    () => 'The ACL was deleted.'
+    () => 'Deleted the ACL.'
   )
   return h(
-    Ask,
-    { title: 'Delete an ACL', action: 'Delete', typed: acl.principal, act, ...dialog },
-    h('p', null, h(Typed, { text: `${sentence(acl)}.` }))
+    FormDialog,
+    { title: 'Delete ACL', action: 'Delete', confirmText: acl.principal, onConfirm, ...dialog },
+    h('p', null, h(UntrustedText, { text: `ACL to delete: ${describe(acl)}.` }))
   )
 }

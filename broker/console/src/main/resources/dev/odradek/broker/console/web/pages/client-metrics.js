@@ -1,10 +1,10 @@
 import { h } from '../ui/dom.js'
-import { Ask, Field, Opener, sends } from '../ui/form.js'
+import { DialogButton, Field, FormDialog, postAction } from '../ui/form.js'
 import { Page } from '../ui/layout.js'
-import { duration, measured } from '../ui/numbers.js'
+import { duration, formatMetric } from '../ui/numbers.js'
 import { List } from '../ui/table.js'
 import { Tabs } from '../ui/tabs.js'
-import { plain, Typed } from '../ui/text.js'
+import { escapeInvisible, UntrustedText } from '../ui/text.js'
 
 const SETTINGS = ['metrics', 'interval.ms', 'match']
 
@@ -13,11 +13,7 @@ export function ClientMetrics({ route, me }) {
     '': ['Subscriptions', () => h(Subscriptions, { route, me })],
     ...(me.may.describeCluster && { values: ['Values', () => h(Values, { route, me })] })
   }
-  return h(
-    Page,
-    { title: 'Metrics of clients' },
-    h(Tabs, { parts: ['client-metrics'], tab: route.parts[1] ?? '', pages })
-  )
+  return h(Page, { title: 'Client metrics' }, h(Tabs, { parts: ['client-metrics'], tab: route.parts[1] ?? '', pages }))
 }
 
 function Values({ route, me }) {
@@ -25,69 +21,71 @@ function Values({ route, me }) {
   return h(
     'div',
     null,
-    h('p', null, `What clients have pushed to node ${me.nodeId} last. Each client pushes to one node.`),
+    h('p', null, `The latest metrics that clients pushed to node ${me.nodeId}. Each client pushes to one node.`),
     h(List, {
       path: 'client-metrics/values',
       noun: 'value',
       route,
       keyOf: each => JSON.stringify([each.instanceId, each.name, each.attributes, each.counter]),
-      empty: 'No client has pushed metrics to this node lately.',
+      empty: 'No clients have pushed metrics to this node recently.',
       columns: () => [
-        { name: 'Client', cell: each => h(Typed, { text: each.clientId }) },
+        { name: 'Client ID', cell: each => h(UntrustedText, { text: each.clientId }) },
         { name: 'Host', cell: each => each.host },
-        { name: 'Metric', cell: each => h(Typed, { text: each.name }) },
-        { name: 'Attributes', cell: each => h(Typed, { text: pairs(each.attributes).join(', ') || '–' }) },
-        { name: 'Value', cell: each => measured(each.value), isNumber: true }
+        { name: 'Metric', cell: each => h(UntrustedText, { text: each.name }) },
+        { name: 'Attributes', cell: each => h(UntrustedText, { text: pairs(each.attributes).join(', ') || '–' }) },
+        { name: 'Value', cell: each => formatMetric(each.value), isNumber: true }
       ]
     })
   )
 }
 
 function Subscriptions({ route, me }) {
-  const mayAlter = me.may.alterConfigs
+  const canAlter = me.may.alterConfigs
   return h(
     'div',
     null,
-    h('p', null, 'Which clients are asked to push which of their metrics to the cluster.'),
+    h('p', null, 'Subscriptions define which clients push which metrics to the cluster.'),
     h(List, {
       path: 'client-metrics',
       noun: 'subscription',
       route,
       keyOf: each => each.name,
-      empty: 'No client is asked for metrics.',
+      empty: 'No subscriptions are configured.',
       columns: reload => [
-        { name: 'Name', cell: each => h(Typed, { text: each.name }) },
-        { name: 'Metrics', cell: each => h(Lines, { text: each.metrics }) },
-        { name: 'Every', cell: each => duration(each.intervalMs), isNumber: true },
-        { name: 'Clients', cell: each => h(Lines, { text: each.match, none: 'all' }) },
-        { name: 'Change', cell: subscription => mayAlter && h(Actions, { subscription, onDone: reload }) }
+        { name: 'Name', cell: each => h(UntrustedText, { text: each.name }) },
+        { name: 'Metrics', cell: each => h(ListValue, { text: each.metrics }) },
+        { name: 'Push interval', cell: each => duration(each.intervalMs), isNumber: true },
+        { name: 'Clients', cell: each => h(ListValue, { text: each.match, none: 'all' }) },
+        { name: 'Actions', cell: subscription => canAlter && h(Actions, { subscription, onSuccess: reload }) }
       ],
-      bar: reload =>
-        mayAlter &&
-        h(Opener, { label: 'Add a subscription', kind: 'main' }, onClose => h(Alter, { onClose, onDone: reload }))
+      toolbar: reload =>
+        canAlter &&
+        h(DialogButton, { label: 'Add subscription', kind: 'main' }, onClose =>
+          h(EditDialog, { onClose, onSuccess: reload })
+        )
     })
   )
 }
 
-function Actions({ subscription, onDone }) {
+function Actions({ subscription, onSuccess }) {
   const { name } = subscription
   return [
-    h(Opener, { key: 'change', label: 'Change', name: `Change ${plain(name)}` }, onClose =>
-      h(Alter, { subscription, onClose, onDone })
+    h(DialogButton, { key: 'change', label: 'Edit', name: `Edit ${escapeInvisible(name)}` }, onClose =>
+      h(EditDialog, { subscription, onClose, onSuccess })
     ),
-    h(Opener, { key: 'delete', label: 'Delete', name: `Delete ${plain(name)}` }, onClose =>
-      h(Delete, { name, onClose, onDone })
+    h(DialogButton, { key: 'delete', label: 'Delete', name: `Delete ${escapeInvisible(name)}` }, onClose =>
+      h(Delete, { name, onClose, onSuccess })
     )
   ]
 }
 
-/** Settings that are lists come as an array, or with commas. */
-const listed = value => [value ?? []].flat().join(',')
+/** Returns a list setting, which is an array or a comma-separated string, as a comma-separated string. */
+const joinList = value => [value ?? []].flat().join(',')
 
-const Lines = ({ text, none = 'none' }) =>
-  listed(text) === '' ? none : h('code', null, h(Typed, { text: listed(text).replaceAll(',', ', ') }))
+const ListValue = ({ text, none = 'none' }) =>
+  joinList(text) === '' ? none : h('code', null, h(UntrustedText, { text: joinList(text).replaceAll(',', ', ') }))
 
-function Alter({ subscription, ...dialog }) {
+function EditDialog({ subscription, ...dialog }) {
   const body = ({ name = subscription?.name, ...fields }) => ({
     type: 'client-metrics',
     name,
@@ -95,23 +93,23 @@ function Alter({ subscription, ...dialog }) {
     delete: subscription ? SETTINGS.filter(each => fields[each] === '') : []
   })
   return h(
-    Ask,
+    FormDialog,
     {
-      title: subscription ? plain(subscription.name) : 'Add a subscription',
-      action: subscription ? 'Change' : 'Add',
-      act: sends('configs/alter', body, ({ name }) => `${name} holds from now on.`),
+      title: subscription ? escapeInvisible(subscription.name) : 'Add subscription',
+      action: subscription ? 'Save' : 'Add',
+      onConfirm: postAction('configs/alter', body, ({ name }) => `Saved subscription ${name}.`),
       ...dialog
     },
     !subscription && h(Field, { label: 'Name', name: 'name', required: true, autofocus: true }),
     h(Field, {
       label: 'Metrics',
       name: 'metrics',
-      defaultValue: listed(subscription?.metrics),
+      defaultValue: joinList(subscription?.metrics),
       placeholder: 'org.apache.kafka.producer.',
-      hint: 'Beginnings of names, with commas; * is all.'
+      hint: 'Comma-separated metric name prefixes, or * for all metrics.'
     }),
     h(Field, {
-      label: 'Interval in ms',
+      label: 'Push interval (ms)',
       name: 'interval.ms',
       type: 'number',
       min: 100,
@@ -122,22 +120,22 @@ function Alter({ subscription, ...dialog }) {
     h(Field, {
       label: 'Clients',
       name: 'match',
-      defaultValue: listed(subscription?.match),
+      defaultValue: joinList(subscription?.match),
       placeholder: 'client_id=orders.*',
-      hint: 'All of them when it is empty.'
+      hint: 'Leave empty to match all clients.'
     })
   )
 }
 
 function Delete({ name, ...dialog }) {
-  const act = sends(
+  const onConfirm = postAction(
     'configs/alter',
     () => ({ type: 'client-metrics', name, set: {}, delete: SETTINGS }),
-    () => `${name} was deleted.`
+    () => `Deleted subscription ${name}.`
   )
   return h(
-    Ask,
-    { title: `Delete ${plain(name)}`, action: 'Delete', typed: name, act, ...dialog },
-    h('p', null, 'Clients are no longer asked for these metrics.')
+    FormDialog,
+    { title: `Delete ${escapeInvisible(name)}`, action: 'Delete', confirmText: name, onConfirm, ...dialog },
+    h('p', null, 'Clients stop pushing the metrics of this subscription.')
   )
 }

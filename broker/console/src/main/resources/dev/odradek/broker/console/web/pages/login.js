@@ -1,24 +1,24 @@
 import { h, useLayoutEffect, useRef, useState } from '../ui/dom.js'
-import { Field, filled } from '../ui/form.js'
+import { Field, formValues } from '../ui/form.js'
 import { post } from '../ui/server.js'
-import { Problem } from '../ui/states.js'
+import { ErrorMessage } from '../ui/states.js'
 
 /**
  * @param obstacle why the node rejects all passwords on this connection; the form is then hidden so that none is sent
  */
-export function Login({ obstacle, onDone }) {
+export function Login({ obstacle, onSuccess }) {
   const [failure, setFailure] = useState()
   const isBusy = useRef(false)
   const form = useRef()
   useLayoutEffect(() => form.current?.elements.user.focus(), [])
-  async function submitted(event) {
+  async function handleSubmit(event) {
     event.preventDefault()
     if (isBusy.current) return
     isBusy.current = true
     setFailure(undefined)
     try {
-      await post('login', filled(event.target))
-      onDone()
+      await post('login', formValues(event.target))
+      onSuccess()
     } catch (e) {
       setFailure(e)
       isBusy.current = false
@@ -30,12 +30,12 @@ export function Login({ obstacle, onDone }) {
     h('img', { src: '/console/spool.svg', alt: '', width: 40, height: 40 }),
     h('h1', null, 'Odradek'),
     obstacle
-      ? h(Problem, { failure: { message: obstacle } })
-      : h('p', null, 'Log in with the name and password that your Kafka clients use.'),
+      ? h(ErrorMessage, { failure: { message: obstacle } })
+      : h('p', null, 'Log in with the user name and password that your Kafka clients use.'),
     !obstacle &&
       h(
         'form',
-        { ref: form, onSubmit: submitted },
+        { ref: form, onSubmit: handleSubmit },
         h(Field, { label: 'User', name: 'user', required: true, autocomplete: 'username' }),
         h(Field, {
           label: 'Password',
@@ -44,7 +44,7 @@ export function Login({ obstacle, onDone }) {
           required: true,
           autocomplete: 'current-password'
         }),
-        failure && h(Problem, { failure }),
+        failure && h(ErrorMessage, { failure }),
         h('button', { class: 'main' }, 'Log in')
       )
   )

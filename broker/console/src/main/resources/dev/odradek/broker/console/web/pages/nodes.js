@@ -1,26 +1,26 @@
 import { h } from '../ui/dom.js'
 import { Page } from '../ui/layout.js'
-import { useAhead, useServer } from '../ui/server.js'
+import { usePrefetch, useServer } from '../ui/server.js'
 import { Settings, settingsRequest } from '../ui/settings.js'
 import { Loaded } from '../ui/states.js'
 import { Tabs } from '../ui/tabs.js'
 
-/** Settings of all nodes, and of each. */
+/** The cluster-wide broker defaults, and the settings of each broker. */
 export function NodeSettings({ route, me }) {
   const [, tab = ''] = route.parts
-  const from = useServer('overview')
-  useAhead(from, settingsRequest('broker', tab.replace('node-', '')))
-  const of = name => h(Settings, { key: name, type: 'broker', name, mayAlter: me.may.alterConfigs })
+  const result = useServer('overview')
+  usePrefetch(result, settingsRequest('broker', tab.replace('node-', '')))
+  const settingsOf = name => h(Settings, { key: name, type: 'broker', name, canAlter: me.may.alterConfigs })
   return h(
     Page,
-    { title: 'Settings of nodes' },
+    { title: 'Broker settings' },
     h(Loaded, {
-      from,
+      result,
       children: ({ nodes }) => {
         const brokers = nodes.filter(node => node.roles.includes('broker'))
         const pages = Object.fromEntries([
-          ['', ['All nodes', () => of('')]],
-          ...brokers.map(({ id }) => [`node-${id}`, [`Node ${id}`, () => of(String(id))]])
+          ['', ['All brokers', () => settingsOf('')]],
+          ...brokers.map(({ id }) => [`node-${id}`, [`Broker ${id}`, () => settingsOf(String(id))]])
         ])
         return h(Tabs, { parts: ['settings'], tab, pages })
       }

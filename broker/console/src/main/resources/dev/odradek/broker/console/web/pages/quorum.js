@@ -2,26 +2,26 @@ import { h } from '../ui/dom.js'
 import { Page } from '../ui/layout.js'
 import { count, duration, time } from '../ui/numbers.js'
 import { useServer } from '../ui/server.js'
-import { Badge, Empty, Facts, Loaded } from '../ui/states.js'
+import { Badge, Empty, Loaded, Summary } from '../ui/states.js'
 import { Table } from '../ui/table.js'
 
 export function Quorum() {
-  const from = useServer('quorum', {}, 2000)
-  return h(Page, { title: 'Quorum' }, h(Loaded, { from, children: quorum => h(QuorumState, { quorum }) }))
+  const result = useServer('quorum', {}, 2000)
+  return h(Page, { title: 'Quorum' }, h(Loaded, { result, children: quorum => h(QuorumState, { quorum }) }))
 }
 
 const QuorumState = ({ quorum }) => [
   quorum.leaderId < 0 &&
     h(
       'ul',
-      { key: 'troubles', class: 'troubles' },
-      h('li', { class: 'bad' }, 'No leader: nothing in the cluster can be changed.')
+      { key: 'problems', class: 'problems' },
+      h('li', { class: 'bad' }, 'The quorum has no leader. Cluster metadata cannot be changed.')
     ),
-  h(Facts, {
-    key: 'facts',
-    facts: [
+  h(Summary, {
+    key: 'summary',
+    entries: [
       ['Leader', quorum.leaderId < 0 ? 'none' : `node ${quorum.leaderId}`],
-      ['Epoch', String(quorum.epoch)],
+      ['Leader epoch', String(quorum.epoch)],
       ['High watermark', String(quorum.highWatermark)]
     ]
   }),
@@ -30,7 +30,7 @@ const QuorumState = ({ quorum }) => [
   h('h2', { key: 'observers-title' }, 'Observers'),
   quorum.observers.length > 0
     ? h(Replicas, { key: 'observers', caption: 'Observers', replicas: quorum.observers })
-    : h(Empty, { key: 'observers' }, 'Every node votes.')
+    : h(Empty, { key: 'observers' }, 'No observers. All nodes are voters.')
 ]
 
 const Replicas = ({ caption, replicas, leader }) =>

@@ -1,32 +1,30 @@
 import { h } from '../ui/dom.js'
-import { Ask, Field, Opener, sends } from '../ui/form.js'
+import { DialogButton, Field, FormDialog, postAction } from '../ui/form.js'
 import { Page } from '../ui/layout.js'
 import { List } from '../ui/table.js'
-import { plain, Typed } from '../ui/text.js'
+import { escapeInvisible, UntrustedText } from '../ui/text.js'
 
-const KINDS = [
-  ['user', 'User'],
-  ['client-id', 'Client id'],
-  ['ip', 'IP address']
+const ENTITY_TYPES = [
+  ['user', 'User', 'user'],
+  ['client-id', 'Client ID', 'client ID'],
+  ['ip', 'IP address', 'IP address']
 ]
 
 const LIMITS = [
-  ['producer_byte_rate', 'Bytes produced a second'],
-  ['consumer_byte_rate', 'Bytes fetched a second'],
-  ['request_percentage', 'Time of request threads, in percent'],
-  ['controller_mutation_rate', 'Partitions created or deleted a second'],
-  ['connection_creation_rate', 'New connections a second (IP addresses only)']
+  ['producer_byte_rate', 'Producer byte rate (bytes/s)'],
+  ['consumer_byte_rate', 'Consumer byte rate (bytes/s)'],
+  ['request_percentage', 'Request time (% of one thread)'],
+  ['controller_mutation_rate', 'Controller mutation rate (partitions/s)'],
+  ['connection_creation_rate', 'Connection creation rate (connections/s, IP addresses only)']
 ]
 
 const nameOf = entity =>
-  KINDS.filter(([kind]) => kind in entity)
-    .map(([kind, label]) =>
-      entity[kind] === null ? `default ${label.toLowerCase()}` : `${label.toLowerCase()} ${entity[kind]}`
-    )
+  ENTITY_TYPES.filter(([type]) => type in entity)
+    .map(([type, , noun]) => (entity[type] === null ? `default ${noun}` : `${noun} ${entity[type]}`))
     .join(', ')
 
 export function Quotas({ route, me }) {
-  const mayAlter = me.may.alterConfigs
+  const canAlter = me.may.alterConfigs
   return h(
     Page,
     { title: 'Quotas' },
@@ -35,14 +33,15 @@ export function Quotas({ route, me }) {
       noun: 'quota',
       route,
       keyOf: quota => JSON.stringify(quota.entity),
-      empty: 'There is no quota: clients take what they can get.',
+      empty: 'No quotas are configured.',
       columns: reload => [
-        { name: 'For', cell: quota => h(Typed, { text: nameOf(quota.entity) }) },
+        { name: 'Entity', cell: quota => h(UntrustedText, { text: nameOf(quota.entity) }) },
         { name: 'Limits', cell: quota => h(Limits, { values: quota.values }) },
-        { name: 'Change', cell: quota => mayAlter && h(Actions, { quota, onDone: reload }) }
+        { name: 'Actions', cell: quota => canAlter && h(Actions, { quota, onSuccess: reload }) }
       ],
-      bar: reload =>
-        mayAlter && h(Opener, { label: 'Set a quota', kind: 'main' }, onClose => h(Alter, { onClose, onDone: reload }))
+      toolbar: reload =>
+        canAlter &&
+        h(DialogButton, { label: 'Set quota', kind: 'main' }, onClose => h(EditDialog, { onClose, onSuccess: reload }))
     })
   )
 }
@@ -52,43 +51,38 @@ function Limits({ values }) {
   return h('ul', { class: 'plain' }, Object.entries(values).map(item))
 }
 
-function Actions({ quota, onDone }) {
-  const subject = `quota of ${plain(nameOf(quota.entity))}`
+function Actions({ quota, onSuccess }) {
+  const subject = `quota for ${escapeInvisible(nameOf(quota.entity))}`
   return [
-    h(Opener, { key: 'change', label: 'Change', name: `Change ${subject}` }, onClose =>
-      h(Alter, { quota, onClose, onDone })
+    h(DialogButton, { key: 'change', label: 'Edit', name: `Edit ${subject}` }, onClose =>
+      h(EditDialog, { quota, onClose, onSuccess })
     ),
-    h(Opener, { key: 'delete', label: 'Delete', name: `Delete ${subject}` }, onClose =>
-      h(Delete, { quota, onClose, onDone })
+    h(DialogButton, { key: 'delete', label: 'Delete', name: `Delete ${subject}` }, onClose =>
+      h(Delete, { quota, onClose, onSuccess })
     )
   ]
 }
 
-function Alter({ quota, ...dialog }) {
+function EditDialog({ quota, ...dialog }) {
   const body = fields => {
     const entity = quota?.entity ?? entityOf(fields)
-    const given = LIMITS.map(([name]) => name).filter(name => fields[name] !== '')
+    const entered = LIMITS.map(([name]) => name).filter(name => fields[name] !== '')
     return {
       entity,
-      set: Object.fromEntries(given.map(name => [name, Number(fields[name])])),
-      delete: Object.keys(quota?.values ?? {}).filter(name => !given.includes(name))
+      set: Object.fromEntries(entered.map(name => [name, Number(fields[name])])),
+      delete: Object.keys(quota?.values ?? {}).filter(name => !entered.includes(name))
     }
   }
   return h(
-    Ask,
+    FormDialog,
     {
-      title: quota ? `Quota of ${plain(nameOf(quota.entity))}` : 'Set a quota',
+      title: quota ? `Quota for ${escapeInvisible(nameOf(quota.entity))}` : 'Set quota',
       action: 'Set',
-      act: sends('quotas/alter', body, ({ entity }) => `The quota of ${nameOf(entity)} holds from now on.`),
+      onConfirm: postAction('quotas/alter', body, ({ entity }) => `Set the quota for ${nameOf(entity)}.`),
       ...dialog
     },
-    !quota &&
-      h(
-        'p',
-        null,
-        'For a user, a client id, both, or an IP address; * is the default of all that have none of their own.'
-      ),
-    !quota && KINDS.map(([kind, label]) => h(Field, { key: kind, label, name: kind })),
+    !quota && h('p', null, 'Enter a user, a client ID, both, or an IP address. Enter * to set the default quota.'),
+    !quota && ENTITY_TYPES.map(([type, label]) => h(Field, { key: type, label, name: type })),
     LIMITS.map(([name, label]) =>
       h(Field, { key: name, label, name, type: 'number', min: 0, step: 'any', defaultValue: quota?.values[name] ?? '' })
     )
@@ -96,21 +90,25 @@ function Alter({ quota, ...dialog }) {
 }
 
 function entityOf(fields) {
-  const given = KINDS.filter(([kind]) => fields[kind] !== '')
-  if (given.length === 0) throw new Error('Say for whom the quota is.')
-  return Object.fromEntries(given.map(([kind]) => [kind, fields[kind] === '*' ? null : fields[kind]]))
+  const entered = ENTITY_TYPES.filter(([type]) => fields[type] !== '')
+  if (entered.length === 0) throw new Error('Enter a user, a client ID or an IP address.')
+  return Object.fromEntries(entered.map(([type]) => [type, fields[type] === '*' ? null : fields[type]]))
 }
 
 function Delete({ quota, ...dialog }) {
   const { entity, values } = quota
-  const act = sends(
+  const onConfirm = postAction(
     'quotas/alter',
     () => ({ entity, set: {}, delete: Object.keys(values) }),
-    () => `The quota of ${nameOf(entity)} was deleted.`
+    () => `Deleted the quota for ${nameOf(entity)}.`
   )
   return h(
-    Ask,
-    { title: 'Delete a quota', action: 'Delete', typed: nameOf(entity), act, ...dialog },
-    h('p', null, 'Clients may then take what the defaults allow, or all that they can get.')
+    FormDialog,
+    { title: 'Delete quota', action: 'Delete', confirmText: nameOf(entity), onConfirm, ...dialog },
+    h(
+      'p',
+      null,
+      'The next matching quota, such as the default, then applies. If there is none, clients are not throttled.'
+    )
   )
 }

@@ -1,26 +1,26 @@
-import { Data, FORMATS, Glance } from '../ui/bytes.js'
+import { DataDetails, DataPreview, FORMATS } from '../ui/bytes.js'
 import { h, useLayoutEffect, useRef, useState } from '../ui/dom.js'
-import { Ask, Field, filled, Opener, sends } from '../ui/form.js'
+import { DialogButton, Field, FormDialog, formValues, postAction } from '../ui/form.js'
 import { Pager } from '../ui/layout.js'
-import { liveRequest, places, useLive } from '../ui/live.js'
-import { count, counted, time, whole } from '../ui/numbers.js'
-import { go, to } from '../ui/route.js'
+import { formatOffsets, liveRequest, useLive } from '../ui/live.js'
+import { count, parseInteger, pluralize, time } from '../ui/numbers.js'
+import { navigate, routeUrl } from '../ui/route.js'
 import { useServer } from '../ui/server.js'
-import { Empty, Loaded, Problem } from '../ui/states.js'
+import { Empty, ErrorMessage, Loaded } from '../ui/states.js'
 import { Table } from '../ui/table.js'
-import { Typed } from '../ui/text.js'
+import { UntrustedText } from '../ui/text.js'
 
 const LIMIT = 50
 const HOUR_MS = 3_600_000
 
-const FROM = [
-  ['last', 'the last ones'],
-  ['offset', 'an offset'],
-  ['time', 'a time'],
-  ['live', 'now on (live)']
+const START_POSITIONS = [
+  ['last', 'latest records'],
+  ['offset', 'offset'],
+  ['time', 'timestamp'],
+  ['live', 'live tail']
 ]
 
-/** What the page with these parameters asks first. */
+/** Returns the initial request of the records page for the given URL parameters. */
 export function recordsRequest(topic, { partition, from = 'last', at, limit = LIMIT }) {
   if (from === 'live') return liveRequest(topic, partition)
   return [
@@ -32,48 +32,48 @@ export function recordsRequest(topic, { partition, from = 'last', at, limit = LI
 export function Records({ topic, route }) {
   const { parameters } = route
   const { from = 'last', partition, as = '' } = parameters
-  const [turn, setTurn] = useState(0)
+  const [reloadCount, setReloadCount] = useState(0)
   return h(
     'div',
     null,
-    h(Choice, { topic, parameters, readAgain: () => setTurn(n => n + 1) }),
+    h(QueryForm, { topic, parameters, reload: () => setReloadCount(n => n + 1) }),
     from === 'live'
       ? h(Live, { topic: topic.name, partition, format: as })
-      : h(Stored, { key: turn, topic: topic.name, parameters, format: as })
+      : h(RecordPage, { key: reloadCount, topic: topic.name, parameters, format: as })
   )
 }
 
-function Choice({ topic, parameters, readAgain }) {
-  const asked = FROM.some(([name]) => name === parameters.from) ? parameters.from : 'last'
-  const [from, setFrom] = useState(asked)
+function QueryForm({ topic, parameters, reload }) {
+  const initialFrom = START_POSITIONS.some(([name]) => name === parameters.from) ? parameters.from : 'last'
+  const [from, setFrom] = useState(initialFrom)
   const [failure, setFailure] = useState()
   const form = useRef()
-  // Another address, by the browser's history too, has the say again over what was filled in.
+  // When the URL changes, including through the browser history, it overrides the values in the form.
   useLayoutEffect(() => {
     form.current.reset()
-    setFrom(asked)
+    setFrom(initialFrom)
     setFailure(undefined)
   }, [JSON.stringify(parameters)])
-  const address = to(['topics', topic.name, 'records'])
-  function submitted(event) {
+  const url = routeUrl(['topics', topic.name, 'records'])
+  function handleSubmit(event) {
     event.preventDefault()
-    const fields = filled(event.target)
+    const fields = formValues(event.target)
     const at = parseStart(from, fields.at)
     if (from === 'offset' && fields.partition === '') {
-      setFailure(new Error('Each partition has offsets of its own: choose a partition.'))
+      setFailure(new Error('Offsets are per partition: select a partition.'))
     } else if (at === null || Number.isNaN(at)) {
-      setFailure(new Error(`“${fields.at}” is no ${from}.`))
+      setFailure(new Error(`“${fields.at}” is not a valid ${from}.`))
     } else {
-      const wanted = { ...fields, at }
-      const request = each => to([], recordsRequest(topic.name, each)[1])
-      // Another format alone is for the records that are shown.
-      if (request(wanted) === request(parameters) && fields.as === (parameters.as ?? '')) readAgain()
-      go(to(['topics', topic.name, 'records'], wanted))
+      const query = { ...fields, at }
+      const request = each => routeUrl([], recordsRequest(topic.name, each)[1])
+      // If only the format changed, keep the displayed records instead of reading again.
+      if (request(query) === request(parameters) && fields.as === (parameters.as ?? '')) reload()
+      navigate(routeUrl(['topics', topic.name, 'records'], query))
     }
   }
   return h(
     'form',
-    { ref: form, class: 'bar', onSubmit: submitted, action: address },
+    { ref: form, class: 'bar', onSubmit: handleSubmit, action: url },
     h(Field, {
       label: 'Partition',
       name: 'partition',
@@ -86,30 +86,30 @@ function Choice({ topic, parameters, readAgain }) {
     h(Field, {
       label: 'From',
       name: 'from',
-      options: FROM,
-      defaultValue: asked,
+      options: START_POSITIONS,
+      defaultValue: initialFrom,
       onChange: event => setFrom(event.target.value)
     }),
     h(StartField, { from, parameters }),
     from !== 'live' &&
       h(Field, {
-        label: 'At most',
+        label: 'Limit',
         name: 'limit',
         options: ['50', '100', '200', '500'],
         defaultValue: parameters.limit ?? String(LIMIT)
       }),
-    h(Field, { label: 'Show', name: 'as', options: FORMATS, defaultValue: parameters.as ?? '' }),
+    h(Field, { label: 'Format', name: 'as', options: FORMATS, defaultValue: parameters.as ?? '' }),
     h('button', { class: 'main' }, 'Read'),
     topic.may.write &&
-      h(Opener, { label: 'Produce a record' }, onClose => h(Produce, { topic, onClose, onDone: readAgain })),
-    failure && h(Problem, { failure })
+      h(DialogButton, { label: 'Produce record' }, onClose => h(Produce, { topic, onClose, onSuccess: reload })),
+    failure && h(ErrorMessage, { failure })
   )
 }
 
 /** The offset or timestamp at which to start reading; undefined if `from` needs none. */
 function parseStart(from, text) {
   if (from === 'time') return new Date(text).getTime()
-  return from === 'offset' ? whole(text) : undefined
+  return from === 'offset' ? parseInteger(text) : undefined
 }
 
 /** The field for the offset or the time at which to start. Other kinds of start need none. */
@@ -129,30 +129,30 @@ function StartField({ from, parameters }) {
   }
 }
 
-function Stored({ topic, parameters, format }) {
-  const from = useServer(...recordsRequest(topic, parameters))
-  return h(Loaded, { from, children: data => h(StoredRecords, { topic, parameters, format, data }) })
+function RecordPage({ topic, parameters, format }) {
+  const result = useServer(...recordsRequest(topic, parameters))
+  return h(Loaded, { result, children: data => h(RecordPageContent, { topic, parameters, format, data }) })
 }
 
-function StoredRecords({ topic, parameters, format, data }) {
+function RecordPageContent({ topic, parameters, format, data }) {
   const { partition, from = 'last', limit = LIMIT } = parameters
   const { records, start, end, nextOffset, next } = data
   const rows = from === 'last' ? records.toReversed() : records
   const hasMore = next ? records.length === Number(limit) : nextOffset < end
   return [
     start != null &&
-      h('p', { key: 'range' }, `Partition ${partition} has offsets from ${start} to ${end}, the end not included.`),
+      h('p', { key: 'range' }, `Partition ${partition} has start offset ${start} and end offset ${end} (exclusive).`),
     rows.length > 0
-      ? h(Rows, { key: 'rows', records: rows, format })
-      : h(Empty, { key: 'empty' }, 'There is no record there.'),
+      ? h(RecordTable, { key: 'rows', records: rows, format })
+      : h(Empty, { key: 'empty' }, 'No records found.'),
     from !== 'last' && hasMore && h(NextRecords, { key: 'pager', topic, parameters, next, nextOffset })
   ]
 }
 
 /** Continues at `next`, an offset for each partition, or at `nextOffset` if only one partition is read. */
 function NextRecords({ topic, parameters, next, nextOffset }) {
-  const start = next ? { from: 'places', at: places(next) } : { from: 'offset', at: nextOffset }
-  const href = to(['topics', topic, 'records'], { ...parameters, ...start })
+  const start = next ? { from: 'places', at: formatOffsets(next) } : { from: 'offset', at: nextOffset }
+  const href = routeUrl(['topics', topic, 'records'], { ...parameters, ...start })
   return h(Pager, null, h('a', { href }, 'Next records'))
 }
 
@@ -161,20 +161,20 @@ function Live({ topic, partition, format }) {
   return h(
     'div',
     null,
-    failure ? h(Problem, { failure }) : h(LiveStatus, { isLive }),
-    records.length > 0 && h(Rows, { records, format }),
-    isLive && records.length === 0 && h(Empty, null, 'There is no record yet.')
+    failure ? h(ErrorMessage, { failure }) : h(LiveStatus, { isLive }),
+    records.length > 0 && h(RecordTable, { records, format }),
+    isLive && records.length === 0 && h(Empty, null, 'No records yet.')
   )
 }
 
 function LiveStatus({ isLive }) {
-  const [kind, text] = isLive ? ['live', 'Live: the newest record is on top.'] : ['loading', 'Loading …']
+  const [kind, text] = isLive ? ['live', 'Live tail, newest record first.'] : ['loading', 'Loading…']
   return h('p', { class: kind, role: 'status' }, text)
 }
 
 const keyOf = record => `${record.partition}/${record.offset}`
 
-function Rows({ records, format }) {
+function RecordTable({ records, format }) {
   const [open, setOpen] = useState([])
   const isOpen = record => open.includes(keyOf(record))
   const toggle = key => setOpen(open.includes(key) ? open.filter(each => each !== key) : [...open, key])
@@ -182,12 +182,12 @@ function Rows({ records, format }) {
     caption: 'Records',
     rows: records,
     keyOf,
-    below: record => isOpen(record) && h(Whole, { record, format }),
+    renderDetails: record => isOpen(record) && h(RecordDetails, { record, format }),
     columns: [
       { name: 'Offset', cell: record => String(record.offset), isNumber: true },
       { name: 'Partition', cell: record => record.partition, isNumber: true },
-      { name: 'Time', cell: record => h('time', null, time(record.timestamp)) },
-      { name: 'Key', cell: record => h(Glance, { data: record.key }) },
+      { name: 'Timestamp', cell: record => h('time', null, time(record.timestamp)) },
+      { name: 'Key', cell: record => h(DataPreview, { data: record.key }) },
       {
         name: 'Value',
         cell: record => h(ValueToggle, { record, isOpen: isOpen(record), onClick: () => toggle(keyOf(record)) })
@@ -200,18 +200,18 @@ const ValueToggle = ({ record, isOpen, onClick }) =>
   h(
     'button',
     { type: 'button', class: 'more', 'aria-expanded': isOpen, onClick },
-    h(Glance, { data: record.value }),
-    record.headers.length > 0 && h('small', null, ` ${counted(record.headers.length, 'header')}`)
+    h(DataPreview, { data: record.value }),
+    record.headers.length > 0 && h('small', null, ` ${pluralize(record.headers.length, 'header')}`)
   )
 
-const Whole = ({ record, format }) => [
+const RecordDetails = ({ record, format }) => [
   h('h2', { key: 'key' }, 'Key'),
-  h(Data, { key: 'of key', data: record.key, format }),
+  h(DataDetails, { key: 'of key', data: record.key, format }),
   h('h2', { key: 'value' }, 'Value'),
-  h(Data, { key: 'of value', data: record.value, format }),
+  h(DataDetails, { key: 'of value', data: record.value, format }),
   record.headers.map((header, i) => [
-    h('h2', { key: `header ${i}` }, 'Header ', h(Typed, { text: header.key })),
-    h(Data, { key: `of header ${i}`, data: header.value, format })
+    h('h2', { key: `header ${i}` }, 'Header ', h(UntrustedText, { text: header.key })),
+    h(DataDetails, { key: `of header ${i}`, data: header.value, format })
   ])
 ]
 
@@ -219,7 +219,7 @@ function Produce({ topic, ...dialog }) {
   const text = value => (value === '' ? null : { text: value })
   const body = ({ partition, key, value, isNull, headers }) => ({
     topic: topic.name,
-    partition: whole(partition),
+    partition: parseInteger(partition),
     key: text(key),
     value: isNull ? null : { text: value },
     headers: headers
@@ -231,14 +231,14 @@ function Produce({ topic, ...dialog }) {
       })
   })
   return h(
-    Ask,
+    FormDialog,
     {
-      title: 'Produce a record',
+      title: 'Produce record',
       action: 'Produce',
-      act: sends(
+      onConfirm: postAction(
         'records/produce',
         body,
-        (_, { partition, offset }) => `The record has offset ${offset} in partition ${partition}.`
+        (_, { partition, offset }) => `Produced a record to partition ${partition} at offset ${offset}.`
       ),
       ...dialog
     },
@@ -248,12 +248,16 @@ function Produce({ topic, ...dialog }) {
       type: 'number',
       min: 0,
       max: topic.partitions.total - 1,
-      placeholder: 'by the key',
+      placeholder: 'based on the key',
       hint: `0 to ${count(topic.partitions.total - 1)}`
     }),
-    h(Field, { label: 'Key', name: 'key', hint: 'None when it is empty.' }),
+    h(Field, { label: 'Key', name: 'key', hint: 'Leave empty for a null key.' }),
     h(Field, { label: 'Value', name: 'value', lines: 6 }),
-    h(Field, { label: 'No value: null, which deletes the key in a compacted topic', name: 'isNull', type: 'checkbox' }),
-    h(Field, { label: 'Headers', name: 'headers', lines: 2, hint: 'One name=value on each line.' })
+    h(Field, {
+      label: 'Null value (a tombstone, which deletes the key in a compacted topic)',
+      name: 'isNull',
+      type: 'checkbox'
+    }),
+    h(Field, { label: 'Headers', name: 'headers', lines: 2, hint: 'One name=value pair per line.' })
   )
 }

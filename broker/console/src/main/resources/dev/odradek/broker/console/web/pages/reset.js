@@ -1,65 +1,65 @@
 import { h, useState } from '../ui/dom.js'
-import { Ask, Field } from '../ui/form.js'
-import { minus, whole } from '../ui/numbers.js'
+import { Field, FormDialog } from '../ui/form.js'
+import { minus, parseInteger, pluralize } from '../ui/numbers.js'
 import { post } from '../ui/server.js'
 import { LongTable } from '../ui/table.js'
-import { plain, Typed } from '../ui/text.js'
+import { escapeInvisible, UntrustedText } from '../ui/text.js'
 
-const TO = [
-  ['earliest', 'the earliest record'],
-  ['latest', 'the end'],
-  ['time', 'a time'],
-  ['offset', 'an offset'],
-  ['shift', 'so many records on or back']
+const RESET_TARGETS = [
+  ['earliest', 'earliest offset'],
+  ['latest', 'latest offset'],
+  ['time', 'date and time'],
+  ['offset', 'specific offset'],
+  ['shift', 'current offset, shifted']
 ]
 
-/** Two steps: what would become of each offset, then the change. */
-export function Reset({ group, onClose, onDone }) {
-  const [planned, setPlanned] = useState()
+/** Resets the offsets of a group in two steps: a preview of the new offsets, then the change. */
+export function ResetOffsets({ group, onClose, onSuccess }) {
+  const [plan, setPlan] = useState()
   const { id } = group
-  const title = `Reset offsets of ${plain(id)}`
-  if (planned) {
-    const act = async () => {
-      const { offsets } = await post('groups/reset', { ...planned.request, preview: false })
-      return `${offsets.length} offsets of ${id} were reset.`
+  const title = `Reset offsets of ${escapeInvisible(id)}`
+  if (plan) {
+    const onConfirm = async () => {
+      const { offsets } = await post('groups/reset', { ...plan.request, preview: false })
+      return `Reset ${pluralize(offsets.length, 'offset')} of group ${id}.`
     }
     return h(
-      Ask,
-      { key: 'act', title, action: 'Reset', typed: id, act, onClose, onDone },
-      h(Preview, { offsets: planned.offsets })
+      FormDialog,
+      { key: 'confirm', title, action: 'Reset', confirmText: id, onConfirm, onClose, onSuccess },
+      h(Preview, { offsets: plan.offsets })
     )
   }
-  return h(Plan, { key: 'plan', group, title, onClose, onPlanned: setPlanned })
+  return h(PlanDialog, { key: 'plan', group, title, onClose, onPlanned: setPlan })
 }
 
-function Plan({ group, title, onClose, onPlanned }) {
+function PlanDialog({ group, title, onClose, onPlanned }) {
   const [to, setTo] = useState('earliest')
   const topics = [...new Set(group.offsets.map(each => each.topic))]
-  const act = async ({ topic, partitions, value }) => {
+  const onConfirm = async ({ topic, partitions, value }) => {
     const request = {
       id: group.id,
-      topics: (topic === '' ? topics : [topic]).map(each => ({ topic: each, partitions: partitionsOf(partitions) })),
-      to: { [to]: goal(to, value) }
+      topics: (topic === '' ? topics : [topic]).map(each => ({ topic: each, partitions: parsePartitions(partitions) })),
+      to: { [to]: targetValue(to, value) }
     }
     const { offsets } = await post('groups/reset', { ...request, preview: true })
     onPlanned({ request, offsets })
   }
   return h(
-    Ask,
-    { title, action: 'Preview', act, onClose },
+    FormDialog,
+    { title, action: 'Preview', onConfirm, onClose },
     h(Field, {
       label: 'Topic',
       name: 'topic',
-      options: [['', 'all of them'], ...topics.map(each => [each, plain(each)])]
+      options: [['', 'all topics'], ...topics.map(each => [each, escapeInvisible(each)])]
     }),
     h(Field, {
       label: 'Partitions',
       name: 'partitions',
       placeholder: 'all',
       pattern: '[0-9, ]*',
-      hint: 'Numbers with commas between them.'
+      hint: 'Comma-separated partition numbers.'
     }),
-    h(Field, { label: 'To', options: TO, value: to, onChange: event => setTo(event.target.value) }),
+    h(Field, { label: 'Reset to', options: RESET_TARGETS, value: to, onChange: event => setTo(event.target.value) }),
     h(TargetField, { to })
   )
 }
@@ -74,30 +74,30 @@ function TargetField({ to }) {
     case 'offset':
       return h(Field, { ...number, label: 'Offset' })
     case 'shift':
-      return h(Field, { ...number, label: 'Records', hint: 'Less than 0 goes back.' })
+      return h(Field, { ...number, label: 'Shift by', hint: 'Number of records. A negative number shifts backward.' })
     default:
       return null
   }
 }
 
-const partitionsOf = text => (text.trim() === '' ? null : text.split(/[, ]+/).filter(Boolean).map(Number))
+const parsePartitions = text => (text.trim() === '' ? null : text.split(/[, ]+/).filter(Boolean).map(Number))
 
-function goal(to, value) {
+function targetValue(to, value) {
   if (to === 'time') return new Date(value).getTime()
-  return value === undefined ? true : whole(value)
+  return value === undefined ? true : parseInteger(value)
 }
 
 const Preview = ({ offsets }) =>
   h(LongTable, {
-    caption: 'What becomes of each offset',
+    caption: 'Preview of the new offsets',
     noun: 'partition',
     rows: offsets,
     keyOf: each => `${each.partition} ${each.topic}`,
     columns: [
-      { name: 'Topic', cell: each => h(Typed, { text: each.topic }) },
+      { name: 'Topic', cell: each => h(UntrustedText, { text: each.topic }) },
       { name: 'Partition', cell: each => each.partition, isNumber: true },
-      { name: 'From', cell: each => (each.from == null ? 'none' : String(each.from)), isNumber: true },
-      { name: 'To', cell: each => String(each.to), isNumber: true },
+      { name: 'Current offset', cell: each => (each.from == null ? 'none' : String(each.from)), isNumber: true },
+      { name: 'New offset', cell: each => String(each.to), isNumber: true },
       { name: 'Change', cell: each => (each.from == null ? '–' : signed(minus(each.to, each.from))), isNumber: true }
     ]
   })

@@ -1,9 +1,9 @@
 import { h } from '../ui/dom.js'
-import { Ask, Checkbox, Field, Opener, sends } from '../ui/form.js'
+import { Checkbox, DialogButton, Field, FormDialog, postAction } from '../ui/form.js'
 import { NameLink, Page } from '../ui/layout.js'
 import { bytes, count } from '../ui/numbers.js'
-import { go, to } from '../ui/route.js'
-import { read as readSettings } from '../ui/settings.js'
+import { navigate, routeUrl } from '../ui/route.js'
+import { parseSettings } from '../ui/settings.js'
 import { Badge } from '../ui/states.js'
 import { List } from '../ui/table.js'
 
@@ -16,43 +16,43 @@ export function Topics({ route, me }) {
       path: 'topics',
       noun: 'topic',
       route,
-      ask: { internal, troubled },
+      query: { internal, troubled },
       keyOf: topic => topic.name,
       empty: emptyText(troubled, me),
       columns: () => [
         { name: 'Name', cell: topic => h(NameLink, { section: 'topics', name: topic.name }) },
         { name: 'State', cell: topic => h(State, { topic }) },
         { name: 'Partitions', cell: topic => count(topic.partitions), isNumber: true },
-        { name: 'Replicas', cell: topic => count(topic.replicationFactor), isNumber: true },
+        { name: 'Replication factor', cell: topic => count(topic.replicationFactor), isNumber: true },
         { name: 'Size on this node', cell: topic => bytes(topic.size), isNumber: true },
-        { name: 'Cleanup', cell: topic => topic.cleanupPolicy }
+        { name: 'Cleanup policy', cell: topic => topic.cleanupPolicy }
       ],
-      bar: () => [
-        h(Only, { key: 'troubled', route, name: 'troubled', label: 'Only those with problems' }),
-        h(Only, { key: 'internal', route, name: 'internal', label: 'Internal topics too' }),
+      toolbar: () => [
+        h(Filter, { key: 'troubled', route, name: 'troubled', label: 'Only offline or under-replicated' }),
+        h(Filter, { key: 'internal', route, name: 'internal', label: 'Show internal topics' }),
         me.may.createTopics &&
-          h(Opener, { key: 'create', label: 'Create a topic', kind: 'main' }, onClose => h(Create, { onClose }))
+          h(DialogButton, { key: 'create', label: 'Create topic', kind: 'main' }, onClose => h(Create, { onClose }))
       ]
     })
   )
 }
 
-function emptyText(onlyTroubled, me) {
-  if (onlyTroubled) return 'Every partition has a leader and all its replicas in sync.'
-  return me.user == null ? 'There is no topic yet.' : 'There is no topic that you may see.'
+function emptyText(onlyUnhealthy, me) {
+  if (onlyUnhealthy) return 'No offline or under-replicated partitions.'
+  return me.user == null ? 'No topics exist yet.' : 'There are no topics that you are authorized to view.'
 }
 
-function Only({ route, name, label }) {
+function Filter({ route, name, label }) {
   const { parameters } = route
-  const changed = event =>
-    go(to(['topics'], { ...parameters, after: null, page: null, [name]: event.target.checked && 'true' }))
-  return h(Checkbox, { label, checked: parameters[name] === 'true', onChange: changed })
+  const handleChange = event =>
+    navigate(routeUrl(['topics'], { ...parameters, after: null, page: null, [name]: event.target.checked && 'true' }))
+  return h(Checkbox, { label, checked: parameters[name] === 'true', onChange: handleChange })
 }
 
 function State({ topic }) {
   if (topic.offline > 0) return h(Badge, { kind: 'bad' }, `${count(topic.offline)} offline`)
   if (topic.underReplicated > 0) return h(Badge, { kind: 'warn' }, `${count(topic.underReplicated)} under-replicated`)
-  return h('span', { class: 'fine' }, 'in sync')
+  return h('span', { class: 'healthy' }, 'in sync')
 }
 
 function Create({ onClose }) {
@@ -60,19 +60,19 @@ function Create({ onClose }) {
     name,
     partitions: partitions === '' ? -1 : Number(partitions),
     replicationFactor: replicationFactor === '' ? -1 : Number(replicationFactor),
-    configs: readSettings(settings)
+    configs: parseSettings(settings)
   })
-  const act = sends('topics/create', body, ({ name }) => {
-    go(to(['topics', name]))
-    return `Topic ${name} was created.`
+  const onConfirm = postAction('topics/create', body, ({ name }) => {
+    navigate(routeUrl(['topics', name]))
+    return `Created topic ${name}.`
   })
   return h(
-    Ask,
-    { title: 'Create a topic', action: 'Create', act, onClose },
+    FormDialog,
+    { title: 'Create topic', action: 'Create', onConfirm, onClose },
     h(Field, { label: 'Name', name: 'name', required: true, maxLength: 249, autofocus: true }),
     h(Field, { label: 'Partitions', name: 'partitions', type: 'number', min: 1, placeholder: 'num.partitions' }),
     h(Field, {
-      label: 'Replicas of each',
+      label: 'Replication factor',
       name: 'replicationFactor',
       type: 'number',
       min: 1,
@@ -83,7 +83,7 @@ function Create({ onClose }) {
       name: 'settings',
       lines: 3,
       placeholder: 'retention.ms=86400000',
-      hint: 'One name=value on each line.'
+      hint: 'One name=value pair per line.'
     })
   )
 }

@@ -1,36 +1,44 @@
 import { h } from '../ui/dom.js'
-import { Ask, Field, Opener, sends } from '../ui/form.js'
+import { DialogButton, Field, FormDialog, postAction } from '../ui/form.js'
 import { Page } from '../ui/layout.js'
 import { List } from '../ui/table.js'
-import { plain, Typed } from '../ui/text.js'
+import { escapeInvisible, UntrustedText } from '../ui/text.js'
 
 export function Users({ route, me }) {
-  const mayAlter = me.may.alterCluster
+  const canAlter = me.may.alterCluster
   return h(
     Page,
     { title: 'Users' },
-    h('p', null, 'Those who log in by SASL/SCRAM. Passwords are kept as salted hashes, and nobody can read them.'),
+    h(
+      'p',
+      null,
+      'Users who authenticate with SASL/SCRAM. Passwords are stored as salted hashes and cannot be retrieved.'
+    ),
     h(List, {
       path: 'users',
       noun: 'user',
       route,
       keyOf: user => user.name,
-      empty: 'No user has a SCRAM password.',
+      empty: 'No users have SCRAM credentials.',
       columns: reload => [
-        { name: 'Name', cell: user => h(Typed, { text: user.name }) },
-        { name: 'Mechanisms', cell: user => h(Mechanisms, { user, mayAlter, reload }) },
+        { name: 'Name', cell: user => h(UntrustedText, { text: user.name }) },
+        { name: 'Mechanisms', cell: user => h(Mechanisms, { user, canAlter, reload }) },
         {
-          name: 'Change',
+          name: 'Actions',
           cell: user =>
-            mayAlter &&
-            h(Opener, { label: 'New password', name: `New password for ${plain(user.name)}` }, onClose =>
-              h(Password, { name: user.name, onClose, onDone: reload })
+            canAlter &&
+            h(
+              DialogButton,
+              { label: 'Change password', name: `Change password for ${escapeInvisible(user.name)}` },
+              onClose => h(PasswordDialog, { name: user.name, onClose, onSuccess: reload })
             )
         }
       ],
-      bar: reload =>
-        mayAlter &&
-        h(Opener, { label: 'Add a user', kind: 'main' }, onClose => h(Password, { onClose, onDone: reload }))
+      toolbar: reload =>
+        canAlter &&
+        h(DialogButton, { label: 'Add user', kind: 'main' }, onClose =>
+          h(PasswordDialog, { onClose, onSuccess: reload })
+        )
     })
   )
 }
@@ -40,30 +48,31 @@ function Mechanisms({ user, ...shared }) {
   return h('ul', { class: 'plain' }, user.mechanisms.map(item))
 }
 
-function Mechanism({ name, credential: { mechanism, iterations }, mayAlter, reload }) {
-  const dialog = onClose => h(Delete, { name, mechanism, onClose, onDone: reload })
+function Mechanism({ name, credential: { mechanism, iterations }, canAlter, reload }) {
+  const dialog = onClose => h(Delete, { name, mechanism, onClose, onSuccess: reload })
   return h(
     'li',
     null,
     `${mechanism}, ${iterations} iterations `,
-    mayAlter && h(Opener, { label: 'Delete', name: `Delete ${mechanism} of ${plain(name)}` }, dialog)
+    canAlter &&
+      h(DialogButton, { label: 'Delete', name: `Delete ${mechanism} credential of ${escapeInvisible(name)}` }, dialog)
   )
 }
 
-function Password({ name, onClose, onDone }) {
+function PasswordDialog({ name, onClose, onSuccess }) {
   const body = ({ iterations, ...fields }) => ({
     name,
     ...fields,
     ...(iterations && { iterations: Number(iterations) })
   })
   return h(
-    Ask,
+    FormDialog,
     {
-      title: name === undefined ? 'Add a user' : `New password for ${plain(name)}`,
-      action: name === undefined ? 'Add' : 'Change',
-      act: sends('users/set', body, sent => `${sent.name} logs in with the new password from now on.`),
+      title: name === undefined ? 'Add user' : `Change password for ${escapeInvisible(name)}`,
+      action: name === undefined ? 'Add' : 'Save',
+      onConfirm: postAction('users/set', body, request => `Set the password for ${request.name}.`),
       onClose,
-      onDone
+      onSuccess
     },
     name === undefined && h(Field, { label: 'Name', name: 'name', required: true, autofocus: true }),
     h(Field, { label: 'Mechanism', name: 'mechanism', options: ['SCRAM-SHA-512', 'SCRAM-SHA-256'] }),
@@ -72,15 +81,22 @@ function Password({ name, onClose, onDone }) {
   )
 }
 
-function Delete({ name, mechanism, onClose, onDone }) {
-  const act = sends(
+function Delete({ name, mechanism, onClose, onSuccess }) {
+  const onConfirm = postAction(
     'users/delete',
     () => ({ name, mechanism }),
-    () => `${mechanism} of ${name} was deleted.`
+    () => `Deleted the ${mechanism} credential of ${name}.`
   )
   return h(
-    Ask,
-    { title: `Delete ${mechanism} of ${plain(name)}`, action: 'Delete', typed: name, act, onClose, onDone },
-    h('p', null, 'The user can no longer log in with it. Connections that are open stay.')
+    FormDialog,
+    {
+      title: `Delete ${mechanism} credential of ${escapeInvisible(name)}`,
+      action: 'Delete',
+      confirmText: name,
+      onConfirm,
+      onClose,
+      onSuccess
+    },
+    h('p', null, 'The user can no longer authenticate with this mechanism. Existing connections stay open.')
   )
 }

@@ -1,27 +1,27 @@
 import { h } from './dom.js'
-import { plain } from './text.js'
+import { escapeInvisible } from './text.js'
 
 const WIDTH = 600
 const HEIGHT = 120
 
 /**
- * A rate over the last minutes.
+ * A chart of a rate over the last few minutes.
  *
- * @param points `{ at, value }`, oldest first; a value is null where nothing was measured
- * @param spanMs how much time the width is
- * @param format makes a text from a value
- * @param base what a thousand is: 1024 for bytes
+ * @param points `{ at, value }` objects, oldest first; the value is null where there is no measurement
+ * @param spanMs the time span of the x axis
+ * @param format formats a value
+ * @param base the factor between units: 1000, or 1024 for bytes
  */
 export function Chart({ name, points, spanMs, format, base = 1000 }) {
-  const known = points.filter(each => each.value != null)
-  const last = known.at(-1)
-  const most = Math.max(0, ...known.map(each => each.value))
-  const top = roundUp(most, base)
+  const measuredPoints = points.filter(each => each.value != null)
+  const last = measuredPoints.at(-1)
+  const peak = Math.max(0, ...measuredPoints.map(each => each.value))
+  const axisMax = roundUp(peak, base)
   const end = points.at(-1)?.at ?? 0
   const x = at => (WIDTH * (1 - (end - at) / spanMs)).toFixed(1)
-  const y = value => (HEIGHT * (1 - value / top)).toFixed(1)
-  const runs = runsOf(points)
-  const line = run => run.map(each => `${x(each.at)},${y(each.value)}`).join('L')
+  const y = value => (HEIGHT * (1 - value / axisMax)).toFixed(1)
+  const segments = segmentsOf(points)
+  const line = segment => segment.map(each => `${x(each.at)},${y(each.value)}`).join('L')
   const now = last ? format(last.value) : '–'
   return h(
     'figure',
@@ -33,31 +33,31 @@ export function Chart({ name, points, spanMs, format, base = 1000 }) {
         viewBox: `0 0 ${WIDTH} ${HEIGHT}`,
         preserveAspectRatio: 'none',
         role: 'img',
-        'aria-label': plain(`${name}: ${now}, at most ${format(most)}`)
+        'aria-label': escapeInvisible(`${name}: ${now}, peak ${format(peak)}`)
       },
       [0, 0.5, 1].map(part =>
         h('line', { key: part, class: 'grid', x1: 0, x2: WIDTH, y1: HEIGHT * part, y2: HEIGHT * part })
       ),
-      runs.map((run, i) => [
+      segments.map((segment, i) => [
         h('path', {
           key: `area${i}`,
           class: 'area',
-          d: `M${x(run[0].at)},${HEIGHT}L${line(run)}L${x(run.at(-1).at)},${HEIGHT}Z`
+          d: `M${x(segment[0].at)},${HEIGHT}L${line(segment)}L${x(segment.at(-1).at)},${HEIGHT}Z`
         }),
-        h('path', { key: `line${i}`, class: 'line', d: `M${line(run)}` })
+        h('path', { key: `line${i}`, class: 'line', d: `M${line(segment)}` })
       ])
     ),
     h(
       'div',
       { class: 'scale', 'aria-hidden': true },
       h('span', null, `${spanMs / 60_000} min ago`),
-      h('span', null, `top: ${format(top)}`),
+      h('span', null, `0–${format(axisMax)}`),
       h('span', null, 'now')
     )
   )
 }
 
-/** 1, 2 or 5 times a power of ten of a unit, so that the scale seldom changes. */
+/** Rounds up to 1, 2 or 5 times a power of ten of the unit, so that the scale rarely changes. */
 function roundUp(value, base) {
   if (value <= 1) return 1
   const unit = base ** Math.floor(Math.log(value) / Math.log(base))
@@ -65,16 +65,16 @@ function roundUp(value, base) {
   return [1, 2, 5, 10].find(each => each * power * unit >= value) * power * unit
 }
 
-/** Points without a gap between them. */
-function runsOf(points) {
-  const runs = []
+/** Splits the points into segments without gaps. */
+function segmentsOf(points) {
+  const segments = []
   let isOpen = false
   for (const point of points) {
     if (point.value != null) {
-      if (!isOpen) runs.push([])
-      runs.at(-1).push(point)
+      if (!isOpen) segments.push([])
+      segments.at(-1).push(point)
     }
     isOpen = point.value != null
   }
-  return runs
+  return segments
 }

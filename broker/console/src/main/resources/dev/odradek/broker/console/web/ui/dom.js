@@ -1,3 +1,3 @@
-// Preact, as the build unpacks it into lib/: index.html runs both of its files before any module.
+// Re-exports Preact, which the build unpacks into lib/. index.html loads both of its scripts before any module.
 export const { h, render, Fragment, createContext } = globalThis.preact
 export const { useContext, useEffect, useLayoutEffect, useRef, useState } = globalThis.preactHooks

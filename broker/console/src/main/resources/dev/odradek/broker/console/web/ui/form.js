@@ -1,28 +1,28 @@
 import { h, useLayoutEffect, useRef, useState } from './dom.js'
 import { post } from './server.js'
-import { Problem, say } from './states.js'
-import { canBeTyped, Typed } from './text.js'
+import { ErrorMessage, notify } from './states.js'
+import { isTypeable, UntrustedText } from './text.js'
 
-let ids = 0
+let lastFieldId = 0
 
 /**
- * A field with its label.
+ * A form field with its label.
  *
- * @param options makes it a choice: values, or pairs of value and text
- * @param hint a line below it
+ * @param options renders a select element; each option is a value or a `[value, text]` pair
+ * @param hint help text below the field
  */
 export function Field({ label, hint, options, lines, defaultValue, ...input }) {
   const id = useRef(null)
-  id.current ??= `field-${++ids}`
-  const described = hint && `${id.current}-hint`
-  const shared = { id: id.current, 'aria-describedby': described, autocomplete: 'off', spellcheck: false, ...input }
-  const control = inputElement(shared, { options, lines, defaultValue })
+  id.current ??= `field-${++lastFieldId}`
+  const hintId = hint && `${id.current}-hint`
+  const attributes = { id: id.current, 'aria-describedby': hintId, autocomplete: 'off', spellcheck: false, ...input }
+  const control = inputElement(attributes, { options, lines, defaultValue })
   const name = h('label', { for: id.current }, label)
   return h(
     'div',
     { class: input.type === 'checkbox' ? 'field check' : 'field' },
     input.type === 'checkbox' ? [control, name] : [name, control],
-    hint && h('small', { id: described }, hint)
+    hint && h('small', { id: hintId }, hint)
   )
 }
 
@@ -36,14 +36,14 @@ function inputElement(attributes, { options, lines, defaultValue }) {
   return h('input', { type: 'text', defaultValue, ...attributes })
 }
 
-/** A checkbox in a bar, outside of a form. */
+/** A checkbox for a toolbar, outside a form. */
 export const Checkbox = ({ label, checked, onChange }) =>
   h('label', { class: 'check' }, h('input', { type: 'checkbox', checked, onChange }), label)
 
-/** What somebody filled in, by the fields' names. */
-export const filled = form => Object.fromEntries(new FormData(form))
+/** Returns the values of a form, keyed by field name. */
+export const formValues = form => Object.fromEntries(new FormData(form))
 
-/** A window above the page. It ends by Escape, and gives the focus back. */
+/** A modal dialog. Escape closes it, and closing restores the focus. */
 export function Dialog({ title, onClose, children }) {
   const dialog = useRef()
   useLayoutEffect(() => {
@@ -51,38 +51,38 @@ export function Dialog({ title, onClose, children }) {
     element.showModal()
     return () => element.close()
   }, [])
-  const cancelled = event => {
+  const handleCancel = event => {
     event.preventDefault()
     onClose()
   }
-  return h('dialog', { ref: dialog, onCancel: cancelled, 'aria-label': title }, h('h2', null, title), children)
+  return h('dialog', { ref: dialog, onCancel: handleCancel, 'aria-label': title }, h('h2', null, title), children)
 }
 
 /**
- * Asks before something is changed.
+ * A dialog with a form that confirms a change.
  *
- * @param action the verb on the button
- * @param typed a name that has to be typed, for what cannot be undone
- * @param act makes the change from what was filled in, and gives what to say about it; nothing
- *     when another step follows
+ * @param action the label of the submit button
+ * @param confirmText a name that the user must type to confirm an irreversible change
+ * @param onConfirm applies the change, given the form values, and returns the status message, or undefined if another
+ *     step follows
  */
-export function Ask({ title, action, typed, act, onClose, onDone, children }) {
+export function FormDialog({ title, action, confirmText, onConfirm, onClose, onSuccess, children }) {
   const [failure, setFailure] = useState()
   const isBusy = useRef(false)
-  const [given, setGiven] = useState('')
-  const word = typed == null || canBeTyped(String(typed)) ? typed : action.toLowerCase()
-  async function submitted(event) {
+  const [enteredText, setEnteredText] = useState('')
+  const requiredText = confirmText == null || isTypeable(String(confirmText)) ? confirmText : action.toLowerCase()
+  async function handleSubmit(event) {
     event.preventDefault()
-    // A button that is disabled meanwhile would lose the focus.
+    // Ignore repeated submits instead of disabling the button, which would lose the focus.
     if (isBusy.current) return
     isBusy.current = true
     setFailure(undefined)
     try {
-      const done = await act(filled(event.target))
-      if (done === undefined) return
+      const message = await onConfirm(formValues(event.target))
+      if (message === undefined) return
       onClose()
-      say(done)
-      onDone?.()
+      notify(message)
+      onSuccess?.()
     } catch (e) {
       setFailure(e)
       isBusy.current = false
@@ -93,23 +93,26 @@ export function Ask({ title, action, typed, act, onClose, onDone, children }) {
     { title, onClose },
     h(
       'form',
-      { onSubmit: submitted },
+      { onSubmit: handleSubmit },
       children,
-      word != null &&
+      requiredText != null &&
         h(Field, {
-          label: ['Type ', h('strong', null, h(Typed, { text: word })), ` to ${action.toLowerCase()}`],
-          value: given,
+          label: ['Type ', h('strong', null, h(UntrustedText, { text: requiredText })), ` to ${action.toLowerCase()}`],
+          value: enteredText,
           autofocus: true,
-          onInput: event => setGiven(event.target.value)
+          onInput: event => setEnteredText(event.target.value)
         }),
-      failure && h(Problem, { failure }),
+      failure && h(ErrorMessage, { failure }),
       h(
         'div',
         { class: 'buttons' },
         h('button', { type: 'button', onClick: onClose }, 'Cancel'),
         h(
           'button',
-          { class: word == null ? 'main' : 'danger', disabled: word != null && given !== String(word) },
+          {
+            class: requiredText == null ? 'main' : 'danger',
+            disabled: requiredText != null && enteredText !== String(requiredText)
+          },
           action
         )
       )
@@ -120,9 +123,9 @@ export function Ask({ title, action, typed, act, onClose, onDone, children }) {
 /**
  * A button that opens a dialog.
  *
- * @param children makes the dialog from what closes it
+ * @param children a function that renders the dialog, given a callback that closes it
  */
-export function Opener({ label, name, kind, children }) {
+export function DialogButton({ label, name, kind, children }) {
   const [isOpen, setOpen] = useState(false)
   return [
     h(
@@ -134,9 +137,9 @@ export function Opener({ label, name, kind, children }) {
   ]
 }
 
-/** Sends what `body` makes, and says what was done. */
-export const sends = (path, body, done) => async fields => {
-  const sent = body(fields)
-  const answer = await post(path, sent)
-  return done(sent, answer)
+/** Returns a `FormDialog` action that posts `body(fields)` and returns the status message from `message`. */
+export const postAction = (path, body, message) => async fields => {
+  const request = body(fields)
+  const response = await post(path, request)
+  return message(request, response)
 }

@@ -1,22 +1,22 @@
-// JSON that keeps all digits of integers. Those too large for a number, such as offsets above 2^53, are BigInts.
+// JSON without loss of integer precision. Integers too large for a number, such as offsets above 2^53, are BigInts.
 
-export function read(text) {
-  return /\d{16}/.test(text) ? JSON.parse(text, exact) : JSON.parse(text)
+export function parseJson(text) {
+  return /\d{16}/.test(text) ? JSON.parse(text, reviveBigInt) : JSON.parse(text)
 }
 
-function exact(_name, value, { source }) {
+function reviveBigInt(_name, value, { source }) {
   return typeof value === 'number' && !Number.isSafeInteger(value) && /^-?\d+$/.test(source) ? BigInt(source) : value
 }
 
-export function write(value) {
+export function stringifyJson(value) {
   if (typeof value === 'bigint') return String(value)
-  if (Array.isArray(value)) return `[${value.map(write).join()}]`
+  if (Array.isArray(value)) return `[${value.map(stringifyJson).join()}]`
   if (value === null || typeof value !== 'object') return JSON.stringify(value)
   const members = Object.entries(value).filter(([, member]) => member !== undefined)
-  return `{${members.map(([name, member]) => `${JSON.stringify(name)}:${write(member)}`).join()}}`
+  return `{${members.map(([name, member]) => `${JSON.stringify(name)}:${stringifyJson(member)}`).join()}}`
 }
 
-/** The text of valid JSON on lines of its own. It is never parsed into values, so numbers stay as they were written. */
+/** Pretty-prints valid JSON. The text is only tokenized, so numbers stay exactly as written. */
 export function indent(text) {
   let depth = 0
   const line = () => `\n${'  '.repeat(depth)}`

@@ -1,58 +1,68 @@
 import { useLayoutEffect, useState } from './dom.js'
 import { get } from './server.js'
 
-const AT_FIRST = 50
-const KEPT = 500
-const WAIT_MS = 5000
-const PAUSE_MS = 500
+const INITIAL_RECORDS = 50
+const MAX_RECORDS = 500
+const MAX_WAIT_MS = 5000
+const POLL_INTERVAL_MS = 500
 
 /**
- * The newest records of a topic as they come, newest first; nothing is asked while nobody looks.
+ * Tails a topic and returns its latest records, newest first. Polling pauses while the page is hidden.
  *
- * @param partition all of them where it is not given
+ * @param partition the partition to tail, or undefined for all partitions
  */
 export function useLive(topic, partition) {
   const [state, setState] = useState({ records: [] })
   useLayoutEffect(() => {
-    const end = new AbortController()
-    const show = records =>
-      setState(before => ({ records: [...records.toReversed(), ...before.records].slice(0, KEPT), isLive: true }))
+    const abortController = new AbortController()
+    const onRecords = records =>
+      setState(previous => ({
+        records: [...records.toReversed(), ...previous.records].slice(0, MAX_RECORDS),
+        isLive: true
+      }))
     setState({ records: [] })
-    follow(topic, partition, show, end.signal).catch(failure => {
-      if (!end.signal.aborted) setState(before => ({ ...before, failure, isLive: false }))
+    tail(topic, partition, onRecords, abortController.signal).catch(failure => {
+      if (!abortController.signal.aborted) setState(previous => ({ ...previous, failure, isLive: false }))
     })
-    return () => end.abort()
+    return () => abortController.abort()
   }, [topic, partition])
   return state
 }
 
-export const liveRequest = (topic, partition) => ['records', { topic, partition, last: AT_FIRST, limit: AT_FIRST }]
+export const liveRequest = (topic, partition) => [
+  'records',
+  { topic, partition, last: INITIAL_RECORDS, limit: INITIAL_RECORDS }
+]
 
-async function follow(topic, partition, show, signal) {
+async function tail(topic, partition, onRecords, signal) {
   const last = await get(...liveRequest(topic, partition), signal)
   let next = partition == null ? last.next : { [partition]: last.nextOffset }
-  show(last.records)
+  onRecords(last.records)
   while (!signal.aborted) {
-    await somebodyLooks(signal)
-    const answer = await get('records', { topic, from: places(next), maxWaitMs: WAIT_MS, limit: KEPT }, signal)
-    next = answer.next
-    if (answer.records.length > 0) show(answer.records)
-    await new Promise(done => setTimeout(done, PAUSE_MS))
+    await waitUntilVisible(signal)
+    const response = await get(
+      'records',
+      { topic, from: formatOffsets(next), maxWaitMs: MAX_WAIT_MS, limit: MAX_RECORDS },
+      signal
+    )
+    next = response.next
+    if (response.records.length > 0) onRecords(response.records)
+    await new Promise(resolve => setTimeout(resolve, POLL_INTERVAL_MS))
   }
 }
 
-/** Partitions and their offsets as the API takes them: `0:12,1:40`. */
-export const places = next =>
+/** Formats offsets by partition for the API, such as `0:12,1:40`. */
+export const formatOffsets = next =>
   Object.entries(next)
     .map(([partition, offset]) => `${partition}:${offset}`)
     .join()
 
-const somebodyLooks = signal =>
-  new Promise(done => {
+const waitUntilVisible = signal =>
+  new Promise(resolve => {
     const check = () => {
       if (document.hidden && !signal.aborted) return
       document.removeEventListener('visibilitychange', check)
-      done()
+      resolve()
     }
     document.addEventListener('visibilitychange', check)
     signal.addEventListener('abort', check)

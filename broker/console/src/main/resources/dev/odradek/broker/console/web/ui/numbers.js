@@ -1,16 +1,16 @@
-// Numbers, sizes and times as people read them. Whole numbers are numbers, or BigInts where json.js made them so.
+// Formats numbers, sizes and times for display. An integer is a number, or a BigInt if json.js parsed it as one.
 
 const NONE = '–'
-const grouped = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 })
-const short = new Intl.NumberFormat('en-US', { maximumSignificantDigits: 3 })
+const integerFormat = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 })
+const threeDigitFormat = new Intl.NumberFormat('en-US', { maximumSignificantDigits: 3 })
 
-export const count = n => (n == null ? NONE : grouped.format(n))
+export const count = n => (n == null ? NONE : integerFormat.format(n))
 
-/** Any number: small ones keep three digits. */
-export const measured = n => (n != null && Math.abs(Number(n)) < 100 ? short.format(n) : count(n))
+/** Formats a metric value. Values below 100 keep three significant digits. */
+export const formatMetric = n => (n != null && Math.abs(Number(n)) < 100 ? threeDigitFormat.format(n) : count(n))
 
-/** `1 partition`, `2 partitions`. */
-export const counted = (n, noun) => `${count(n)} ${noun}${Number(n) === 1 ? '' : 's'}`
+/** Formats a count with its noun: `1 partition`, `2 partitions`. */
+export const pluralize = (n, noun) => `${count(n)} ${noun}${Number(n) === 1 ? '' : 's'}`
 
 export function bytes(n) {
   if (n == null) return NONE
@@ -21,7 +21,7 @@ export function bytes(n) {
     value /= 1024
     unit++
   }
-  return `${short.format(value)} ${units[unit]}`
+  return `${threeDigitFormat.format(value)} ${units[unit]}`
 }
 
 export function duration(ms) {
@@ -43,7 +43,7 @@ export function duration(ms) {
     .join(' ')
 }
 
-/** The visitor's local time, to the millisecond. */
+/** Formats a timestamp in the browser's time zone, with milliseconds. */
 export function time(ms) {
   if (ms == null || ms < 0) return NONE
   const date = new Date(Number(ms))
@@ -54,16 +54,16 @@ export function time(ms) {
   return `${day} ${clock}.${pad(date.getMilliseconds(), 3)}`
 }
 
-export const plus = (a, b) => small(BigInt(a) + BigInt(b))
-export const minus = (a, b) => small(BigInt(a) - BigInt(b))
+export const plus = (a, b) => toNumberIfSafe(BigInt(a) + BigInt(b))
+export const minus = (a, b) => toNumberIfSafe(BigInt(a) - BigInt(b))
 
-const small = n => (Number.isSafeInteger(Number(n)) ? Number(n) : n)
+const toNumberIfSafe = n => (Number.isSafeInteger(Number(n)) ? Number(n) : n)
 
-/** What somebody typed, with all digits; null when it is no whole number. */
-export function whole(text) {
+/** Parses an integer without losing precision. Returns null if the text is not an integer. */
+export function parseInteger(text) {
   const digits = String(text).trim()
-  return /^-?\d+$/.test(digits) ? small(BigInt(digits)) : null
+  return /^-?\d+$/.test(digits) ? toNumberIfSafe(BigInt(digits)) : null
 }
 
-/** An offset, without separators so that it can be copied. */
+/** Formats an offset without separators, so that it can be copied. */
 export const offset = n => (n == null ? '–' : String(n))

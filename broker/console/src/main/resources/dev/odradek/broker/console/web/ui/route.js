@@ -3,23 +3,27 @@ import { useLayoutEffect, useState } from './dom.js'
 // Routes are URL fragments, such as #/topics/orders/records?partition=3, so they can be shared and appear in the
 // browser's history.
 
-/** @param parts words of the path, with any characters */
-export function to(parts, parameters = {}) {
+/**
+ * Returns the URL fragment of a route.
+ *
+ * @param parts the path segments, which may contain any characters
+ */
+export function routeUrl(parts, parameters = {}) {
   const path = parts.map(part => encodeURIComponent(String(part).toWellFormed())).join('/')
-  const query = new URLSearchParams(given(parameters)).toString()
+  const query = new URLSearchParams(nonEmptyEntries(parameters)).toString()
   return `#/${path}${query && '?'}${query}`
 }
 
-/** Without those that say nothing. */
-export const given = parameters =>
+/** Returns the entries of `parameters` that are not null, undefined, empty or false. */
+export const nonEmptyEntries = parameters =>
   Object.entries(parameters).filter(([, value]) => value != null && value !== '' && value !== false)
 
-export function go(address, replaces = false) {
-  if (replaces) {
-    history.replaceState(null, '', address)
+export function navigate(url, replace = false) {
+  if (replace) {
+    history.replaceState(null, '', url)
     dispatchEvent(new HashChangeEvent('hashchange'))
   } else {
-    location.hash = address
+    location.hash = url
   }
 }
 
@@ -35,11 +39,11 @@ function parse(hash) {
 
 export function useRoute() {
   const [route, setRoute] = useState(() => parse(location.hash))
-  // At once: a link can be followed as soon as it is drawn.
+  // Use a layout effect, because a link can be clicked as soon as it is rendered.
   useLayoutEffect(() => {
-    const changed = () => setRoute(parse(location.hash))
-    addEventListener('hashchange', changed)
-    return () => removeEventListener('hashchange', changed)
+    const handleChange = () => setRoute(parse(location.hash))
+    addEventListener('hashchange', handleChange)
+    return () => removeEventListener('hashchange', handleChange)
   }, [])
   return route
 }

@@ -1,11 +1,11 @@
 import { useLayoutEffect, useState } from './dom.js'
-import { read, write } from './json.js'
-import { given } from './route.js'
+import { parseJson, stringifyJson } from './json.js'
+import { nonEmptyEntries } from './route.js'
 
 const API = new URL('/console/api/', import.meta.url)
 
-/** The node refused, or did not answer. Its message is for the visitor. */
-export class Failure extends Error {
+/** An error response, or a failure to reach the node. The message is shown to the user. */
+export class ApiError extends Error {
   constructor(status, error, message) {
     super(message)
     this.status = status
@@ -13,73 +13,72 @@ export class Failure extends Error {
   }
 }
 
-/** Answers that `useAhead` has asked for and nobody has taken yet, by their address. */
-const ahead = new Map()
+/** Responses that `usePrefetch` has requested and `get` has not yet consumed, keyed by URL. */
+const prefetched = new Map()
 
-const addressOf = (path, parameters) =>
-  new URL(`${path}?${new URLSearchParams(given(parameters))}`.replace(/\?$/, ''), API)
+const urlOf = (path, parameters) =>
+  new URL(`${path}?${new URLSearchParams(nonEmptyEntries(parameters))}`.replace(/\?$/, ''), API)
 
 export function get(path, parameters = {}, signal = undefined) {
-  const address = addressOf(path, parameters)
-  const asked = ahead.get(address.href)
-  ahead.delete(address.href)
-  return asked?.finally(() => signal?.throwIfAborted()) ?? answer(address, { signal })
+  const url = urlOf(path, parameters)
+  const pending = prefetched.get(url.href)
+  prefetched.delete(url.href)
+  return pending?.finally(() => signal?.throwIfAborted()) ?? send(url, { signal })
 }
 
 /**
- * Prefetches what a component will `get` once `from` has loaded, so that the two requests run in parallel.
+ * Prefetches what a component will `get` once `result` has loaded, so that the two requests run in parallel.
  *
- * @param request its path and parameters; false if there is none
+ * @param request `[path, parameters]`, or false if there is nothing to prefetch
  */
-export function useAhead(from, request) {
-  const address = request && addressOf(...request)
-  const isFirst = !from.data && !from.failure && !document.hidden
+export function usePrefetch(result, request) {
+  const url = request && urlOf(...request)
+  const isInitialLoad = !result.data && !result.failure && !document.hidden
   useLayoutEffect(() => {
-    if (!address || !isFirst) return undefined
-    const asked = answer(address, {})
-    // Whoever takes it shows the failure.
-    asked.catch(() => {})
-    ahead.set(address.href, asked)
-    return () => ahead.delete(address.href)
-  }, [String(address), from.failure])
+    if (!url || !isInitialLoad) return undefined
+    const pending = send(url, {})
+    // The component that consumes the response reports the error.
+    pending.catch(() => {})
+    prefetched.set(url.href, pending)
+    return () => prefetched.delete(url.href)
+  }, [String(url), result.failure])
 }
 
 export function post(path, body = {}) {
-  return answer(new URL(path, API), {
+  return send(new URL(path, API), {
     method: 'POST',
     headers: { 'Content-Type': 'application/json', 'X-Odradek-Console': '1' },
-    body: write(body)
+    body: stringifyJson(body)
   })
 }
 
-async function answer(address, request) {
+async function send(url, request) {
   let response
   let text
   try {
-    response = await fetch(address, request)
+    response = await fetch(url, request)
     text = await response.text()
   } catch (e) {
     if (e.name === 'AbortError') throw e
-    throw new Failure(
+    throw new ApiError(
       0,
-      'NO_ANSWER',
-      `The node does not answer at ${location.host}. Its process, or the way to it, is down.`
+      'NO_RESPONSE',
+      `Could not connect to the node at ${location.host}. The node is down or unreachable.`
     )
   }
-  const body = parsed(text)
+  const body = parseBody(text)
   if (response.ok && body !== undefined) return body
   if (response.status === 401) dispatchEvent(new Event('login-needed'))
-  throw new Failure(
+  throw new ApiError(
     response.status,
     body?.error ?? 'UNKNOWN',
-    body?.message ??
-      `The answer to ${address.pathname} has status ${response.status} and no message. The node's log may say more.`
+    body?.message ?? `The request to ${url.pathname} failed with HTTP status ${response.status}. See the server log.`
   )
 }
 
-function parsed(text) {
+function parseBody(text) {
   try {
-    return text === '' ? {} : read(text)
+    return text === '' ? {} : parseJson(text)
   } catch {
     return undefined
   }
@@ -87,54 +86,55 @@ function parsed(text) {
 
 /**
  * The node's response for a path: `data` once it has arrived, and `failure` if the last request failed. The request is
- * repeated when the parameters change, after `reload()`, and every `everyMs`, but not while the page is hidden. After
+ * repeated when the parameters change, after `reload()`, and every `refreshMs`, but not while the page is hidden. After
  * two responses with the same `changes`, the node delays the next one until something changes.
  */
-export function useServer(path, parameters = {}, everyMs = 0) {
+export function useServer(path, parameters = {}, refreshMs = 0) {
   const [state, setState] = useState({})
-  const [turn, setTurn] = useState(0)
+  const [reloadCount, setReloadCount] = useState(0)
   const key = JSON.stringify([path, parameters])
-  // The node answers while the browser still draws what is there without an answer.
+  // Use a layout effect, so that the request is in flight while the browser paints the loading state.
   useLayoutEffect(() => {
-    const end = new AbortController()
-    let isAsking = false
-    let isOwed = true
+    const abortController = new AbortController()
+    let isInFlight = false
+    let isRequestDue = true
     let timer
-    let seen
-    let wait
-    async function ask() {
-      isOwed = true
-      if (document.hidden || isAsking) return
-      isAsking = true
-      isOwed = false
+    let lastChanges
+    let longPoll
+    async function load() {
+      isRequestDue = true
+      if (document.hidden || isInFlight) return
+      isInFlight = true
+      isRequestDue = false
       try {
-        const data = await (wait
-          ? get(path, { ...parameters, after: seen }, AbortSignal.any([end.signal, wait.signal]))
-          : get(path, parameters, end.signal))
-        wait = seen != null && seen === data.changes && !document.hidden ? new AbortController() : undefined
-        seen = data.changes
+        const data = await (longPoll
+          ? get(path, { ...parameters, after: lastChanges }, AbortSignal.any([abortController.signal, longPoll.signal]))
+          : get(path, parameters, abortController.signal))
+        longPoll =
+          lastChanges != null && lastChanges === data.changes && !document.hidden ? new AbortController() : undefined
+        lastChanges = data.changes
         setState({ key, data })
       } catch (failure) {
-        if (end.signal.aborted) return
-        if (failure.name !== 'AbortError') setState(before => ({ ...before, key, failure }))
-        wait = undefined
+        if (abortController.signal.aborted) return
+        if (failure.name !== 'AbortError') setState(previous => ({ ...previous, key, failure }))
+        longPoll = undefined
       }
-      isAsking = false
-      if (everyMs > 0) timer = setTimeout(ask, everyMs)
+      isInFlight = false
+      if (refreshMs > 0) timer = setTimeout(load, refreshMs)
     }
-    const looked = () => {
-      // A browser has few connections to a node, for all its tabs together.
-      wait?.abort()
-      wait = undefined
-      if (isOwed) ask()
+    const onVisibilityChange = () => {
+      // Abort the long poll: a browser allows only a few connections per host, shared by all its tabs.
+      longPoll?.abort()
+      longPoll = undefined
+      if (isRequestDue) load()
     }
-    document.addEventListener('visibilitychange', looked)
-    ask()
+    document.addEventListener('visibilitychange', onVisibilityChange)
+    load()
     return () => {
-      end.abort()
+      abortController.abort()
       clearTimeout(timer)
-      document.removeEventListener('visibilitychange', looked)
+      document.removeEventListener('visibilitychange', onVisibilityChange)
     }
-  }, [key, turn])
-  return { ...state, isBehind: state.key !== key, reload: () => setTurn(n => n + 1) }
+  }, [key, reloadCount])
+  return { ...state, isStale: state.key !== key, reload: () => setReloadCount(n => n + 1) }
 }

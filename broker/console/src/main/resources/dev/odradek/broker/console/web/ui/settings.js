@@ -1,18 +1,18 @@
 import { Fragment, h, useState } from './dom.js'
-import { Ask, Checkbox, Field, Opener, sends } from './form.js'
-import { counted } from './numbers.js'
+import { Checkbox, DialogButton, Field, FormDialog, postAction } from './form.js'
+import { pluralize } from './numbers.js'
 import { useServer } from './server.js'
 import { Badge, Empty, Loaded } from './states.js'
 import { LongTable, Search } from './table.js'
-import { plain, Typed } from './text.js'
+import { escapeInvisible, UntrustedText } from './text.js'
 
-/** Lines of `name=value`, as an object. */
-export function read(lines) {
+/** Parses `name=value` lines into an object. */
+export function parseSettings(lines) {
   const settings = lines.split('\n').filter(line => line.trim() !== '')
   return Object.fromEntries(
     settings.map(line => {
       const at = line.indexOf('=')
-      if (at < 1) throw new Error(`“${line}” is not name=value.`)
+      if (at < 1) throw new Error(`“${line}” is not in name=value format.`)
       return [line.slice(0, at).trim(), line.slice(at + 1).trim()]
     })
   )
@@ -21,75 +21,87 @@ export function read(lines) {
 export const settingsRequest = (type, name) => ['configs', { type, name }]
 
 /**
- * The settings of a topic, a node, a group or what clients push, with where each value comes from.
+ * Lists the settings of a topic, broker, group or client metrics subscription, with the source of each value.
  *
- * @param type as the API calls it
- * @param name of whose settings these are; empty for the default of all nodes
+ * @param type the resource type, as named in the API
+ * @param name the resource name; empty for the cluster-wide broker defaults
  */
-export function Settings({ type, name, mayAlter }) {
-  // A node may hear of a change a moment after the controller has confirmed it.
-  const from = useServer(...settingsRequest(type, name), 5000)
-  return h(Loaded, { from, children: ({ items }) => h(Items, { items, type, name, mayAlter, reload: from.reload }) })
+export function Settings({ type, name, canAlter }) {
+  // Poll, because a broker may apply a change shortly after the controller has acknowledged it.
+  const result = useServer(...settingsRequest(type, name), 5000)
+  return h(Loaded, {
+    result,
+    children: ({ items }) => h(SettingsTable, { items, type, name, canAlter, reload: result.reload })
+  })
 }
 
-function Items({ items, ...about }) {
+function SettingsTable({ items, ...resource }) {
   const [search, setSearch] = useState('')
-  const [onlySet, setOnlySet] = useState(false)
-  const wanted = search.toLowerCase()
-  const found = items.filter(each => each.name.toLowerCase().includes(wanted) && !(onlySet && each.default))
+  const [hideDefaults, setHideDefaults] = useState(false)
+  const query = search.toLowerCase()
+  const matches = items.filter(
+    setting => setting.name.toLowerCase().includes(query) && !(hideDefaults && setting.default)
+  )
   return [
     h(
       'div',
       { key: 'bar', class: 'bar' },
       h(Search, { label: 'Search settings', value: search, onSearch: setSearch }),
-      h(Checkbox, { label: 'Only what is set', checked: onlySet, onChange: event => setOnlySet(event.target.checked) }),
-      about.type === 'broker' &&
-        about.mayAlter &&
-        h(Opener, { label: 'Add a setting' }, onClose => h(Add, { ...about, onClose })),
-      h('span', { class: 'total', role: 'status' }, counted(found.length, 'setting'))
+      h(Checkbox, {
+        label: 'Hide defaults',
+        checked: hideDefaults,
+        onChange: event => setHideDefaults(event.target.checked)
+      }),
+      resource.type === 'broker' &&
+        resource.canAlter &&
+        h(DialogButton, { label: 'Add setting' }, onClose => h(AddDialog, { ...resource, onClose })),
+      h('span', { class: 'total', role: 'status' }, pluralize(matches.length, 'setting'))
     ),
-    found.length > 0
+    matches.length > 0
       ? h(LongTable, {
           key: 'table',
           caption: 'Settings',
           noun: 'setting',
-          rows: found,
-          keyOf: each => each.name,
+          rows: matches,
+          keyOf: setting => setting.name,
           columns: [
-            { name: 'Name', cell: each => h(Name, { each }) },
-            { name: 'Value', cell: each => h(Value, { each }) },
-            { name: 'Source', cell: each => h(Badge, { kind: each.default ? '' : 'set' }, each.source) },
-            { name: 'Change', cell: each => about.mayAlter && !each.readOnly && h(Change, { each, ...about }) }
+            { name: 'Name', cell: setting => h(Name, { setting }) },
+            { name: 'Value', cell: setting => h(Value, { setting }) },
+            { name: 'Source', cell: setting => h(Badge, { kind: setting.default ? '' : 'set' }, setting.source) },
+            {
+              name: 'Actions',
+              cell: setting => resource.canAlter && !setting.readOnly && h(Actions, { setting, ...resource })
+            }
           ]
         })
-      : h(Empty, { key: 'empty' }, items.length === 0 ? 'Nothing is set.' : 'No setting is like that.')
+      : h(Empty, { key: 'empty' }, items.length === 0 ? 'No settings are configured.' : 'No matching settings.')
   ]
 }
 
 /**
  * Adds a setting that is listed only once it is set: cluster-wide defaults, listener settings, replication throttles.
  */
-function Add({ type, name, reload, onClose }) {
+function AddDialog({ type, name, reload, onClose }) {
   const body = ({ setting, value }) => ({ type, name, set: { [setting.trim()]: value }, delete: [] })
   return h(
-    Ask,
+    FormDialog,
     {
-      title: 'Add a setting',
+      title: 'Add setting',
       action: 'Add',
-      act: sends('configs/alter', body, ({ set }) => `${Object.keys(set)} was set.`),
+      onConfirm: postAction('configs/alter', body, ({ set }) => `Set ${Object.keys(set)}.`),
       onClose,
-      onDone: reload
+      onSuccess: reload
     },
     h(Field, { label: 'Name', name: 'setting', required: true, placeholder: 'log.retention.ms', autofocus: true }),
     h(Field, { label: 'Value', name: 'value' })
   )
 }
 
-/** The documentation is made when somebody opens it. */
-function Name({ each }) {
+/** The name of a setting. Its documentation is rendered only when expanded. */
+function Name({ setting }) {
   const [isOpen, setOpen] = useState(false)
-  const name = h(Typed, { text: each.name })
-  if (!each.documentation) return name
+  const name = h(UntrustedText, { text: setting.name })
+  if (!setting.documentation) return name
   return [
     h(
       'button',
@@ -97,52 +109,57 @@ function Name({ each }) {
       name
     ),
     isOpen &&
-      h('p', { key: 'documentation', class: 'documentation' }, h(Typed, { text: each.documentation, lines: true }))
+      h(
+        'p',
+        { key: 'documentation', class: 'documentation' },
+        h(UntrustedText, { text: setting.documentation, lines: true })
+      )
   ]
 }
 
-function Value({ each }) {
-  if (each.sensitive) return h('em', null, 'hidden')
-  if (each.value == null) return h('em', null, 'none')
-  return each.value === '' ? h('em', null, 'empty') : h('code', null, h(Typed, { text: each.value }))
+function Value({ setting }) {
+  if (setting.sensitive) return h('em', null, 'hidden')
+  if (setting.value == null) return h('em', null, 'none')
+  return setting.value === '' ? h('em', null, 'empty') : h('code', null, h(UntrustedText, { text: setting.value }))
 }
 
-/** The source of what is set for these themselves, and so can be taken away again. */
-const ownSource = (type, name) => (type === 'broker' && name === '' ? 'all brokers' : type)
+/** Returns the source of values that are set on this resource itself and can therefore be reset. */
+const overrideSource = (type, name) => (type === 'broker' && name === '' ? 'all brokers' : type)
 
-function Change({ each, type, name, reload }) {
-  const isOwn = each.source === ownSource(type, name)
-  const dialog = component => onClose => h(component, { each, type, name, onClose, onDone: reload })
+function Actions({ setting, type, name, reload }) {
+  const isOverride = setting.source === overrideSource(type, name)
+  const dialog = component => onClose => h(component, { setting, type, name, onClose, onSuccess: reload })
   return h(
     Fragment,
     null,
-    h(Opener, { label: 'Change', name: `Change ${plain(each.name)}` }, dialog(ChangeDialog)),
-    isOwn && h(Opener, { label: 'Reset', name: `Reset ${plain(each.name)}` }, dialog(ResetDialog))
+    h(DialogButton, { label: 'Edit', name: `Edit ${escapeInvisible(setting.name)}` }, dialog(EditDialog)),
+    isOverride &&
+      h(DialogButton, { label: 'Reset', name: `Reset ${escapeInvisible(setting.name)}` }, dialog(ResetDialog))
   )
 }
 
-function ChangeDialog({ each, type, name, ...dialog }) {
-  const body = ({ value }) => ({ type, name, set: { [each.name]: value }, delete: [] })
-  const act = sends('configs/alter', body, () => `${each.name} was changed.`)
+function EditDialog({ setting, type, name, ...dialog }) {
+  const body = ({ value }) => ({ type, name, set: { [setting.name]: value }, delete: [] })
+  const onConfirm = postAction('configs/alter', body, () => `Updated ${setting.name}.`)
   return h(
-    Ask,
-    { title: plain(each.name), action: 'Change', act, ...dialog },
+    FormDialog,
+    { title: escapeInvisible(setting.name), action: 'Save', onConfirm, ...dialog },
     h(Field, {
       label: 'Value',
       name: 'value',
-      defaultValue: each.sensitive ? '' : (each.value ?? ''),
-      hint: each.type && `Type: ${each.type}`,
+      defaultValue: setting.sensitive ? '' : (setting.value ?? ''),
+      hint: setting.type && `Type: ${setting.type}`,
       autofocus: true
     })
   )
 }
 
-function ResetDialog({ each, type, name, ...dialog }) {
-  const body = () => ({ type, name, set: {}, delete: [each.name] })
-  const act = sends('configs/alter', body, () => `${each.name} was reset.`)
+function ResetDialog({ setting, type, name, ...dialog }) {
+  const body = () => ({ type, name, set: {}, delete: [setting.name] })
+  const onConfirm = postAction('configs/alter', body, () => `Reset ${setting.name}.`)
   return h(
-    Ask,
-    { title: `Reset ${plain(each.name)}`, action: 'Reset', act, ...dialog },
-    h('p', null, 'The value goes, and what stands behind it holds again.')
+    FormDialog,
+    { title: `Reset ${escapeInvisible(setting.name)}`, action: 'Reset', onConfirm, ...dialog },
+    h('p', null, 'This deletes the override. The setting reverts to its inherited or default value.')
   )
 }

@@ -1,55 +1,55 @@
 import { h, useEffect, useState } from './dom.js'
-import { plain } from './text.js'
+import { escapeInvisible } from './text.js'
 
-/** What went wrong, in the node's words. */
-export const Problem = ({ failure }) =>
+/** Shows an error message and its error code, if any. */
+export const ErrorMessage = ({ failure }) =>
   h(
     'p',
     { class: 'problem', role: 'alert' },
-    plain(failure.message),
-    failure.error && h('code', null, plain(failure.error))
+    escapeInvisible(failure.message),
+    failure.error && h('code', null, escapeInvisible(failure.error))
   )
 
-/** What `useServer` gave: the failure, if there is one, above what is known. */
-export function Loaded({ from, children }) {
+/** Renders a `useServer` result: the error, if any, above the most recently loaded data. */
+export function Loaded({ result, children }) {
   return h(
     'div',
-    { class: 'loaded', 'aria-busy': from.isBehind },
-    from.failure && h(Problem, { failure: from.failure }),
-    from.data ? children(from.data) : !from.failure && h('p', { class: 'loading', role: 'status' }, 'Loading …')
+    { class: 'loaded', 'aria-busy': result.isStale },
+    result.failure && h(ErrorMessage, { failure: result.failure }),
+    result.data ? children(result.data) : !result.failure && h('p', { class: 'loading', role: 'status' }, 'Loading…')
   )
 }
 
 export const Empty = ({ children }) => h('p', { class: 'empty' }, children)
 
-/** @param kind `bad`, `warn`, or nothing for what is as it should be */
+/** @param kind `bad`, `warn`, `set` (highlighted), or undefined for the normal state */
 export const Badge = ({ kind, children }) => h('span', { class: `badge ${kind ?? ''}` }, children)
 
-/** Names and their values, side by side. */
-export const Facts = ({ facts }) =>
+/** A row of name-value pairs. */
+export const Summary = ({ entries }) =>
   h(
     'dl',
-    { class: 'facts' },
-    facts.filter(Boolean).map(([name, value]) => h('div', { key: name }, h('dt', null, name), h('dd', null, value)))
+    { class: 'summary' },
+    entries.filter(Boolean).map(([name, value]) => h('div', { key: name }, h('dt', null, name), h('dd', null, value)))
   )
 
-/** Tells everybody, screen readers too, that something was done. */
-export const say = text => dispatchEvent(new CustomEvent('said', { detail: text }))
+/** Shows a status message, which screen readers also announce. */
+export const notify = text => dispatchEvent(new CustomEvent('notification', { detail: text }))
 
-export function Said() {
+export function StatusMessage() {
   const [text, setText] = useState('')
   useEffect(() => {
     let timer
-    const said = ({ detail }) => {
+    const onNotification = ({ detail }) => {
       clearTimeout(timer)
-      setText(plain(detail))
+      setText(escapeInvisible(detail))
       timer = setTimeout(() => setText(''), 8000)
     }
-    addEventListener('said', said)
+    addEventListener('notification', onNotification)
     return () => {
       clearTimeout(timer)
-      removeEventListener('said', said)
+      removeEventListener('notification', onNotification)
     }
   }, [])
-  return h('p', { class: 'said', role: 'status' }, text)
+  return h('p', { class: 'notification', role: 'status' }, text)
 }

@@ -1,28 +1,31 @@
 import { h, useEffect, useLayoutEffect, useRef, useState } from './dom.js'
 import { Pager } from './layout.js'
-import { count, counted } from './numbers.js'
-import { go, to } from './route.js'
+import { count, pluralize } from './numbers.js'
+import { navigate, routeUrl } from './route.js'
 import { useServer } from './server.js'
 import { Empty, Loaded } from './states.js'
 
-/** About two screens full. A page takes most of its time to lay out its rows. */
-const ROWS = 50
+/** Rows per page, about two screens. Row layout dominates the rendering time of a page. */
+const PAGE_SIZE = 50
 
 /**
- * @param columns each `{ name, cell, isNumber }`, where `cell` makes the content from a row; the first names the row
- * @param keyOf what tells a row from the others
- * @param below makes from a row what is shown under it, if anything
+ * A data table.
+ *
+ * @param columns `{ name, cell, isNumber }` objects, where `cell` renders a row's cell; the first column is the row
+ *     header
+ * @param keyOf returns the unique key of a row
+ * @param renderDetails returns the content to show below a row, if any
  */
-export function Table({ caption, columns, rows, keyOf, below = () => null }) {
-  const looks = columns.map((each, i) => ({
+export function Table({ caption, columns, rows, keyOf, renderDetails = () => null }) {
+  const cellAttributes = columns.map((each, i) => ({
     ...(i === 0 && { scope: 'row' }),
     ...(each.isNumber && { class: 'number' })
   }))
-  const headings = columns.map((each, i) => h('th', { ...looks[i], scope: 'col' }, each.name))
+  const headings = columns.map((each, i) => h('th', { ...cellAttributes[i], scope: 'col' }, each.name))
   function tableRows(row) {
     const key = keyOf(row)
-    const details = below(row)
-    const cells = columns.map((each, i) => h(i === 0 ? 'th' : 'td', looks[i], each.cell(row)))
+    const details = renderDetails(row)
+    const cells = columns.map((each, i) => h(i === 0 ? 'th' : 'td', cellAttributes[i], each.cell(row)))
     if (!details) return h('tr', { key }, cells)
     return [
       h('tr', { key, class: 'opened' }, cells),
@@ -35,7 +38,7 @@ export function Table({ caption, columns, rows, keyOf, below = () => null }) {
     h(
       'table',
       null,
-      h('caption', { class: 'for-readers' }, caption),
+      h('caption', { class: 'visually-hidden' }, caption),
       h('thead', null, h('tr', null, headings)),
       h('tbody', null, rows.flatMap(tableRows))
     )
@@ -43,12 +46,12 @@ export function Table({ caption, columns, rows, keyOf, below = () => null }) {
 }
 
 const DetailsRow = ({ colSpan, children }) =>
-  h('tr', null, h('td', { colSpan, class: 'below' }, h('div', null, children)))
+  h('tr', null, h('td', { colSpan, class: 'details' }, h('div', null, children)))
 
-/** Rows that are all here already: at first as many as a page of a list has. */
+/** A table whose rows are all loaded. It shows one page of rows at first, and more on request. */
 export function LongTable({ rows, noun, ...table }) {
   const STEP = 200
-  const [shown, setShown] = useState(ROWS)
+  const [shown, setShown] = useState(PAGE_SIZE)
   return h(
     'div',
     null,
@@ -57,33 +60,37 @@ export function LongTable({ rows, noun, ...table }) {
       h(
         'p',
         { class: 'pager' },
-        `${count(shown)} of ${counted(rows.length, noun)}`,
+        `${count(shown)} of ${pluralize(rows.length, noun)}`,
         h('button', { type: 'button', onClick: () => setShown(shown + STEP) }, 'Show more')
       )
   )
 }
 
-/** @param value what is searched for now, which comes after what is typed */
+/**
+ * A debounced search field.
+ *
+ * @param value the current search term, which lags behind the typed text
+ */
 export function Search({ label, value, onSearch }) {
   const [text, setText] = useState(value)
   const sent = useRef(value)
   const timer = useRef()
   useLayoutEffect(() => {
-    // Another address says so, such as the one before in the browser's history.
+    // The URL has changed the search term, for example through the Back button.
     if (value !== sent.current) setText(value)
     sent.current = value
   }, [value])
-  // What else was chosen while somebody typed stays.
+  // Call the latest callback, to keep other filters that changed while the user was typing.
   const search = useRef()
   search.current = onSearch
   useEffect(() => () => clearTimeout(timer.current), [])
-  const typed = event => {
-    const wanted = event.target.value
-    setText(wanted)
+  const handleInput = event => {
+    const term = event.target.value
+    setText(term)
     clearTimeout(timer.current)
     timer.current = setTimeout(() => {
-      sent.current = wanted
-      search.current(wanted)
+      sent.current = term
+      search.current(term)
     }, 150)
   }
   return h('input', {
@@ -92,39 +99,40 @@ export function Search({ label, value, onSearch }) {
     'aria-label': label,
     placeholder: label,
     value: text,
-    onInput: typed,
+    onInput: handleInput,
     maxLength: 249
   })
 }
 
 /**
- * A list that the node pages: search and page are part of the address.
+ * A list that the server paginates. The search term and the page are part of the URL.
  *
- * @param path of the API
- * @param noun what one item is called
- * @param parts of the address of this page
- * @param columns and `bar`, which is beside the search, are made from what asks the node again
- * @param above makes from the answer what is above the table
+ * @param path the API path
+ * @param noun the singular name of an item
+ * @param parts the path segments of this page
+ * @param columns returns the columns, given a callback that reloads the list
+ * @param toolbar renders the controls next to the search field, given the same callback
+ * @param renderHeader renders the content above the table, given the response
  */
 export function List({
   path,
   noun,
   route,
   parts = route.parts,
-  ask = {},
-  everyMs = 10_000,
+  query = {},
+  refreshMs = 10_000,
   columns,
   keyOf,
   empty,
-  bar = () => null,
-  above = () => null
+  toolbar = () => null,
+  renderHeader = () => null
 }) {
   const { search = '', after, page = '1' } = route.parameters
-  const here = changes => to(parts, { ...route.parameters, ...changes })
-  const from = useServer(path, { limit: ROWS, ...ask, search, after }, everyMs)
-  // Of what is shown, which may still be the page before.
+  const urlWith = changes => routeUrl(parts, { ...route.parameters, ...changes })
+  const result = useServer(path, { limit: PAGE_SIZE, ...query, search, after }, refreshMs)
+  // The number of the displayed page, which is still the previous one while the next one loads.
   const shown = useRef(page)
-  if (!from.isBehind) shown.current = page
+  if (!result.isStale) shown.current = page
   return h(
     'div',
     null,
@@ -134,31 +142,31 @@ export function List({
       h(Search, {
         label: `Search ${noun}s`,
         value: search,
-        onSearch: text => go(here({ search: text, after: null, page: null }), true)
+        onSearch: text => navigate(urlWith({ search: text, after: null, page: null }), true)
       }),
-      bar(from.reload),
-      h('span', { class: 'total', role: 'status' }, from.data && counted(from.data.total, noun))
+      toolbar(result.reload),
+      h('span', { class: 'total', role: 'status' }, result.data && pluralize(result.data.total, noun))
     ),
     h(Loaded, {
-      from,
+      result,
       children: data => [
-        above(data),
+        renderHeader(data),
         data.items.length > 0
-          ? h(Table, { key: 'table', caption: `${noun}s`, columns: columns(from.reload), rows: data.items, keyOf })
-          : h(Empty, { key: 'empty' }, search ? `No ${noun} has “${search}” in its name.` : empty),
+          ? h(Table, { key: 'table', caption: `${noun}s`, columns: columns(result.reload), rows: data.items, keyOf })
+          : h(Empty, { key: 'empty' }, search ? `No ${noun}s match “${search}”.` : empty),
         (after || data.next != null) &&
-          h(ListPager, { key: 'pager', here, page: shown.current, after, next: data.next })
+          h(ListPager, { key: 'pager', urlWith, page: shown.current, after, next: data.next })
       ]
     })
   )
 }
 
-/** @param here returns the URL of this list with changed parameters */
-const ListPager = ({ here, page, after, next }) =>
+/** @param urlWith returns the URL of this list with changed parameters */
+const ListPager = ({ urlWith, page, after, next }) =>
   h(
     Pager,
     null,
-    after && h('a', { href: here({ after: null, page: null }) }, 'First page'),
+    after && h('a', { href: urlWith({ after: null, page: null }) }, 'First page'),
     h('span', { role: 'status' }, `Page ${page}`),
-    next != null && h('a', { href: here({ after: next, page: Number(page) + 1 }) }, 'Next page')
+    next != null && h('a', { href: urlWith({ after: next, page: Number(page) + 1 }) }, 'Next page')
   )

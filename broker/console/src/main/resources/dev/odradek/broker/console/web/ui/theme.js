@@ -1,41 +1,41 @@
 import { h, useState } from './dom.js'
 
-const KEY = 'odradek.theme'
+const STORAGE_KEY = 'odradek.theme'
 
-/** Light or dark by the system's setting, unless the visitor has chosen; a browser may keep nothing. */
-function chosen() {
+/** Returns the saved theme, or an empty string to follow the system. Local storage may be unavailable. */
+function savedTheme() {
   try {
-    return localStorage.getItem(KEY) ?? ''
+    return localStorage.getItem(STORAGE_KEY) ?? ''
   } catch {
     return ''
   }
 }
 
-function choose(theme) {
+function applyTheme(theme) {
   document.documentElement.dataset.theme = theme
   try {
-    localStorage.setItem(KEY, theme)
+    localStorage.setItem(STORAGE_KEY, theme)
   } catch {
-    // Then it holds for this visit.
+    // Without local storage, the theme applies until the page is reloaded.
   }
 }
 
-document.documentElement.dataset.theme = chosen()
+document.documentElement.dataset.theme = savedTheme()
 
 export function Theme() {
-  const [theme, setTheme] = useState(chosen)
-  const changed = event => {
-    choose(event.target.value)
+  const [theme, setTheme] = useState(savedTheme)
+  const handleChange = event => {
+    applyTheme(event.target.value)
     setTheme(event.target.value)
   }
   const options = [
-    ['', 'As the system'],
+    ['', 'System theme'],
     ['light', 'Light'],
     ['dark', 'Dark']
   ]
   return h(
     'select',
-    { 'aria-label': 'Colours', value: theme, onChange: changed },
+    { 'aria-label': 'Theme', value: theme, onChange: handleChange },
     options.map(([value, text]) => h('option', { key: value, value }, text))
   )
 }
