@@ -119,7 +119,7 @@ class ConsoleTest {
         Path script = Path.of("../../compat-tests/src/test/resources/console/keyboard.mjs");
         assertThat(OperationTable.rows())
                 .filteredOn(OperationTable.Row::isPost)
-                .extracting(row -> "async '" + row.path() + "'(hands) {")
+                .extracting(row -> "async '" + row.path() + "'(keyboard) {")
                 .isNotEmpty()
                 .isSubsetOf(Files.readString(script).lines().map(String::strip).toList());
     }
