@@ -123,7 +123,7 @@ final class LogHealth {
                             "{}: {} failed because the process is out of file descriptors: {}",
                             directory,
                             operation,
-                            cause);
+                            cause.toString());
             case MISSING, BROKEN -> handleDiskError(operation, cause);
         }
         return new LogFailureException(directory, operation, cause);
