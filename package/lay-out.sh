@@ -16,7 +16,7 @@ for script in bin/*; do
   case $script in */odradek-benchmark.sh | */odradek-microbenchmark.sh | */odradek-simulate.sh) ;; *) cp -p "$script" "$home/bin" ;; esac
 done
 cp config/* "$home/config"
-cp LICENSE NOTICE "$home"
+cp -R LICENSE NOTICE README.md SECURITY.md CONTRIBUTING.md docs "$home"
 cp broker/target/odradek-broker-"$version".jar "$home/libs/broker"
 cp -R broker/target/lib broker/target/native "$home/libs/broker"
 rm -rf "$home/libs/broker/native/unpacked"
@@ -29,8 +29,9 @@ find "$home" -exec env TZ=UTC touch -t "${stamp:0:12}.${stamp:12:2}" {} +
 "$home/bin/odradek-build.sh"
 rm -f "$home/libs/build.lock"
 
-mkdir -p "$debian"/{usr/lib,usr/bin,usr/lib/systemd/system,etc/odradek}
+mkdir -p "$debian"/{usr/share/doc/odradek,usr/lib,usr/bin,usr/lib/systemd/system,etc/odradek}
 cp -Rp "$home" "$debian/usr/lib/odradek"
+mv "$debian"/usr/lib/odradek/{*.md,docs} "$debian/usr/share/doc/odradek"
 mv "$debian"/usr/lib/odradek/config/* "$debian/etc/odradek"
 rmdir "$debian/usr/lib/odradek/config"
 ln -s /etc/odradek "$debian/usr/lib/odradek/config"
