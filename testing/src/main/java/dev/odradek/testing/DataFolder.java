@@ -18,6 +18,11 @@ import java.util.stream.Stream;
 /// marks those still in use.
 final class DataFolder implements AutoCloseable {
     private static final String PREFIX = "odradek-test-";
+
+    /// Marks the directories of this process. Their lock files must not be probed: closing any
+    /// descriptor of a file releases all POSIX locks that the process holds on it.
+    private static final String OWN_PREFIX = PREFIX + ProcessHandle.current().pid() + "-";
+
     private static final String LOCK = "in-use";
     private static final Path MEMORY = Path.of("/dev/shm");
 
@@ -42,7 +47,7 @@ final class DataFolder implements AutoCloseable {
 
     static DataFolder create(Path parent) throws IOException {
         deleteAbandoned(parent, System.currentTimeMillis() - ABANDONED_AFTER_MS);
-        Path path = Files.createTempDirectory(parent, PREFIX);
+        Path path = Files.createTempDirectory(parent, OWN_PREFIX);
         FileChannel lock =
                 FileChannel.open(
                         path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -63,7 +68,8 @@ final class DataFolder implements AutoCloseable {
     static void deleteAbandoned(Path parent, long untilMs) throws IOException {
         try (DirectoryStream<Path> found = Files.newDirectoryStream(parent, PREFIX + "*")) {
             for (Path directory : found) {
-                if (isAbandoned(directory, untilMs)) {
+                if (!directory.getFileName().toString().startsWith(OWN_PREFIX)
+                        && isAbandoned(directory, untilMs)) {
                     tryDelete(directory);
                 }
             }
