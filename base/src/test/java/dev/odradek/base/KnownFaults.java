@@ -268,7 +268,7 @@ final class KnownFaults {
                                     "KAFKA-13698, KAFKA-3396, CVE-2026-41115: checks against the wrong"
                                             + " name or operation",
                                     "StandardAuthorizerAgreesWithKafkaTest.everyQuestionGetsTheSameAnswer",
-                                    "RulesTest.thePageShowsTheTable",
+                                    "PermissionsPageTest.pageIsUpToDate",
                                     "AuthorizationIT.whoMayNotDoSomethingGetsTheAnswerOfKafka"),
                             tested(
                                     41,

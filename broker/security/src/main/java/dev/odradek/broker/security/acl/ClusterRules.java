@@ -1,5 +1,6 @@
 package dev.odradek.broker.security.acl;
 
+import static dev.odradek.broker.security.acl.Rule.authorizedOperations;
 import static dev.odradek.broker.security.acl.Rule.cluster;
 import static dev.odradek.metadata.AclOperation.ALTER;
 import static dev.odradek.metadata.AclOperation.ALTER_CONFIGS;
@@ -8,7 +9,6 @@ import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.AclOperation.DESCRIBE_CONFIGS;
 import static dev.odradek.metadata.ResourceType.CLUSTER;
 
-import dev.odradek.broker.security.acl.Rule.Effect;
 import dev.odradek.wire.message.Apis;
 
 /// Rules for administering the cluster, and for the requests between its nodes.
@@ -19,11 +19,11 @@ final class ClusterRules {
         // Brokers and replicas.
         table.broker(
                 Apis.DESCRIBE_CLUSTER,
-                Rule.of(DESCRIBE, CLUSTER, Effect.FILTER, AuthorizedOperations::filterCluster));
+                authorizedOperations(CLUSTER, AuthorizedOperations::filterCluster));
         table.controller(
                 Apis.DESCRIBE_CLUSTER,
                 cluster(ALTER),
-                Rule.of(DESCRIBE, CLUSTER, Effect.FILTER, AuthorizedOperations::filterCluster));
+                authorizedOperations(CLUSTER, AuthorizedOperations::filterCluster));
         table.broker(Apis.DESCRIBE_LOG_DIRS, cluster(DESCRIBE));
         table.broker(Apis.ALTER_REPLICA_LOG_DIRS, cluster(ALTER));
         table.controller(Apis.ELECT_LEADERS, cluster(ALTER));

@@ -3,6 +3,7 @@ package dev.odradek.broker.security.acl;
 import static dev.odradek.broker.dispatch.ListenerRole.BROKER;
 import static dev.odradek.broker.security.acl.Rule.cluster;
 import static dev.odradek.broker.security.acl.Rule.each;
+import static dev.odradek.broker.security.acl.Rule.when;
 import static dev.odradek.metadata.AclOperation.ALTER_CONFIGS;
 import static dev.odradek.metadata.AclOperation.CLUSTER_ACTION;
 import static dev.odradek.metadata.AclOperation.DESCRIBE_CONFIGS;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Rules for the configs of topics, groups, brokers and client metrics, and for logger levels.
 final class ConfigRules {
+    private static final String BROKER_CONFIGS_AND_LOGGERS =
+            "broker configs, client metrics and logger levels";
+
     private ConfigRules() {}
 
     static void addTo(RuleTable table) {
@@ -39,14 +43,18 @@ final class ConfigRules {
         table.broker(Apis.ALTER_CONFIGS, alterConfigs(CLUSTER));
         table.broker(
                 Apis.INCREMENTAL_ALTER_CONFIGS,
-                each(
-                        ALTER_CONFIGS,
-                        CLUSTER,
-                        IncrementalAlterConfigsRequest::resources,
-                        resource ->
-                                ownerOrLoggers(
-                                        CLUSTER, resource.resourceType(), resource.resourceName()),
-                        IncrementalAlterConfigsResponse::responses));
+                when(
+                        BROKER_CONFIGS_AND_LOGGERS,
+                        each(
+                                ALTER_CONFIGS,
+                                CLUSTER,
+                                IncrementalAlterConfigsRequest::resources,
+                                resource ->
+                                        ownerOrLoggers(
+                                                CLUSTER,
+                                                resource.resourceType(),
+                                                resource.resourceName()),
+                                IncrementalAlterConfigsResponse::responses)));
 
         table.controller(
                 Apis.ALTER_CONFIGS,
@@ -58,12 +66,22 @@ final class ConfigRules {
                 incrementalAlterConfigs(TOPIC),
                 incrementalAlterConfigs(GROUP),
                 incrementalAlterConfigs(CLUSTER),
-                each(
-                        CLUSTER_ACTION,
-                        CLUSTER,
-                        IncrementalAlterConfigsRequest::resources,
-                        resource -> isLogger(resource.resourceType()) ? CLUSTER_NAME : null,
-                        IncrementalAlterConfigsResponse::responses));
+                when(
+                        "logger levels",
+                        each(
+                                CLUSTER_ACTION,
+                                CLUSTER,
+                                IncrementalAlterConfigsRequest::resources,
+                                resource -> isLogger(resource.resourceType()) ? CLUSTER_NAME : null,
+                                IncrementalAlterConfigsResponse::responses)));
+    }
+
+    private static String configsOf(ResourceType type) {
+        return switch (type) {
+            case TOPIC -> "topic configs";
+            case GROUP -> "group configs";
+            default -> "broker configs and client metrics";
+        };
     }
 
     private static boolean isLogger(byte configType) {
@@ -72,31 +90,39 @@ final class ConfigRules {
 
     private static Rule<DescribeConfigsRequest, DescribeConfigsResponse> describeConfigs(
             ResourceType type) {
-        return each(
-                DESCRIBE_CONFIGS,
-                type,
-                DescribeConfigsRequest::resources,
-                resource -> ownerOrLoggers(type, resource.resourceType(), resource.resourceName()),
-                DescribeConfigsResponse::results);
+        return when(
+                type == CLUSTER ? BROKER_CONFIGS_AND_LOGGERS : configsOf(type),
+                each(
+                        DESCRIBE_CONFIGS,
+                        type,
+                        DescribeConfigsRequest::resources,
+                        resource ->
+                                ownerOrLoggers(
+                                        type, resource.resourceType(), resource.resourceName()),
+                        DescribeConfigsResponse::results));
     }
 
     private static Rule<AlterConfigsRequest, AlterConfigsResponse> alterConfigs(ResourceType type) {
-        return each(
-                ALTER_CONFIGS,
-                type,
-                AlterConfigsRequest::resources,
-                resource -> owner(type, resource.resourceType(), resource.resourceName()),
-                AlterConfigsResponse::responses);
+        return when(
+                configsOf(type),
+                each(
+                        ALTER_CONFIGS,
+                        type,
+                        AlterConfigsRequest::resources,
+                        resource -> owner(type, resource.resourceType(), resource.resourceName()),
+                        AlterConfigsResponse::responses));
     }
 
     private static Rule<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>
             incrementalAlterConfigs(ResourceType type) {
-        return each(
-                ALTER_CONFIGS,
-                type,
-                IncrementalAlterConfigsRequest::resources,
-                resource -> owner(type, resource.resourceType(), resource.resourceName()),
-                IncrementalAlterConfigsResponse::responses);
+        return when(
+                configsOf(type),
+                each(
+                        ALTER_CONFIGS,
+                        type,
+                        IncrementalAlterConfigsRequest::resources,
+                        resource -> owner(type, resource.resourceType(), resource.resourceName()),
+                        IncrementalAlterConfigsResponse::responses));
     }
 
     /// Like [#owner], but logger levels belong to the cluster.

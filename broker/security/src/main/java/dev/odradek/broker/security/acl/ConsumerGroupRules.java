@@ -1,5 +1,6 @@
 package dev.odradek.broker.security.acl;
 
+import static dev.odradek.broker.security.acl.Rule.authorizedOperations;
 import static dev.odradek.broker.security.acl.Rule.each;
 import static dev.odradek.broker.security.acl.Rule.request;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
@@ -43,7 +44,7 @@ final class ConsumerGroupRules {
                         ConsumerGroupDescribeRequest::groupIds,
                         id -> id,
                         ConsumerGroupDescribeResponse::groups),
-                Rule.of(DESCRIBE, GROUP, Effect.FILTER, AuthorizedOperations::filterConsumerGroups),
+                authorizedOperations(GROUP, AuthorizedOperations::filterConsumerGroups),
                 Rule.of(DESCRIBE, TOPIC, Effect.EACH, ConsumerGroupRules::checkAssignedTopics));
     }
 

@@ -4,6 +4,7 @@ import static dev.odradek.broker.security.acl.Rule.before;
 import static dev.odradek.broker.security.acl.Rule.eachWithin;
 import static dev.odradek.broker.security.acl.Rule.request;
 import static dev.odradek.broker.security.acl.Rule.since;
+import static dev.odradek.broker.security.acl.Rule.when;
 import static dev.odradek.metadata.AclOperation.CLUSTER_ACTION;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.ResourceType.CLUSTER;
@@ -31,30 +32,50 @@ final class FindCoordinatorRules {
                 Apis.FIND_COORDINATOR,
                 before(
                         COORDINATOR_KEYS_SINCE,
-                        request(DESCRIBE, GROUP, q -> key(q, GROUP_COORDINATOR))),
+                        when(
+                                "key type GROUP",
+                                request(DESCRIBE, GROUP, q -> key(q, GROUP_COORDINATOR)))),
                 before(
                         COORDINATOR_KEYS_SINCE,
-                        request(DESCRIBE, TRANSACTIONAL_ID, q -> key(q, TRANSACTION_COORDINATOR))),
-                eachWithin(
-                        DESCRIBE,
-                        GROUP,
-                        FindCoordinatorRequest::coordinatorKeys,
-                        (checked, key) ->
-                                checked.message().keyType() == GROUP_COORDINATOR ? key : null,
-                        FindCoordinatorResponse::coordinators),
-                eachWithin(
-                        DESCRIBE,
-                        TRANSACTIONAL_ID,
-                        FindCoordinatorRequest::coordinatorKeys,
-                        (checked, key) ->
-                                checked.message().keyType() == TRANSACTION_COORDINATOR ? key : null,
-                        FindCoordinatorResponse::coordinators),
+                        when(
+                                "key type TRANSACTION",
+                                request(
+                                        DESCRIBE,
+                                        TRANSACTIONAL_ID,
+                                        q -> key(q, TRANSACTION_COORDINATOR)))),
+                when(
+                        "key type GROUP",
+                        eachWithin(
+                                DESCRIBE,
+                                GROUP,
+                                FindCoordinatorRequest::coordinatorKeys,
+                                (checked, key) ->
+                                        checked.message().keyType() == GROUP_COORDINATOR
+                                                ? key
+                                                : null,
+                                FindCoordinatorResponse::coordinators)),
+                when(
+                        "key type TRANSACTION",
+                        eachWithin(
+                                DESCRIBE,
+                                TRANSACTIONAL_ID,
+                                FindCoordinatorRequest::coordinatorKeys,
+                                (checked, key) ->
+                                        checked.message().keyType() == TRANSACTION_COORDINATOR
+                                                ? key
+                                                : null,
+                                FindCoordinatorResponse::coordinators)),
                 since(
                         SHARE_COORDINATORS_SINCE,
-                        request(
-                                CLUSTER_ACTION,
-                                CLUSTER,
-                                q -> q.keyType() == SHARE_COORDINATOR ? CLUSTER_NAME : null)));
+                        when(
+                                "key type SHARE, used only by brokers",
+                                request(
+                                        CLUSTER_ACTION,
+                                        CLUSTER,
+                                        q ->
+                                                q.keyType() == SHARE_COORDINATOR
+                                                        ? CLUSTER_NAME
+                                                        : null))));
     }
 
     private static @Nullable String key(FindCoordinatorRequest request, byte type) {

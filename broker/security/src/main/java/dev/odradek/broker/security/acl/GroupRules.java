@@ -1,5 +1,6 @@
 package dev.odradek.broker.security.acl;
 
+import static dev.odradek.broker.security.acl.Rule.authorizedOperations;
 import static dev.odradek.broker.security.acl.Rule.each;
 import static dev.odradek.broker.security.acl.Rule.filterResponse;
 import static dev.odradek.broker.security.acl.Rule.orOnCluster;
@@ -9,7 +10,6 @@ import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.AclOperation.READ;
 import static dev.odradek.metadata.ResourceType.GROUP;
 
-import dev.odradek.broker.security.acl.Rule.Effect;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DeleteGroupsRequest;
 import dev.odradek.wire.message.DeleteGroupsResponse;
@@ -38,7 +38,7 @@ final class GroupRules {
                         DescribeGroupsRequest::groups,
                         id -> id,
                         DescribeGroupsResponse::groups),
-                Rule.of(DESCRIBE, GROUP, Effect.FILTER, AuthorizedOperations::filterGroups));
+                authorizedOperations(GROUP, AuthorizedOperations::filterGroups));
         table.broker(
                 Apis.LIST_GROUPS,
                 orOnCluster(

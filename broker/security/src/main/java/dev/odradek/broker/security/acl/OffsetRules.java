@@ -5,6 +5,7 @@ import static dev.odradek.broker.security.acl.Rule.each;
 import static dev.odradek.broker.security.acl.Rule.eachWithin;
 import static dev.odradek.broker.security.acl.Rule.request;
 import static dev.odradek.broker.security.acl.Rule.since;
+import static dev.odradek.broker.security.acl.Rule.when;
 import static dev.odradek.metadata.AclOperation.DELETE;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.AclOperation.READ;
@@ -71,7 +72,13 @@ final class OffsetRules {
                                 OffsetFetchResponse::topics)),
                 before(
                         MANY_GROUPS_SINCE,
-                        Rule.of(DESCRIBE, TOPIC, Effect.FILTER, OffsetRules::filterAllTopics)),
+                        when(
+                                "request for all topics",
+                                Rule.of(
+                                        DESCRIBE,
+                                        TOPIC,
+                                        Effect.FILTER,
+                                        OffsetRules::filterAllTopics))),
                 since(
                         MANY_GROUPS_SINCE,
                         Rule.of(DESCRIBE, TOPIC, Effect.EACH, OffsetRules::checkTopicsOfGroups)));

@@ -5,6 +5,7 @@ import static dev.odradek.broker.security.acl.Rule.eachWithin;
 import static dev.odradek.broker.security.acl.Rule.elsewhere;
 import static dev.odradek.broker.security.acl.Rule.orOnCluster;
 import static dev.odradek.broker.security.acl.Rule.request;
+import static dev.odradek.broker.security.acl.Rule.when;
 import static dev.odradek.metadata.AclOperation.CLUSTER_ACTION;
 import static dev.odradek.metadata.AclOperation.DELETE;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
@@ -40,7 +41,9 @@ final class RecordRules {
     static void addTo(RuleTable table) {
         table.broker(
                 Apis.PRODUCE,
-                request(WRITE, TRANSACTIONAL_ID, ProduceRequest::transactionalId),
+                when(
+                        "transactional producer",
+                        request(WRITE, TRANSACTIONAL_ID, ProduceRequest::transactionalId)),
                 eachWithin(
                         WRITE,
                         TOPIC,
@@ -53,8 +56,8 @@ final class RecordRules {
         // partition when it is read.
         table.broker(
                 Apis.FETCH,
-                elsewhere(READ, TOPIC, Effect.EACH),
-                elsewhere(CLUSTER_ACTION, CLUSTER, Effect.EACH));
+                when("consumer", elsewhere(READ, TOPIC, Effect.EACH)),
+                when("follower broker", elsewhere(CLUSTER_ACTION, CLUSTER, Effect.EACH)));
         table.broker(
                 Apis.SHARE_FETCH,
                 request(READ, GROUP, ShareFetchRequest::groupId),

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///   there is none
 /// @param since the first request version to which the rule applies
 /// @param until the last request version to which the rule applies
+/// @param condition describes, for the manual, when the check applies; empty if it always does
 /// @param <Q> the request type
 /// @param <R> the response type
 record Rule<Q extends Message, R extends Message>(
@@ -27,6 +28,7 @@ record Rule<Q extends Message, R extends Message>(
         @Nullable AclOperation orOnCluster,
         int since,
         int until,
+        String condition,
         Check<Q, R> check) {
 
     /// The effect of a denial.
@@ -57,7 +59,7 @@ record Rule<Q extends Message, R extends Message>(
     /// Returns a rule with a custom check.
     static <Q extends Message, R extends Message> Rule<Q, R> of(
             AclOperation operation, ResourceType resource, Effect effect, Check<Q, R> check) {
-        return new Rule<>(operation, resource, effect, null, 0, Short.MAX_VALUE, check);
+        return new Rule<>(operation, resource, effect, null, 0, Short.MAX_VALUE, "", check);
     }
 
     /// Returns a rule that is enforced by the handler, or together with the next rule, instead of
@@ -199,6 +201,14 @@ record Rule<Q extends Message, R extends Message>(
                         }));
     }
 
+    /// Returns a rule that restricts the authorized operations in a response (KIP-430).
+    static <Q extends Message, R extends Message> Rule<Q, R> authorizedOperations(
+            ResourceType resource, Check<Q, R> check) {
+        return when(
+                "to see authorized operations",
+                of(AclOperation.DESCRIBE, resource, Effect.FILTER, check));
+    }
+
     /// Returns `rule`, waived for clients that may perform `instead` on the cluster.
     static <Q extends Message, R extends Message> Rule<Q, R> orOnCluster(
             AclOperation instead, Rule<Q, R> rule) {
@@ -209,6 +219,7 @@ record Rule<Q extends Message, R extends Message>(
                 instead,
                 rule.since,
                 rule.until,
+                rule.condition,
                 rule.check);
     }
 
@@ -221,6 +232,7 @@ record Rule<Q extends Message, R extends Message>(
                 rule.orOnCluster,
                 version,
                 rule.until,
+                rule.condition,
                 rule.check);
     }
 
@@ -233,6 +245,21 @@ record Rule<Q extends Message, R extends Message>(
                 rule.orOnCluster,
                 rule.since,
                 version - 1,
+                rule.condition,
+                rule.check);
+    }
+
+    /// Returns `rule` with a description of the requests that its check applies to.
+    static <Q extends Message, R extends Message> Rule<Q, R> when(
+            String condition, Rule<Q, R> rule) {
+        return new Rule<>(
+                rule.operation,
+                rule.resource,
+                rule.effect,
+                rule.orOnCluster,
+                rule.since,
+                rule.until,
+                condition,
                 rule.check);
     }
 

@@ -1,5 +1,6 @@
 package dev.odradek.broker.security.acl;
 
+import static dev.odradek.broker.security.acl.Rule.authorizedOperations;
 import static dev.odradek.broker.security.acl.Rule.cluster;
 import static dev.odradek.broker.security.acl.Rule.each;
 import static dev.odradek.broker.security.acl.Rule.request;
@@ -57,7 +58,7 @@ final class ShareGroupRules {
                         ShareGroupDescribeRequest::groupIds,
                         id -> id,
                         ShareGroupDescribeResponse::groups),
-                Rule.of(DESCRIBE, GROUP, Effect.FILTER, AuthorizedOperations::filterShareGroups),
+                authorizedOperations(GROUP, AuthorizedOperations::filterShareGroups),
                 Rule.of(DESCRIBE, TOPIC, Effect.EACH, ShareGroupRules::checkAssignedTopics));
         table.broker(
                 Apis.DESCRIBE_SHARE_GROUP_OFFSETS,

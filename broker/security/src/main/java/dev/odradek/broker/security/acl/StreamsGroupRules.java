@@ -1,9 +1,11 @@
 package dev.odradek.broker.security.acl;
 
+import static dev.odradek.broker.security.acl.Rule.authorizedOperations;
 import static dev.odradek.broker.security.acl.Rule.each;
 import static dev.odradek.broker.security.acl.Rule.elsewhere;
 import static dev.odradek.broker.security.acl.Rule.orOnCluster;
 import static dev.odradek.broker.security.acl.Rule.request;
+import static dev.odradek.broker.security.acl.Rule.when;
 import static dev.odradek.metadata.AclOperation.CREATE;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.AclOperation.READ;
@@ -33,7 +35,9 @@ final class StreamsGroupRules {
                 request(READ, GROUP, StreamsGroupHeartbeatRequest::groupId),
                 Rule.of(DESCRIBE, TOPIC, Effect.REQUEST, StreamsGroupRules::checkTopologyTopics),
                 // Checked by the coordinator, which knows the missing internal topics.
-                orOnCluster(CREATE, elsewhere(CREATE, TOPIC, Effect.EACH)));
+                when(
+                        "missing internal topics",
+                        orOnCluster(CREATE, elsewhere(CREATE, TOPIC, Effect.EACH))));
         table.broker(
                 Apis.STREAMS_GROUP_DESCRIBE,
                 each(
@@ -42,7 +46,7 @@ final class StreamsGroupRules {
                         StreamsGroupDescribeRequest::groupIds,
                         id -> id,
                         StreamsGroupDescribeResponse::groups),
-                Rule.of(DESCRIBE, GROUP, Effect.FILTER, AuthorizedOperations::filterStreamsGroups),
+                authorizedOperations(GROUP, AuthorizedOperations::filterStreamsGroups),
                 Rule.of(DESCRIBE, TOPIC, Effect.EACH, StreamsGroupRules::checkDescribedTopics));
     }
 

@@ -1,5 +1,6 @@
 package dev.odradek.broker.security.acl;
 
+import static dev.odradek.broker.security.acl.Rule.when;
 import static dev.odradek.metadata.AclOperation.CREATE_TOKENS;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
 import static dev.odradek.metadata.AclOperation.DESCRIBE_TOKENS;
@@ -25,12 +26,16 @@ final class TokenRules {
     static void addTo(RuleTable table) {
         table.controller(
                 Apis.CREATE_DELEGATION_TOKEN,
-                Rule.of(CREATE_TOKENS, USER, Effect.REQUEST, TokenRules::create));
+                when(
+                        "token for another user",
+                        Rule.of(CREATE_TOKENS, USER, Effect.REQUEST, TokenRules::create)));
         table.controller(Apis.RENEW_DELEGATION_TOKEN);
         table.controller(Apis.EXPIRE_DELEGATION_TOKEN);
         table.broker(
                 Apis.DESCRIBE_DELEGATION_TOKEN,
-                Rule.of(DESCRIBE, DELEGATION_TOKEN, Effect.FILTER, TokenRules::describe));
+                when(
+                        "token of another user; DescribeTokens on its owner also suffices",
+                        Rule.of(DESCRIBE, DELEGATION_TOKEN, Effect.FILTER, TokenRules::describe)));
     }
 
     private static void create(

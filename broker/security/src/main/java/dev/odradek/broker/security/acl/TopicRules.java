@@ -1,8 +1,10 @@
 package dev.odradek.broker.security.acl;
 
+import static dev.odradek.broker.security.acl.Rule.authorizedOperations;
 import static dev.odradek.broker.security.acl.Rule.each;
 import static dev.odradek.broker.security.acl.Rule.eachWithin;
 import static dev.odradek.broker.security.acl.Rule.orOnCluster;
+import static dev.odradek.broker.security.acl.Rule.when;
 import static dev.odradek.metadata.AclOperation.ALTER;
 import static dev.odradek.metadata.AclOperation.CREATE;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
@@ -47,9 +49,12 @@ final class TopicRules {
         table.broker(
                 Apis.METADATA,
                 Rule.of(DESCRIBE, TOPIC, Effect.EACH, TopicRules::describe),
-                orOnCluster(
-                        CREATE, Rule.of(CREATE, TOPIC, Effect.EACH, TopicRules::createOnFirstUse)),
-                Rule.of(DESCRIBE, CLUSTER, Effect.FILTER, AuthorizedOperations::filterMetadata));
+                when(
+                        "automatic creation of a missing topic",
+                        orOnCluster(
+                                CREATE,
+                                Rule.of(CREATE, TOPIC, Effect.EACH, TopicRules::createOnFirstUse))),
+                authorizedOperations(CLUSTER, AuthorizedOperations::filterMetadata));
         table.broker(
                 Apis.DESCRIBE_TOPIC_PARTITIONS,
                 Rule.of(DESCRIBE, TOPIC, Effect.EACH, TopicRules::describePartitions));
@@ -66,7 +71,13 @@ final class TopicRules {
                                                 ? null
                                                 : topic.name(),
                                 CreateTopicsResponse::topics)),
-                Rule.of(DESCRIBE_CONFIGS, TOPIC, Effect.FILTER, TopicRules::describeCreated));
+                when(
+                        "to see the configs of the new topic",
+                        Rule.of(
+                                DESCRIBE_CONFIGS,
+                                TOPIC,
+                                Effect.FILTER,
+                                TopicRules::describeCreated)));
         table.controller(
                 Apis.CREATE_PARTITIONS,
                 each(
@@ -175,7 +186,7 @@ final class TopicRules {
         for (String name : names) {
             if (visible.size() > Math.max(message.responsePartitionLimit(), 1)) {
                 break; // There are more topics than fit in one page, so the response will end with
-                       // a cursor.
+                // a cursor.
             }
             if (request.isAllowed(DESCRIBE, TOPIC, name, isAll ? Purpose.FILTER : Purpose.ACCESS)) {
                 visible.add(new DescribeTopicPartitionsRequest.TopicRequest().name(name));

@@ -7,6 +7,7 @@ import static dev.odradek.broker.security.acl.Rule.filterResponse;
 import static dev.odradek.broker.security.acl.Rule.orOnCluster;
 import static dev.odradek.broker.security.acl.Rule.request;
 import static dev.odradek.broker.security.acl.Rule.since;
+import static dev.odradek.broker.security.acl.Rule.when;
 import static dev.odradek.metadata.AclOperation.ALTER;
 import static dev.odradek.metadata.AclOperation.CLUSTER_ACTION;
 import static dev.odradek.metadata.AclOperation.DESCRIBE;
@@ -48,18 +49,24 @@ final class TransactionRules {
     static void addTo(RuleTable table) {
         table.broker(
                 Apis.INIT_PRODUCER_ID,
-                request(WRITE, TRANSACTIONAL_ID, InitProducerIdRequest::transactionalId),
-                request(
-                        TWO_PHASE_COMMIT,
-                        TRANSACTIONAL_ID,
-                        q -> q.enable2Pc() ? q.transactionalId() : null),
-                orOnCluster(
-                        IDEMPOTENT_WRITE,
-                        Rule.of(
-                                WRITE,
-                                TOPIC,
-                                Effect.REQUEST,
-                                TransactionRules::idempotentProducer)));
+                when(
+                        "transactional producer",
+                        request(WRITE, TRANSACTIONAL_ID, InitProducerIdRequest::transactionalId)),
+                when(
+                        "producer with two-phase commit",
+                        request(
+                                TWO_PHASE_COMMIT,
+                                TRANSACTIONAL_ID,
+                                q -> q.enable2Pc() ? q.transactionalId() : null)),
+                when(
+                        "idempotent producer; any one topic suffices",
+                        orOnCluster(
+                                IDEMPOTENT_WRITE,
+                                Rule.of(
+                                        WRITE,
+                                        TOPIC,
+                                        Effect.REQUEST,
+                                        TransactionRules::idempotentProducer))));
         table.broker(
                 Apis.ADD_PARTITIONS_TO_TXN,
                 before(
@@ -71,7 +78,7 @@ final class TransactionRules {
                 before(
                         FROM_BROKERS_SINCE,
                         Rule.of(WRITE, TOPIC, Effect.EACH, TransactionRules::addPartitions)),
-                since(FROM_BROKERS_SINCE, cluster(CLUSTER_ACTION)));
+                when("used only by brokers", since(FROM_BROKERS_SINCE, cluster(CLUSTER_ACTION))));
         table.broker(
                 Apis.ADD_OFFSETS_TO_TXN,
                 request(WRITE, TRANSACTIONAL_ID, AddOffsetsToTxnRequest::transactionalId),
