@@ -383,8 +383,8 @@ public final class BrokerConfig {
     }
 
     /// Returns the warnings to log at startup, one line each: unknown settings with suggestions,
-    /// settings that are not implemented yet, settings that do not apply to the node's roles, and
-    /// values with surprising effects.
+    /// settings that have no effect, settings that do not apply to the node's roles, and values
+    /// with surprising effects.
     public List<String> startupWarnings() {
         return Stream.concat(StartupWarnings.of(this).stream(), ValueWarnings.of(this).stream())
                 .toList();

@@ -53,7 +53,7 @@ final class IneffectiveChanges {
 
     private static @Nullable String reason(String name, Setting<?> setting, boolean usesTls) {
         return switch (setting.supportLevel()) {
-            case NOT_IMPLEMENTED -> "it is not implemented yet";
+            case NO_EFFECT -> setting.noEffectReason();
             case READ_AT_STARTUP, FOR_SASL_LISTENERS -> STARTUP_ONLY;
             case SUPPORTED ->
                     hasIneffectivePrefix(name, setting)

@@ -10,6 +10,7 @@ import dev.odradek.broker.config.table.Settings;
 import dev.odradek.broker.config.table.SslSettings;
 import dev.odradek.broker.config.table.TieredStorageSettings;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,7 +23,7 @@ final class StartupWarnings {
     static List<String> of(BrokerConfig config) {
         List<String> warnings = new ArrayList<>();
         List<String> unknown = new ArrayList<>();
-        List<String> notImplemented = new ArrayList<>();
+        Map<String, List<String>> ineffectiveByReason = new LinkedHashMap<>();
         List<String> notPerListener = new ArrayList<>();
         for (Map.Entry<String, String> entry : config.fileValues().entrySet()) {
             String name = entry.getKey();
@@ -35,9 +36,11 @@ final class StartupWarnings {
                                     ? name
                                     : name + " (did you mean " + suggestion + "?)");
                 }
-            } else if (setting.supportLevel() == SupportLevel.NOT_IMPLEMENTED
+            } else if (setting.supportLevel() == SupportLevel.NO_EFFECT
                     && !Objects.equals(setting.parse(entry.getValue()), setting.defaultValue())) {
-                notImplemented.add(name);
+                ineffectiveByReason
+                        .computeIfAbsent(setting.noEffectReason(), _ -> new ArrayList<>())
+                        .add(name);
             } else if (IneffectiveChanges.hasIneffectivePrefix(name, setting)) {
                 notPerListener.add(name);
             } else if (setting.supportLevel() == SupportLevel.FOR_CONTROLLERS
@@ -51,11 +54,12 @@ final class StartupWarnings {
                             + (hasPlugin(config) ? "passed to plug-ins: " : "ignored: ")
                             + String.join(", ", unknown));
         }
-        if (!notImplemented.isEmpty()) {
-            warnings.add(
-                    "Ignoring settings that are not implemented yet: "
-                            + String.join(", ", notImplemented));
-        }
+        ineffectiveByReason.forEach((reason, names) ->
+                warnings.add(
+                        "Settings have no effect because "
+                                + reason
+                                + ": "
+                                + String.join(", ", names)));
         if (!notPerListener.isEmpty()) {
             warnings.add(
                     "Ignoring settings that cannot be set per listener: "

@@ -17,6 +17,7 @@ public final class Setting<T extends @Nullable Object> {
     private final UpdateMode mode;
     private final Importance importance;
     private final SupportLevel supportLevel;
+    private final String noEffectReason;
     private final boolean internal;
     private final @Nullable Object whenUnreadable;
     private final List<Synonym> synonyms;
@@ -33,6 +34,7 @@ public final class Setting<T extends @Nullable Object> {
         this.mode = draft.mode;
         this.importance = draft.importance;
         this.supportLevel = draft.supportLevel;
+        this.noEffectReason = draft.noEffectReason;
         this.internal = draft.internal;
         this.whenUnreadable = draft.whenUnreadable;
         this.synonyms = List.copyOf(draft.synonyms);
@@ -80,6 +82,11 @@ public final class Setting<T extends @Nullable Object> {
     /// The extent to which this broker implements the setting.
     public SupportLevel supportLevel() {
         return supportLevel;
+    }
+
+    /// Returns why a setting of level [SupportLevel#NO_EFFECT] has no effect; empty for the others.
+    public String noEffectReason() {
+        return noEffectReason;
     }
 
     /// Whether the setting is for tests and developers, and is hidden from DescribeConfigs unless

@@ -19,6 +19,7 @@ public final class SettingBuilder<T extends @Nullable Object> {
     UpdateMode mode;
     Importance importance = Importance.MEDIUM;
     SupportLevel supportLevel = SupportLevel.SUPPORTED;
+    String noEffectReason = "";
     boolean internal;
     @Nullable Object whenUnreadable;
 
@@ -103,8 +104,10 @@ public final class SettingBuilder<T extends @Nullable Object> {
         return this;
     }
 
-    public SettingBuilder<T> notImplemented() {
-        supportLevel = SupportLevel.NOT_IMPLEMENTED;
+    /// @param reason completes the sentence "The setting has no effect because ..."
+    public SettingBuilder<T> noEffect(String reason) {
+        supportLevel = SupportLevel.NO_EFFECT;
+        noEffectReason = reason;
         return this;
     }
 

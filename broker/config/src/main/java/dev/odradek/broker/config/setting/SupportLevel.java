@@ -10,9 +10,9 @@ public enum SupportLevel {
     READ_AT_STARTUP,
     /// The setting applies to controllers. A broker-only node ignores it and warns once at startup.
     FOR_CONTROLLERS,
-    /// The setting is recognized but not implemented yet. If it is set, the node warns once at
-    /// startup.
-    NOT_IMPLEMENTED,
+    /// The setting is validated but has no effect, for the reason in [Setting#noEffectReason]. If
+    /// it is set, the node warns once at startup.
+    NO_EFFECT,
     /// The setting is not implemented, and ignoring it would endanger data or access control. If it
     /// is set, the node refuses to start.
     UNSUPPORTED,

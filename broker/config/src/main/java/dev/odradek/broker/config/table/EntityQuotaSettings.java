@@ -46,13 +46,13 @@ public final class EntityQuotaSettings {
     public static final Setting<@Nullable String> SCRAM_SHA_256 =
             USERS_AND_CLIENTS
                     .stringOrNull("SCRAM-SHA-256")
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.NOT_A_QUOTA)
                     .doc("The user's salted password for SCRAM-SHA-256 authentication.");
 
     public static final Setting<@Nullable String> SCRAM_SHA_512 =
             USERS_AND_CLIENTS
                     .stringOrNull("SCRAM-SHA-512")
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.NOT_A_QUOTA)
                     .doc("The user's salted password for SCRAM-SHA-512 authentication.");
 
     public static final Setting<Integer> CONNECTION_CREATION_RATE =

@@ -35,7 +35,7 @@ public final class GroupSettings {
             TABLE.intOf("group.coordinator.append.linger.ms", -1)
                     .atLeast(-1)
                     .in(Unit.MILLISECONDS)
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.NO_LINGER)
                     .doc(
                             "How long the group coordinator batches records before it writes"
                                     + " them; -1 adapts the wait to the load.");
@@ -45,7 +45,7 @@ public final class GroupSettings {
                     .atLeast(524_288)
                     .in(Unit.BYTES)
                     .clusterWide()
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.NO_CACHED_BUFFER)
                     .doc(
                             "The size of the largest write buffer that the group coordinator"
                                     + " keeps for reuse.");

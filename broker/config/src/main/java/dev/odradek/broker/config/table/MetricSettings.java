@@ -21,7 +21,7 @@ public final class MetricSettings {
             TABLE.intOf("metrics.num.samples", 2)
                     .atLeast(1)
                     .low()
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.FIXED_METRIC_WINDOWS)
                     .doc("The number of samples kept for each metric.");
 
     public static final Setting<Long> METRICS_SAMPLE_WINDOW_MS =
@@ -29,13 +29,13 @@ public final class MetricSettings {
                     .atLeast(1)
                     .in(Unit.MILLISECONDS)
                     .low()
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.FIXED_METRIC_WINDOWS)
                     .doc("The length of time that one metric sample covers.");
 
     public static final Setting<String> METRICS_RECORDING_LEVEL =
             TABLE.stringOf("metrics.recording.level", "INFO")
                     .low()
-                    .notImplemented()
+                    .noEffect("all metrics are always recorded")
                     .doc("The level of detail of recorded metrics: INFO, DEBUG or TRACE.");
 
     public static final Setting<List<String>> KAFKA_METRICS_REPORTERS =

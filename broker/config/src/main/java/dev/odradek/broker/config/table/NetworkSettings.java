@@ -146,7 +146,8 @@ public final class NetworkSettings {
             TABLE.intOf("queued.max.requests", 500)
                     .atLeast(1)
                     .high()
-                    .notImplemented()
+                    .noEffect(
+                            "there is no request queue; queued.max.request.bytes limits the memory of requests")
                     .doc(
                             "The number of requests that may wait for a handler before the node"
                                     + " stops reading from connections.");
@@ -161,13 +162,13 @@ public final class NetworkSettings {
     public static final Setting<Long> SOCKET_CONNECTION_SETUP_TIMEOUT_MS =
             TABLE.longOf("socket.connection.setup.timeout.ms", 10_000)
                     .in(Unit.MILLISECONDS)
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.FIXED_CONNECT_TIMEOUT)
                     .doc("The initial timeout for establishing a connection to another node.");
 
     public static final Setting<Long> SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS =
             TABLE.longOf("socket.connection.setup.timeout.max.ms", 30_000)
                     .in(Unit.MILLISECONDS)
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.FIXED_CONNECT_TIMEOUT)
                     .doc(
                             "The upper bound for the connection setup timeout, which grows"
                                     + " after consecutive failures.");

@@ -70,7 +70,7 @@ public final class NodeSettings {
                     .atLeast(1)
                     .clusterWide()
                     .high()
-                    .notImplemented()
+                    .noEffect("background thread pools are sized by the node")
                     .doc(
                             "The number of threads for background tasks, such as deleting files"
                                     + " and expiring state.");
@@ -116,7 +116,7 @@ public final class NodeSettings {
             TABLE.booleanOf("unstable.api.versions.enable", false)
                     .high()
                     .internal()
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.KAFKA_TESTS_ONLY)
                     .doc(
                             "Whether API versions that are not yet stable are served. For"
                                     + " development only.");
@@ -163,7 +163,7 @@ public final class NodeSettings {
                     .atLeast(100)
                     .in(Unit.MILLISECONDS)
                     .internal()
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.NO_EVENT_SAMPLING)
                     .doc(
                             "How often the controller summarizes the processing times of its"
                                     + " events.");
@@ -173,7 +173,7 @@ public final class NodeSettings {
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
                     .internal()
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.NO_EVENT_SAMPLING)
                     .doc(
                             "The processing time above which a controller event is logged"
                                     + " immediately.");

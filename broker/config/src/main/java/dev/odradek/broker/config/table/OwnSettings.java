@@ -48,8 +48,9 @@ public final class OwnSettings {
                     .internal()
                     .doc(
                             "The maximum number of idle log files that are kept open. With 0,"
-                                    + " the limit is about half of the file descriptor limit"
-                                    + " (ulimit -n), or less with a small heap.");
+                                    + " the limit is a third of ulimit -n and at most one file"
+                                    + " per 16 KiB of heap, but at least 3000 or half of ulimit"
+                                    + " -n, whichever is less.");
 
     public static final Setting<Boolean> PRODUCE_RECORDS_CHECKED =
             TABLE.booleanOf("odradek.produce.records.checked", true)
@@ -91,7 +92,7 @@ public final class OwnSettings {
                     .internal()
                     .doc(
                             "The name of the SSL or SASL_SSL listener whose TLS settings the"
-                                    + " HTTP port uses to serve HTTPS.");
+                                    + " HTTP port uses to serve HTTPS. It need not be in listeners.");
 
     public static final Setting<List<String>> HTTP_ALLOWED_HOSTS =
             TABLE.listOf("odradek.http.allowed.hosts")

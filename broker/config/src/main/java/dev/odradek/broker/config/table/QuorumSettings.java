@@ -65,7 +65,7 @@ public final class QuorumSettings {
             TABLE.intOf("controller.quorum.append.linger.ms", 25)
                     .atLeast(0)
                     .in(Unit.MILLISECONDS)
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.NO_LINGER)
                     .doc(
                             "How long the quorum leader batches metadata records before it"
                                     + " writes them.");
@@ -189,7 +189,7 @@ public final class QuorumSettings {
                     .in(Unit.BYTES)
                     .low()
                     .internal()
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.KAFKA_TESTS_ONLY)
                     .doc("The maximum size of a batch in the metadata log. For tests only.");
 
     public static final Setting<Long> INTERNAL_METADATA_DELETE_DELAY_MILLIS =
@@ -197,7 +197,7 @@ public final class QuorumSettings {
                     .in(Unit.MILLISECONDS)
                     .low()
                     .internal()
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.KAFKA_TESTS_ONLY)
                     .doc("How long a deleted metadata segment stays on disk. For tests only.");
 
     private QuorumSettings() {}

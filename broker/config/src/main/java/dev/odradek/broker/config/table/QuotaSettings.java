@@ -32,7 +32,7 @@ public final class QuotaSettings {
             TABLE.intOf("replication.quota.window.num", 11)
                     .atLeast(1)
                     .low()
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.FIXED_THROTTLE)
                     .doc(
                             "The number of windows over which replication throttle rates are"
                                     + " measured.");
@@ -42,14 +42,14 @@ public final class QuotaSettings {
                     .atLeast(1)
                     .in(Unit.SECONDS)
                     .low()
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.FIXED_THROTTLE)
                     .doc("The length of one window for replication throttle rates.");
 
     public static final Setting<Integer> ALTER_LOG_DIRS_REPLICATION_QUOTA_WINDOW_NUM =
             TABLE.intOf("alter.log.dirs.replication.quota.window.num", 11)
                     .atLeast(1)
                     .low()
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.EVEN_MOVES)
                     .doc(
                             "The number of windows over which the rate of replica moves between"
                                     + " log directories is measured.");
@@ -59,7 +59,7 @@ public final class QuotaSettings {
                     .atLeast(1)
                     .in(Unit.SECONDS)
                     .low()
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.EVEN_MOVES)
                     .doc(
                             "The length of one window for the rate of replica moves between log"
                                     + " directories.");

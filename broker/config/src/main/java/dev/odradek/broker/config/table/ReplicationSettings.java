@@ -34,7 +34,7 @@ public final class ReplicationSettings {
             TABLE.intOf("replica.socket.receive.buffer.bytes", 65_536)
                     .in(Unit.BYTES)
                     .high()
-                    .notImplemented()
+                    .noEffect("the operating system sizes the buffers of replication sockets")
                     .doc(
                             "The socket receive buffer size for a follower's connection to its"
                                     + " leader; -1 uses the operating system's default.");
@@ -102,28 +102,28 @@ public final class ReplicationSettings {
 
     public static final Setting<Integer> FETCH_PURGATORY_PURGE_INTERVAL_REQUESTS =
             TABLE.intOf("fetch.purgatory.purge.interval.requests", 1000)
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.NO_PURGING)
                     .doc(
                             "The number of completed fetch requests that may accumulate in the"
                                     + " purgatory before it is purged.");
 
     public static final Setting<Integer> PRODUCER_PURGATORY_PURGE_INTERVAL_REQUESTS =
             TABLE.intOf("producer.purgatory.purge.interval.requests", 1000)
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.NO_PURGING)
                     .doc(
                             "The number of completed produce requests that may accumulate in"
                                     + " the purgatory before it is purged.");
 
     public static final Setting<Integer> DELETE_RECORDS_PURGATORY_PURGE_INTERVAL_REQUESTS =
             TABLE.intOf("delete.records.purgatory.purge.interval.requests", 1)
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.NO_PURGING)
                     .doc(
                             "The number of completed DeleteRecords requests that may accumulate"
                                     + " in the purgatory before it is purged.");
 
     public static final Setting<Integer> SHARE_FETCH_PURGATORY_PURGE_INTERVAL_REQUESTS =
             TABLE.intOf("share.fetch.purgatory.purge.interval.requests", 1000)
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.NO_PURGING)
                     .doc(
                             "The number of completed share fetch requests that may accumulate"
                                     + " in the purgatory before it is purged.");
@@ -180,13 +180,14 @@ public final class ReplicationSettings {
     public static final Setting<Integer> CONTROLLER_SOCKET_TIMEOUT_MS =
             TABLE.intOf("controller.socket.timeout.ms", 30_000)
                     .in(Unit.MILLISECONDS)
-                    .notImplemented()
+                    .noEffect(
+                            "requests to the controller have a timeout of their own, as in KRaft mode of Kafka")
                     .doc("How long a broker waits for a response from the controller.");
 
     public static final Setting<Boolean> FOLLOWER_FETCH_LAST_TIERED_OFFSET_ENABLE =
             TABLE.booleanOf("follower.fetch.last.tiered.offset.enable", false)
                     .clusterWide()
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "Whether a new follower starts replicating at the last tiered"
                                     + " offset instead of the earliest offset.");

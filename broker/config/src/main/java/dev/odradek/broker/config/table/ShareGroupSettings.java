@@ -161,7 +161,7 @@ public final class ShareGroupSettings {
                             "group.share.persister.class.name",
                             "org.apache.kafka.server.share.persister.DefaultStatePersister")
                     .internal()
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.KAFKA_TESTS_ONLY)
                     .doc("The class that persists the state of share groups. For tests only.");
 
     public static final Setting<Integer> SHARE_COORDINATOR_STATE_TOPIC_NUM_PARTITIONS =
@@ -232,7 +232,7 @@ public final class ShareGroupSettings {
             TABLE.intOf("share.coordinator.append.linger.ms", -1)
                     .atLeast(-1)
                     .in(Unit.MILLISECONDS)
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.NO_LINGER)
                     .doc(
                             "How long the share coordinator batches records before it writes"
                                     + " them; -1 adapts the wait to the load.");
@@ -260,7 +260,7 @@ public final class ShareGroupSettings {
                     .atLeast(524_288)
                     .in(Unit.BYTES)
                     .clusterWide()
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.NO_CACHED_BUFFER)
                     .doc(
                             "The size of the largest write buffer that the share coordinator"
                                     + " keeps for reuse.");

@@ -123,7 +123,7 @@ public final class TopicSettings {
                     .atLeast(-2)
                     .in(Unit.BYTES)
                     .orFrom("log.local.retention.bytes")
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "The local size of a partition above which segments that were"
                                     + " copied to remote storage are deleted locally; -2 uses"
@@ -134,7 +134,7 @@ public final class TopicSettings {
                     .atLeast(-2)
                     .in(Unit.MILLISECONDS)
                     .orFrom("log.local.retention.ms")
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "How long segments that were copied to remote storage are also"
                                     + " retained locally; -2 uses retention.ms.");
@@ -231,14 +231,14 @@ public final class TopicSettings {
 
     public static final Setting<Boolean> REMOTE_LOG_COPY_DISABLE =
             TABLE.booleanOf("remote.log.copy.disable", false)
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "Whether copying to remote storage is stopped while the existing"
                                     + " remote segments remain readable.");
 
     public static final Setting<Boolean> REMOTE_LOG_DELETE_ON_DISABLE =
             TABLE.booleanOf("remote.log.delete.on.disable", false)
-                    .notImplemented()
+                    .noEffect(NoEffectReasons.NO_TIERED_STORAGE)
                     .doc(
                             "Whether remote segments are deleted when tiered storage is"
                                     + " disabled for the topic.");
