@@ -1,0 +1,148 @@
+package dev.odradek.compat.manual;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.Page;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Checks the structure of the manual. The `*PageIT` classes run its commands.
+class ManualTest {
+    private static final Path ROOT = Home.checkout();
+    private static final Path DOCS = ROOT.resolve("docs");
+    private static final int MAX_OPERATING_WORDS = 800;
+    private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)(?:#([^)]+))?\\)");
+    private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
+    private static final Pattern QUOTED_MESSAGE = Pattern.compile("(?m)^\\| `([^`]+)`");
+
+    @ParameterizedTest
+    @MethodSource("operatingPages")
+    void operatingPageIsShort(Path page) {
+        long words =
+                Stream.of(read(page).split("\\s+")).filter(word -> word.matches(".*\\w.*")).count();
+
+        assertThat(words).isLessThanOrEqualTo(MAX_OPERATING_WORDS);
+    }
+
+    @Test
+    void everyOperatingPageWithCommandsIsReadByATest() throws IOException {
+        String tests =
+                files(ROOT.resolve("compat-tests/src/test/java"), "IT.java").stream()
+                        .map(ManualTest::read)
+                        .collect(joining());
+        var untested = new ArrayList<Path>();
+        for (Path page : operatingPages()) {
+            if (!Page.read(page).headings().isEmpty()
+                    && !tests.contains("Page.read(\"" + DOCS.relativize(page) + "\")")) {
+                untested.add(page);
+            }
+        }
+
+        assertThat(untested).isEmpty();
+    }
+
+    /// A block without a language would escape the tests of commands and of settings.
+    @ParameterizedTest
+    @MethodSource("pages")
+    void codeBlocksHaveALanguage(Path page) throws IOException {
+        assertThat(Page.read(page).blocks()).noneMatch(block -> block.language().isEmpty());
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void linksResolve(Path page) {
+        var broken = new ArrayList<String>();
+        for (MatchResult link : LINK.matcher(read(page)).results().toList()) {
+            Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
+            if (!Files.exists(target)
+                    || (link.group(2) != null && !anchors(target).contains(link.group(2)))) {
+                broken.add(link.group());
+            }
+        }
+
+        assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void readmeLinksToEveryPage() throws IOException {
+        String readme = read(ROOT.resolve("README.md"));
+
+        assertThat(files(DOCS, ".md"))
+                .filteredOn(page -> !readme.contains("(" + ROOT.relativize(page)))
+                .isEmpty();
+    }
+
+    /// The first column quotes a message, with `...` in place of its variable parts.
+    @Test
+    void troubleshootingQuotesMessagesThatExist() throws IOException {
+        var sources = new StringBuilder();
+        for (String module : List.of("base", "wire", "log", "raft", "groups", "broker")) {
+            files(ROOT.resolve(module), ".java").stream()
+                    .filter(file -> file.toString().contains("/src/main/"))
+                    .forEach(file -> sources.append(read(file).replaceAll("\"\\s*\\+\\s*\"", "")));
+        }
+        files(ROOT.resolve("bin"), ".sh").forEach(script -> sources.append(read(script)));
+        List<String> fragments =
+                QUOTED_MESSAGE
+                        .matcher(read(DOCS.resolve("operating/troubleshooting.md")))
+                        .results()
+                        .flatMap(message -> Stream.of(message.group(1).split("\\.\\.\\.")))
+                        .map(String::strip)
+                        .toList();
+
+        assertThat(fragments)
+                .isNotEmpty()
+                .filteredOn(fragment -> sources.indexOf(fragment) < 0)
+                .isEmpty();
+    }
+
+    static List<Path> operatingPages() throws IOException {
+        return files(DOCS.resolve("operating"), ".md");
+    }
+
+    static List<Path> pages() throws IOException {
+        var pages = new ArrayList<>(files(DOCS, ".md"));
+        Stream.of("README.md", "SECURITY.md", "CONTRIBUTING.md")
+                .map(ROOT::resolve)
+                .forEach(pages::add);
+        return pages;
+    }
+
+    private static List<String> anchors(Path page) {
+        return HEADING.matcher(read(page))
+                .results()
+                .map(heading ->
+                        heading.group(1)
+                                .toLowerCase(Locale.ROOT)
+                                .replaceAll("[^\\w -]", "")
+                                .replace(' ', '-'))
+                .toList();
+    }
+
+    private static List<Path> files(Path directory, String suffix) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
+        }
+    }
+
+    private static String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
