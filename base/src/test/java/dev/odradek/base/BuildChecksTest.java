@@ -17,10 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
-/// The canary of the static checks: compiles sources that must be refused, with the compiler
-/// arguments of the root `pom.xml` word for word. A check that no longer runs would stay silent in
-/// every other place. Error Prone and NullAway are on this test's own class path for that, in the
-/// versions that the build uses.
+/// Canary for the static checks: compiles sources that must be rejected, with exactly the compiler
+/// arguments of the root `pom.xml`. A check that no longer runs would otherwise go unnoticed. Error
+/// Prone and NullAway are on this test's class path for that purpose, in the versions that the
+/// build uses.
 class BuildChecksTest {
     private static final Path ROOT_POM = Path.of("..", "pom.xml");
 
@@ -120,7 +120,7 @@ class BuildChecksTest {
                         .redirectOutput(output)
                         .start();
         try {
-            assertThat(javac.waitFor(2, TimeUnit.MINUTES)).as("javac ends").isTrue();
+            assertThat(javac.waitFor(2, TimeUnit.MINUTES)).as("javac exits").isTrue();
         } finally {
             javac.destroyForcibly();
         }
@@ -130,7 +130,7 @@ class BuildChecksTest {
         }
     }
 
-    /// What the root `pom.xml` gives to the compiler: every `<arg>`, and the release.
+    /// Returns the compiler arguments from the root `pom.xml`: every `<arg>`, and the release.
     private static List<String> argumentsOfTheBuild() throws Exception {
         var document =
                 DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(ROOT_POM.toFile());

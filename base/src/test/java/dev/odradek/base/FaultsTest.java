@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Checks [KnownFaults], and the page that shows them.
+/// Checks [KnownFaults] and the page that is generated from it.
 class FaultsTest {
     private static final Path ROOT = Path.of("..");
     private static final Path PAGE = ROOT.resolve("sim/faults.md");

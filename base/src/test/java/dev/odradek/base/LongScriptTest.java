@@ -18,8 +18,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Checks the steps of both forms of `.ci/long` against the sources, so that a renamed test or
-/// property is noticed in each build.
+/// Checks the steps of both forms of `.ci/long` against the sources, so that every build notices a
+/// renamed test or property.
 class LongScriptTest {
     private static final Path ROOT = Path.of("..");
     private static final Pattern PROPERTY = Pattern.compile("-D([\\w.]+)");

@@ -8,7 +8,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/// The log makes no clock, thread, file or randomness of its own, and its packages point one way.
+/// Checks that the log module has no clock, thread, file access or randomness of its own, and that
+/// its package dependencies point one way.
 final class ArchitectureTest {
     private static final JavaClasses CLASSES =
             new ClassFileImporter()
@@ -59,7 +60,7 @@ final class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("dev.odradek.log")
-                .because("the parts do not know the whole")
+                .because("components must not depend on the top-level package")
                 .check(CLASSES);
     }
 
@@ -71,7 +72,7 @@ final class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("dev.odradek.log.node")
-                .because("what cares for all logs is above what one log is")
+                .because("code that manages all logs is layered above the code of a single log")
                 .check(CLASSES);
     }
 }

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Makes record batches that read as sentences: `Batches.batch().producer(7, 0, 0).of("a", "b")`.
+/// A fluent builder of record batches: `Batches.batch().producer(7, 0, 0).of("a", "b")`.
 public final class Batches {
     private Compression compression = Compression.NONE;
     private long timestampMs = 1_000;
@@ -69,7 +69,8 @@ public final class Batches {
         return target;
     }
 
-    /// Records with keys: `key=value`, or `key` alone for a tombstone.
+    /// Builds a batch of keyed records. Each argument is `key=value`, or only `key` for a
+    /// tombstone.
     public ByteBuf pairs(String... pairs) {
         ByteBuf target = Unpooled.buffer();
         try (var builder = builder(target)) {
@@ -117,7 +118,7 @@ public final class Batches {
         return Unpooled.wrappedBuffer(batches);
     }
 
-    /// The values of all records in the readable bytes.
+    /// Returns the values of all data records in the readable bytes.
     public static List<String> values(ByteBuf records) {
         var values = new ArrayList<String>();
         var scanner = new dev.odradek.wire.record.BatchScanner().over(records);

@@ -23,9 +23,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What tests of the cleaner ask of a log and its files.
+/// Helpers for cleaner tests to clean a log and inspect its files.
 public final class CleanedLog {
-    /// Compacts whatever is dirty; segments are rolled by the tests.
+    /// Compacts any dirty log. The tests roll the segments.
     public static final LogConfig COMPACT =
             LogConfig.defaults()
                     .with(new RetentionConfig(false, -1, -1, 3_600_000))
@@ -33,7 +33,7 @@ public final class CleanedLog {
 
     private CleanedLog() {}
 
-    /// Cleans everything that may be cleaned, on the caller's thread.
+    /// Cleans every cleanable log on the calling thread.
     public static int clean(TestNode node) {
         return clean(node, CleanerLimits.defaults().dedupeBufferBytes());
     }
@@ -48,7 +48,7 @@ public final class CleanedLog {
     }
 
     private static void limit(TestNode node, long dedupeBytes) {
-        // No threads: the test's is the one that cleans.
+        // Start no cleaner threads, because the test thread cleans.
         node.directories
                 .cleaner()
                 .start(
@@ -56,9 +56,9 @@ public final class CleanedLog {
                                 true, 0, dedupeBytes, 0.9, 64 * 1024, Double.MAX_VALUE, 15_000));
     }
 
-    /// As [#clean].
+    /// Cleans like [#clean].
     ///
-    /// @return up to where the log was clean each time
+    /// @return the first dirty offset after each cleaning
     public static List<Long> cleanings(TestNode node, long dedupeBytes) throws IOException {
         limit(node, dedupeBytes);
         var cleaned = new ArrayList<Long>();
@@ -68,7 +68,7 @@ public final class CleanedLog {
         return cleaned;
     }
 
-    /// Appends and makes the end stable.
+    /// Appends the batches and advances the high watermark to the log end offset.
     public static void append(PartitionLog log, ByteBuf... batches) {
         for (ByteBuf batch : batches) {
             var outcome =
@@ -80,7 +80,7 @@ public final class CleanedLog {
         log.highWatermark(log.logEndOffset());
     }
 
-    /// `key=value` or `key` of all records, in order.
+    /// Returns all records in order, each as `key=value`, or as `key` for a tombstone.
     public static List<String> pairs(PartitionLog log) throws IOException {
         return pairs(TestNode.readAll(log, log.logStartOffset(), ReadBound.LOG_END));
     }
@@ -109,7 +109,8 @@ public final class CleanedLog {
                 + (value == null ? "" : "=" + value.toString(StandardCharsets.UTF_8));
     }
 
-    /// The newest value of each key, as a reader from the start sees it.
+    /// Returns the latest value of each key, as seen by a consumer that reads from the log start
+    /// offset.
     public static Map<String, String> table(PartitionLog log) throws IOException {
         var table = new LinkedHashMap<String, String>();
         for (String pair : pairs(log)) {
@@ -123,7 +124,7 @@ public final class CleanedLog {
         return table;
     }
 
-    /// Every batch of every segment file, a line for each batch and record.
+    /// Dumps every segment file, with one line per batch and per record.
     public static List<String> dump(Path partition) throws IOException {
         var lines = new ArrayList<String>();
         for (Path file : files(partition, ".log")) {
@@ -202,7 +203,7 @@ public final class CleanedLog {
         }
     }
 
-    /// Up to where the checkpoint says that a log is clean; -1 when it says nothing.
+    /// Returns the offset in the cleaner checkpoint for the partition, or -1 if there is none.
     public static long cleanedUpTo(TestNode node, TopicPartition partition) throws IOException {
         return OffsetCheckpoint.CLEANER.read(node.disk, node.path).getOrDefault(partition, -1L);
     }

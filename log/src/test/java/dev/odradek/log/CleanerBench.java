@@ -19,11 +19,11 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.SplittableRandom;
 
-/// Fills a compacted log, or cleans it with our cleaner or with Apache Kafka's, and says how long
-/// that took: one of them in a JVM, so that what one has warmed up does not serve the other.
+/// Fills a compacted log, or times its cleaning by Odradek's or Apache Kafka's cleaner. Each JVM
+/// runs one mode, so that one cleaner does not benefit from the other's warm-up.
 ///
 /// ```
-/// fill    <directory> <MiB> <bytes of a value> <codec> <share of records that stay, in percent>
+/// fill    <directory> <MiB> <value size in bytes> <codec> <percentage of records retained>
 /// odradek <directory>
 /// kafka   <directory>
 /// ```
@@ -74,7 +74,7 @@ public final class CleanerBench {
                                 ("key-" + (1_000_000_000_000L + random.nextInt(keys)))
                                         .getBytes(StandardCharsets.UTF_8);
                         random.nextBytes(value);
-                        // Half of it can be compressed.
+                        // Make half of the value compressible.
                         java.util.Arrays.fill(value, 0, valueBytes / 2, (byte) 'a');
                         builder.append(1_700_000_000_000L + done + i, key, value);
                     }
@@ -120,7 +120,7 @@ public final class CleanerBench {
         }
     }
 
-    /// Time and processor time since it was made.
+    /// Measures the elapsed time and the CPU time since its creation.
     private static final class Watch {
         private final long startNs = System.nanoTime();
         private final long cpuStartNs = cpuNs();

@@ -19,13 +19,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The process dies, or the disk fails, at each change that a cleaning makes.
-@SuppressWarnings({"NullAway.Init", "NullAway"}) // JUnit sets the fields; a missing log fails
+/// Crashes the process, or fails the disk, at each file system change of a cleaning.
+@SuppressWarnings({"NullAway.Init", "NullAway"}) // JUnit sets the fields; a null log fails the test
 final class CleanerCrashTest {
-    /// Two groups: the segments of the first fit into one.
+    /// Yields two segment groups. The segments of the first group are merged into one.
     private static final LogConfig CONFIG = COMPACT.with(COMPACT.segments().withSegmentBytes(600));
 
-    /// Distance between the changes that are tried. `-Dthorough=true` tries each one.
+    /// The distance between tested changes. `-Dthorough=true` tests every change.
     private static final int STRIDE = Boolean.getBoolean("thorough") ? 1 : 5;
 
     @TempDir Path path;
@@ -41,7 +41,7 @@ final class CleanerCrashTest {
         return node;
     }
 
-    /// A log that is clean in part, with tombstones, aborted records and a live producer.
+    /// Creates a partly cleaned log with tombstones, aborted records and an active producer.
     private void fill(Path directory) throws IOException {
         var node = nodeAt(directory, new HaltingDisk());
         PartitionLog log = node.start();
@@ -96,13 +96,13 @@ final class CleanerCrashTest {
             if (!disk.isDead()) {
                 break;
             }
-            assertNothingIsLost(directory, "died after " + disk.changes);
+            assertNothingIsLost(directory, "crashed after " + disk.changes);
             changes += STRIDE;
         }
         assertThat(changes).isGreaterThan(30);
     }
 
-    /// As above, and once more while what the first death left is put in order.
+    /// Crashes a second time during the recovery from the first crash.
     @Test
     void processThatDiesAgainWhileItRecoversLosesNothing() throws IOException {
         Path origin = path.resolve("origin");
@@ -138,7 +138,7 @@ final class CleanerCrashTest {
                     break;
                 }
                 assertIsWhole(
-                        directory, "died after " + disk.changes + " and after " + again.changes);
+                        directory, "crashed after " + disk.changes + " and after " + again.changes);
             }
             first += 4 * STRIDE;
         }
@@ -165,7 +165,7 @@ final class CleanerCrashTest {
             String how = "failed after " + disk.changes;
             if (log.failure() == null) {
                 assertThat(node.directories.cleaner().status().uncleanable()).as(how).hasSize(1);
-                // It goes on, and a later attempt succeeds.
+                // The log stays online, and a later cleaning succeeds.
                 assertThat(committed(log)).as(how).isEqualTo(expectedTable);
                 append(log, batch().pairs("more=1"));
                 log.truncateTo(expectedEnd);
@@ -206,7 +206,8 @@ final class CleanerCrashTest {
         delete(directory);
     }
 
-    /// As a reader of committed data sees it; of key `e` some records are aborted.
+    /// Returns the latest values as a `read_committed` consumer sees them, without key `e`, which
+    /// has aborted records.
     private static Map<String, String> committed(PartitionLog log) throws IOException {
         Map<String, String> table = table(log);
         table.remove("e");

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What happens to a log while it is cleaned, and logs that cannot be cleaned.
+/// Tests operations on a log while it is being cleaned, and uncleanable logs.
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
 final class CleanerDisturbedTest {
     private static final TopicPartition OTHER = new TopicPartition("other", 0);
@@ -61,7 +61,8 @@ final class CleanerDisturbedTest {
         node.close();
     }
 
-    /// Runs `disturbance` once, when the cleaning makes a change that ends like this.
+    /// Runs `disturbance` once, at the first file system change whose description ends with
+    /// `change`.
     private void at(String change, Runnable disturbance) {
         var done = new AtomicBoolean();
         disk.listener =
@@ -89,7 +90,8 @@ final class CleanerDisturbedTest {
 
         clean(node);
 
-        // Begun anew after the first attempt was given up: only what may be cleaned now.
+        // The cleaning restarted after the aborted attempt, and covered only the range that is
+        // cleanable now.
         assertThat(pairs(log)).containsExactly("b=1", "a=2", "a=3");
         assertThat(cleanedUpTo(node, ORDERS)).isEqualTo(3);
         assertNothingIsLeft();
@@ -179,7 +181,7 @@ final class CleanerDisturbedTest {
         PartitionLog other = node.directories.create(OTHER, new Uuid(9, 9), COMPACT);
         append(other, batch().pairs("x=1"), batch().pairs("x=2"));
         other.roll();
-        // A pause after each step, as by a rate of 4 KiB per second.
+        // A rate of 4 KiB per second causes a pause after each step.
         node.directories.cleaner().start(new CleanerLimits(true, 2, 1 << 22, 0.9, 65536, 4096, 1));
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
         while (cleanedUpTo(node, ORDERS) < 5 || cleanedUpTo(node, OTHER) < 2) {
@@ -213,7 +215,7 @@ final class CleanerDisturbedTest {
                 .first()
                 .extracting(UncleanableLog::reason)
                 .asString()
-                .contains("00000000000000000000.log is damaged at byte ", "CRC_MISMATCH");
+                .contains("00000000000000000000.log is corrupt at byte ", "CRC_MISMATCH");
         assertThat(Files.readAllBytes(segment)).isEqualTo(damaged);
 
         Files.write(segment, sound);
@@ -224,7 +226,7 @@ final class CleanerDisturbedTest {
         assertNothingIsLeft();
     }
 
-    /// As when a codec's native library cannot be loaded.
+    /// Such an error occurs when a codec's native library cannot be loaded.
     @Test
     void logWhoseCleaningEndsInAnErrorIsSetAsideAndTheOthersGoOn() throws IOException {
         PartitionLog other = node.directories.create(OTHER, new Uuid(9, 9), COMPACT);
@@ -236,7 +238,7 @@ final class CleanerDisturbedTest {
                     throw new NoClassDefFoundError("planted");
                 });
 
-        // Of the first, whichever it is, an attempt.
+        // The count includes the failed attempt on whichever log comes first.
         assertThat(clean(node)).isEqualTo(2);
 
         assertThat(node.directories.cleaner().status().uncleanable())
@@ -249,7 +251,7 @@ final class CleanerDisturbedTest {
         assertNothingIsLeft();
     }
 
-    /// 33 KB that would take 1 GiB end the only cleaner thread of Apache Kafka 4.3.1.
+    /// In Apache Kafka 4.3.1, 33 KB that decompress to 1 GiB kill the only cleaner thread.
     @Test
     void batchThatDecompressesToTooMuchSetsItsLogAsideWithinLittleMemory() throws IOException {
         PartitionLog other = node.directories.create(OTHER, new Uuid(9, 9), COMPACT);
@@ -270,7 +272,7 @@ final class CleanerDisturbedTest {
                 .singleElement()
                 .satisfies(aside -> {
                     assertThat(aside.partition()).isEqualTo(OTHER);
-                    assertThat(aside.reason()).contains("zstd holds more than 134217728 bytes");
+                    assertThat(aside.reason()).contains("zstd data decompresses to more than 134217728 bytes");
                 });
         assertThat(pairs(log)).containsExactly("b=1", "a=3", "c=3", "d=4");
     }

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Files with batches of every format and kind of timestamps, cleaned by us and by Apache Kafka.
+/// Cleans files with batches of every format and timestamp type with both Odradek's and Apache
+/// Kafka's cleaner.
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
 final class CleanerFormatsTest {
     private static final LogConfig CONFIG = CleanedLog.COMPACT;
@@ -66,7 +67,8 @@ final class CleanerFormatsTest {
                 kafka.log.roll();
                 log.highWatermark(log.logEndOffset());
                 kafka.log.updateHighWatermark(kafka.log.logEndOffset());
-                // Neither tombstones of old formats nor those of the new one outlive this.
+                // Advance past the retention of tombstones in both the legacy formats and the
+                // current one.
                 node.wallMs.addAndGet(20_000);
                 for (Path directory : List.of(ours, theirs)) {
                     for (Path file : CleanedLog.files(directory.resolve("orders-0"), ".log")) {

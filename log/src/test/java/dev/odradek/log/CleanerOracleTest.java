@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The same appends to our log and to Apache Kafka's; each is cleaned by its own cleaner, again and
-/// again while time goes on, and both must leave the same files' worth of batches.
+/// Makes the same appends to an Odradek log and an Apache Kafka log, and repeatedly cleans each
+/// with its own cleaner as time advances. Both must end up with the same batches in the same files.
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
 final class CleanerOracleTest {
     private static final long NOW_MS = System.currentTimeMillis() - 1_000_000;
     private static final int ROUNDS = 6;
 
-    /// Small segments and indexes, so that groups are bounded by each of their limits.
+    /// Small segments and indexes, so that each limit on the size of a segment group is reached.
     private static final LogConfig CONFIG =
             LogConfig.defaults()
                     .with(
@@ -44,8 +44,8 @@ final class CleanerOracleTest {
 
     @TempDir Path directory;
 
-    /// Makes appends that a compacted topic may get: all codecs, tombstones, headers, records
-    /// without a key, idempotent and transactional producers that bump their epochs.
+    /// Generates appends for a compacted topic: all codecs, tombstones, headers, records without a
+    /// key, and idempotent and transactional producers that bump their epochs.
     private static final class Workload {
         final Random random;
         final int[] sequences = new int[8];
@@ -60,7 +60,8 @@ final class CleanerOracleTest {
         final int producers;
         final Compression[] codecs;
 
-        /// @param producers from the fourth on they are transactional
+        /// @param producers the number of producers; those with an index of 4 or more are
+        ///   transactional
         Workload(long seed, int producers, Compression... codecs) {
             this.producers = producers;
             this.codecs = codecs;
@@ -90,7 +91,7 @@ final class CleanerOracleTest {
             return new Step(records, leaderEpoch, false);
         }
 
-        /// Ends every open transaction, so that the cleaners may go far.
+        /// Ends most open transactions, so that the cleaners can advance.
         List<Step> endAll() {
             var steps = new ArrayList<Step>();
             for (int producer = 4; producer < 8; producer++) {
@@ -153,14 +154,15 @@ final class CleanerOracleTest {
         Seeds.forEach(2, seed -> compare(seed, 1 << 20, 8, Compression.NONE));
     }
 
-    /// Without transactions: where a round begins within a segment, Kafka takes the transactions of
-    /// a producer that was aborted earlier in that segment for aborted, and forgets their keys.
+    /// Uses no transactions: when a round starts in the middle of a segment, Kafka treats a
+    /// producer's transactions as aborted if the producer aborted one earlier in that segment, and
+    /// does not map their keys.
     @Test
     void weLeaveTheFilesThatKafkaLeavesWithTooSmallAMap() {
         Seeds.forEach(1, seed -> compare(seed, 24 * 12, 4, Compression.NONE));
     }
 
-    /// Codecs give other sizes here and there, and so segments of other lengths.
+    /// Compressed sizes differ between the implementations, so the segment boundaries differ too.
     @Test
     void weLeaveTheBatchesThatKafkaLeavesWhateverTheCodec() {
         Seeds.forEach(1, seed -> compare(seed, 1 << 20, 8, Compression.values()));
@@ -218,7 +220,7 @@ final class CleanerOracleTest {
             node.kill();
             kafka.log.flush(true);
         }
-        // And where nothing but the log itself says who the producers were.
+        // Compare the producer state that is recovered from the log alone, without snapshots.
         assertThat(recoveredFacts(ours.resolve("orders-0"))).isEqualTo(recoveredFacts(kafkaPath));
     }
 

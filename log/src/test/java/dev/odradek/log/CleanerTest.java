@@ -59,7 +59,7 @@ final class CleanerTest {
 
         assertThat(clean(node)).isEqualTo(1);
 
-        // The active segment does not count: neither is it cleaned nor do its keys push out others.
+        // The active segment is not cleaned, and its keys do not supersede older records.
         assertThat(pairs(log)).containsExactly("c=1", "b=2", "a=3", "d=3", "a=4", "c=4");
         assertThat(cleanedUpTo(node, ORDERS)).isEqualTo(7);
         assertThat(dump(node.partitionPath()))
@@ -108,7 +108,7 @@ final class CleanerTest {
         assertThat(pairs(log)).containsExactly("b=1", "x=1", "y=1");
     }
 
-    /// The cleaner loads the aborted transactions of only so many offsets at a time.
+    /// The cleaner loads aborted transactions for a bounded range of offsets at a time.
     @Test
     void removesAbortedRecordsOfTransactionsThatSpanManyOffsets() throws IOException {
         var filler = new String[15_000];
@@ -193,7 +193,7 @@ final class CleanerTest {
                         line.contains("batch 0..1 magic 2")
                                 && line.contains("producer 7/3/0 count 0"));
 
-        // Read back from the log alone, as a follower that starts anew does.
+        // Rebuild the producer state from the log alone, as a new follower does.
         node.kill();
         for (Path snapshot : files(node.partitionPath(), ".snapshot")) {
             Files.delete(snapshot);

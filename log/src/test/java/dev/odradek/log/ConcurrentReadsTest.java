@@ -21,8 +21,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Readers beside a writer that rolls and a retention that deletes: every byte they get is a sound
-/// batch at the offset it should have.
+/// Runs readers concurrently with a writer that rolls segments and applies retention. Every batch
+/// that they read must be valid and at the expected offset.
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
 final class ConcurrentReadsTest {
     private static final int APPENDS = 4_000;

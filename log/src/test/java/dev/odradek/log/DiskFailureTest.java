@@ -50,7 +50,7 @@ final class DiskFailureTest {
             assertThat(TestNode.values(log)).containsExactly("a");
             assertThat(log.failure()).isNull();
             disk.capacityBytes(Long.MAX_VALUE);
-            // Not at once: until it is tried again, what comes is refused.
+            // Appends are still rejected until the retry backoff has passed.
             assertThatThrownBy(() -> append(log, "c")).isInstanceOf(LogFailureException.class);
             node.pass(100);
             assertThat(append(log, "d")).isEqualTo(new AppendOutcome.Appended(1, 1, -1, 0));
@@ -75,7 +75,8 @@ final class DiskFailureTest {
 
             assertThatThrownBy(() -> append(other, "a")).hasMessageContaining("the disk is full");
 
-            // One may try: had it to wait for the log that met it, an idle log would hold up all.
+            // Any log may retry. If only the log that first failed could, an idle log would block
+            // all others.
             disk.capacityBytes(Long.MAX_VALUE);
             node.pass(100);
             append(other, "a");
@@ -90,7 +91,7 @@ final class DiskFailureTest {
             PartitionLog log = node.start();
             append(log, "a");
             disk.capacityBytes(disk.usedBytes() + 10);
-            // The cut fails as well, and so does the next one.
+            // The truncation fails too, and so does its first retry.
             disk.fail(DiskCall.TRUNCATE, isLog, 1, DiskError.NO_DESCRIPTORS);
             disk.fail(DiskCall.TRUNCATE, isLog, 1, DiskError.NO_DESCRIPTORS);
             assertThatThrownBy(() -> append(log, "b")).isInstanceOf(LogFailureException.class);
@@ -187,7 +188,7 @@ final class DiskFailureTest {
             PartitionLog log = node.start();
             log.appendAsLeader(
                     batch().producer(1, 0, 0).transactional().of("a"), 0, AppendOrigin.CLIENT);
-            // Room for the marker, but not for what the index says of it.
+            // Leave room for the marker, but not for its transaction index entry.
             ByteBuf marker = batch().producer(1, 0, -1).transactional().marker(false, 0);
             disk.capacityBytes(disk.usedBytes() + marker.readableBytes());
 
@@ -221,7 +222,7 @@ final class DiskFailureTest {
             PartitionLog log = node.start();
             append(log, "a");
             node.handles.close();
-            // Each is tried twice.
+            // Each open is attempted twice.
             for (int i = 0; i < 4; i++) {
                 disk.fail(DiskCall.OPEN, isLog, 1, DiskError.NO_DESCRIPTORS);
             }

@@ -14,8 +14,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// `flush.messages`: what was appended counts once it is flushed, and one flush serves all that
-/// wait for it. Workers run when the test says so.
+/// Tests `flush.messages`: appended records become committable once they are flushed, and one flush
+/// covers all waiting appends. The test decides when workers run.
 @SuppressWarnings("NullAway.Init") // JUnit calls start()
 final class GroupCommitTest {
     private SimulatedNode node;

@@ -15,32 +15,32 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A disk at which the process dies, or that fails once, at its n-th change.
+/// A disk that simulates a process crash, or fails once, at its n-th change.
 public final class HaltingDisk implements Disk {
     private final RealDisk disk = new RealDisk();
     private long changesLeft = Long.MAX_VALUE;
     private boolean dies;
     private boolean dead;
 
-    /// Told of each change before it is made.
+    /// Notified before each change.
     public volatile @Nullable Consumer<String> listener;
 
-    /// Whether space can be set aside.
+    /// Whether space can be preallocated.
     public boolean reserves = true;
 
-    /// What cannot be renamed, as a directory of overlayfs's lower layer.
+    /// A path that cannot be renamed, like a directory in the lower layer of overlayfs.
     public @Nullable Path unmovable;
 
-    /// What was changed, for messages.
+    /// Descriptions of the changes so far.
     public final List<String> changes = new ArrayList<>();
 
-    /// Nothing reaches the disk from the change after `changes` others on.
+    /// Allows `count` more changes, and then fails every change, as after a crash.
     public synchronized void dieAfter(long count) {
         changesLeft = count;
         dies = true;
     }
 
-    /// The change after `count` others fails, and is not made.
+    /// Allows `count` more changes, and then fails the next one without applying it.
     public synchronized void failAfter(long count) {
         changesLeft = count;
         dies = false;
@@ -134,7 +134,7 @@ public final class HaltingDisk implements Disk {
 
         @Override
         public void force(boolean metadata) throws IOException {
-            // Only the process dies: what it wrote is there, forced or not.
+            // Only the process crashes, so written data survives without a real flush.
             change("force " + path().getFileName());
         }
 

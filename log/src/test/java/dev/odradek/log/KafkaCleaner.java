@@ -14,7 +14,7 @@ import org.apache.kafka.storage.internals.log.SkimpyOffsetMap;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.apache.kafka.storage.internals.utils.Throttler;
 
-/// Apache Kafka's own cleaner: the oracle.
+/// Apache Kafka's cleaner, used as the oracle.
 final class KafkaCleaner {
     private final UnifiedLog log;
     private final Cleaner cleaner;
@@ -24,7 +24,7 @@ final class KafkaCleaner {
         this(log, dedupeBytes, 32 * 1024);
     }
 
-    /// @param chunkBytes what is read, and written, at once
+    /// @param chunkBytes the size of the read and write buffers
     KafkaCleaner(UnifiedLog log, int dedupeBytes, int chunkBytes) {
         this.log = log;
         try {
@@ -46,7 +46,7 @@ final class KafkaCleaner {
 
     /// Cleans until nothing is dirty.
     ///
-    /// @return up to where the log was clean each time
+    /// @return the first dirty offset after each cleaning
     List<Long> clean(long nowMs) throws IOException {
         var cleanings = new ArrayList<Long>();
         while (true) {

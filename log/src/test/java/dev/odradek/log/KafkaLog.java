@@ -30,7 +30,7 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.apache.kafka.storage.log.metrics.BrokerTopicStats;
 import org.apache.kafka.tools.DumpLogSegments;
 
-/// Apache Kafka's own log on a partition's directory: the oracle.
+/// Apache Kafka's log implementation on a partition directory, used as the oracle.
 public final class KafkaLog implements AutoCloseable {
     private final KafkaScheduler scheduler = new KafkaScheduler(1);
     private final BrokerTopicStats stats = new BrokerTopicStats();
@@ -127,7 +127,7 @@ public final class KafkaLog implements AutoCloseable {
         return all;
     }
 
-    /// What can be seen of the log, one line per fact.
+    /// Returns the observable state of the log, one fact per line.
     public List<String> facts() throws IOException {
         var facts = new ArrayList<String>();
         log.updateHighWatermark(log.logEndOffset());
@@ -178,7 +178,7 @@ public final class KafkaLog implements AutoCloseable {
         end();
     }
 
-    /// Leaves the files as they are.
+    /// Closes the log without a clean shutdown, leaving the files unchanged.
     public void kill() throws IOException {
         log.closeQuietly();
         end();
@@ -193,7 +193,7 @@ public final class KafkaLog implements AutoCloseable {
         stats.close();
     }
 
-    /// What `kafka-dump-log` complains about in all files of a directory.
+    /// Returns the errors that `kafka-dump-log` reports for the files of a directory.
     public static String dumpComplaints(Path directory, String... options) throws IOException {
         List<String> files;
         try (var list = Files.list(directory)) {
@@ -221,7 +221,7 @@ public final class KafkaLog implements AutoCloseable {
             System.setErr(err);
         }
         String text = printed.toString(StandardCharsets.UTF_8);
-        // The tool says this of every file that does not start at offset 0.
+        // The tool reports this for every file that does not start at offset 0.
         String quirk = "Non-consecutive offsets in [^\\n]*\\n {2}-1 is followed by \\d+\\n(?! )";
         return complaints.toString(StandardCharsets.UTF_8).replaceAll(quirk, "")
                 + (text.contains("isvalid: false") ? "invalid batch" : "");

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The same appends to our log and to Apache Kafka's; then each opens what the other has left,
-/// cleanly or not, and both must see the same.
+/// Makes the same appends to an Odradek log and an Apache Kafka log. Each implementation then opens
+/// the other's files, after a clean or an unclean shutdown, and both must see the same state.
 @SuppressWarnings("NullAway") // JUnit sets the fields, and a missing log fails the test anyway
 final class KafkaOracleTest {
     private static final long NOW_MS = System.currentTimeMillis();
@@ -41,8 +41,8 @@ final class KafkaOracleTest {
     /// One append of a schedule.
     private record Step(ByteBuf records, int epoch, boolean marker) {}
 
-    /// Plain and idempotent producers of every codec, transactions that commit, abort or stay open,
-    /// leader epochs that rise.
+    /// Generates appends from plain and idempotent producers with every codec, transactions that
+    /// commit, abort or stay open, and increasing leader epochs.
     private static List<Step> schedule(long seed) {
         var random = new Random(seed);
         var steps = new ArrayList<Step>();
@@ -130,7 +130,8 @@ final class KafkaOracleTest {
         return facts;
     }
 
-    /// As a reader of committed data learns of them, slice by slice.
+    /// Returns the aborted transactions that a `read_committed` consumer receives over successive
+    /// reads.
     private static List<String> aborted(PartitionLog log) throws IOException {
         var all = new TreeMap<Long, String>();
         long next = log.logStartOffset();
@@ -163,7 +164,8 @@ final class KafkaOracleTest {
                 facts(log).stream().filter(fact -> !fact.startsWith("aborted")).toList();
         assertThat(stableOnly)
                 .isEqualTo(expected.stream().filter(fact -> !fact.startsWith("aborted")).toList());
-        // A reader of committed data is told what matters below the last stable offset.
+        // A `read_committed` consumer receives the aborted transactions below the last stable
+        // offset.
         assertThat(expected).containsAll(aborted(log));
         for (String fact : expected) {
             if (fact.startsWith("aborted")) {

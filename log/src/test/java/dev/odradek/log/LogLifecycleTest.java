@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Rolling, retention, deletion of records, truncation, following.
+/// Tests segment rolling, retention, record deletion, truncation and follower appends.
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
 final class LogLifecycleTest {
     @TempDir Path path;
@@ -223,7 +223,8 @@ final class LogLifecycleTest {
         assertThat(log.epochs().entries()).containsExactly(new EpochEntry(1, 0));
     }
 
-    /// Else an epoch before it would seem to reach up to here, and a truncation by it go too far.
+    /// Otherwise an earlier epoch would appear to extend to this offset, and a truncation based on
+    /// that epoch would go too far.
     @Test
     void anEpochInWhichNothingWasWrittenLeavesThoseBeforeItAlone() {
         log.appendAsFollower(batch().epoch(0).of("a"));
@@ -285,7 +286,7 @@ final class LogLifecycleTest {
         node.wallMs.set(1_000 + 86_400_000);
         log.maintenance().expireProducers();
         assertThat(log.activeProducers()).isEmpty();
-        // What is not known may begin with any sequence.
+        // An unknown producer may start at any sequence number.
         assertThat(log.appendAsLeader(batch().producer(1, 0, 17).of("b"), 0, AppendOrigin.CLIENT))
                 .isInstanceOf(AppendOutcome.Appended.class);
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A process that has no file descriptor left: no log fails for that.
+/// Checks that no log fails when the process runs out of file descriptors.
 final class OutOfHandlesTest {
     private final SimDisk disk =
             new SimDisk(new SplittableRandom(1), new SimClock(), MetadataOrder.JOURNALLED);
@@ -32,7 +32,7 @@ final class OutOfHandlesTest {
         node.config = LogConfig.defaults().with(SegmentConfig.DEFAULTS.withSegmentBytes(500));
         log = node.start();
         append("a");
-        // Nothing is open afterwards.
+        // No file is open after the restart.
         log = node.restart();
     }
 
@@ -118,7 +118,7 @@ final class OutOfHandlesTest {
         }
     }
 
-    /// The n-th and the m-th opening from now on find no descriptor.
+    /// Makes the n-th and the m-th open from now fail for lack of file descriptors.
     private void lackHandles(int nth, int mth) {
         disk.fail(DiskCall.OPEN, _ -> true, nth, DiskError.NO_DESCRIPTORS);
         if (mth != nth) {

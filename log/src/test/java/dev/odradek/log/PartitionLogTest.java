@@ -62,7 +62,8 @@ final class PartitionLogTest {
         assertThat(log.highWatermark()).isEqualTo(3);
     }
 
-    /// Where reads end is remembered; what is there may be others' records later.
+    /// The log caches the positions at which reads end. After a truncation, other records may be at
+    /// such a position.
     @Test
     void aReaderGoesOnWhereOneEnded() throws IOException {
         append(batch().of("a", "b"));

@@ -13,8 +13,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `preallocate`: what is set aside, when it is given back, and that nobody who opens the directory
-/// meets it.
+/// Tests `preallocate`: how much space is reserved, when it is released, and that it is invisible
+/// to any broker that opens the directory.
 @SuppressWarnings("NullAway") // JUnit sets the fields, and a missing log fails the test anyway
 final class PreallocateTest {
     private static final int SEGMENT_BYTES = 1024 * 1024;

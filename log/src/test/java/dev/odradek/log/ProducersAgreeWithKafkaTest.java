@@ -35,9 +35,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Random lives of producers, those that obey the protocol and those that do not, on our log and on
-/// Apache Kafka's: the same answers to each append, the same last stable offset and aborted
-/// transactions, the same producers, and the same producers in the snapshot files.
+/// Runs random operations of producers, some of which violate the protocol, against an Odradek log
+/// and an Apache Kafka log. Both must agree on the result of each append, the last stable offset,
+/// the aborted transactions, the active producers and the producers in the snapshot files.
 @SuppressWarnings("NullAway") // JUnit sets the fields, and a missing log fails the test anyway
 final class ProducersAgreeWithKafkaTest {
     private static final int STEPS = 500;
@@ -46,7 +46,8 @@ final class ProducersAgreeWithKafkaTest {
     private static final int EXPIRATION_MS = 10_000;
     private static final LogConfig CONFIG =
             LogConfig.defaults()
-                    // Only told to roll: Kafka rolls for an append that it then refuses, too.
+                    // Segments roll only on request, because Kafka also rolls for an append that it
+                    // then rejects.
                     .with(
                             SegmentConfig.DEFAULTS
                                     .withSegmentBytes(1024 * 1024)
@@ -165,7 +166,8 @@ final class ProducersAgreeWithKafkaTest {
         node.wallMs.set(nowMs);
     }
 
-    /// Where a batch ends at or behind the high watermark: a follower has whole batches.
+    /// Returns a random batch boundary at or after the high watermark, because a follower holds
+    /// only complete batches.
     private long boundary() {
         return boundary(log.highWatermark(), log.logEndOffset());
     }
@@ -175,12 +177,12 @@ final class ProducersAgreeWithKafkaTest {
         return possible.get(random.nextInt(possible.size()));
     }
 
-    // --- appends ---------------------------------------------------------------------------------
+    // --- Appends ---------------------------------------------------------------------------------
 
     private void write() {
         long producer = random.nextInt(PRODUCERS);
         boolean transactional = producer % 2 == 0 ? random.nextInt(20) > 0 : random.nextInt(8) == 0;
-        // No partition has records of one producer both from itself and from a coordinator.
+        // A producer writes to a partition either directly or through a coordinator, never both.
         boolean coordinator = transactional && producer == 0;
         Batches batch = batch().at(nowMs);
         if (transactional) {
@@ -216,7 +218,8 @@ final class ProducersAgreeWithKafkaTest {
         }
         int dice = random.nextInt(20);
         if (last < 0) {
-            // Some begin anywhere, some just before sequences wrap.
+            // Some producers start at an arbitrary sequence, and some just before the sequence
+            // wraps.
             return dice < 2 ? step : dice < 4 ? Integer.MAX_VALUE - 2 : 0;
         }
         int next = last == Integer.MAX_VALUE ? 0 : last + 1;
@@ -309,9 +312,10 @@ final class ProducersAgreeWithKafkaTest {
         }
     }
 
-    /// Kafka knows a producer's newest five batches, and only the newest after it has read a
-    /// snapshot. What it has forgotten it refuses when it is sent again; we know it, and it must be
-    /// the very batch.
+    /// Returns whether only Odradek recognizes the batch as a duplicate. Kafka remembers a
+    /// producer's last five batches, and only the last one after it loads a snapshot, and rejects a
+    /// retry of a batch that it has forgotten. Odradek may still recognize the retry, but the trace
+    /// must show that it is the same batch.
     private boolean isKnownToUsAlone(String answer, String who, String what, String expected) {
         int at = answer.indexOf(" at ");
         if (at < 0 || expected.contains("..")) {
@@ -339,10 +343,12 @@ final class ProducersAgreeWithKafkaTest {
         return false;
     }
 
-    /// What a leader that knew more, or less, has taken: a follower takes it, too.
+    /// Appends as a follower, which must accept whatever a leader with different producer state has
+    /// accepted.
     private void replicate() throws IOException {
         long producer = random.nextInt(PRODUCERS);
-        // What Kafka makes of an epoch that falls depends on how batches are read together.
+        // The epoch never decreases, because Kafka's handling of that depends on how batches are
+        // grouped in a read.
         int epoch = knownEpochOf(producer) + random.nextInt(10) / 9;
         long offset = log.logEndOffset();
         trace.add("replicate of " + producer + " epoch " + epoch + " at " + offset);
@@ -383,11 +389,11 @@ final class ProducersAgreeWithKafkaTest {
 
     private static String text(LogAppendInfo appended) {
         String offsets = appended.firstOffset() + ".." + appended.lastOffset();
-        // Only of a batch that was there before it says when.
+        // Kafka sets the log append time only for a duplicate batch.
         return appended.logAppendTime() < 0 ? offsets : offsets + " at " + appended.logAppendTime();
     }
 
-    // --- offsets that move -----------------------------------------------------------------------
+    // --- Truncation, record deletion and restart -------------------------------------------------
 
     private void truncate() throws IOException {
         long offset = boundary();
@@ -395,12 +401,13 @@ final class ProducersAgreeWithKafkaTest {
         log.truncateTo(offset);
         ends.tailSet(offset, false).clear();
         kafka.log.truncateTo(offset);
-        // Kafka's last stable offset falls behind until it hears of the high watermark again.
+        // Kafka's last stable offset lags until the high watermark is updated again.
         kafka.log.updateHighWatermark(kafka.log.highWatermark());
     }
 
     private void trim() throws IOException {
-        // Within a batch Kafka puts the last stable offset before the log's start.
+        // Use a batch boundary, because within a batch Kafka puts the last stable offset before the
+        // log start offset.
         long offset = boundary(log.logStartOffset(), log.highWatermark());
         trace.add("trim to " + offset);
         log.deleteRecordsBefore(offset);
@@ -420,7 +427,7 @@ final class ProducersAgreeWithKafkaTest {
         log.highWatermark(highWatermark);
     }
 
-    // --- what is compared ------------------------------------------------------------------------
+    // --- Compared state --------------------------------------------------------------------------
 
     private List<String> state() throws IOException {
         var facts = new ArrayList<String>();
@@ -443,7 +450,8 @@ final class ProducersAgreeWithKafkaTest {
             var slice = (LogSlice) log.read(from, 400, ReadBound.LAST_STABLE, true);
             var aborted = new ArrayList<String>();
             slice.abortedTransactions().stream()
-                    // Some begin where no reader is let to; how many are listed does not matter.
+                    // Ignore transactions that start at or after the last stable offset, where no
+                    // consumer can read.
                     .filter(a -> a.firstOffset() < log.lastStableOffset())
                     .forEach(a -> aborted.add(a.producerId() + "@" + a.firstOffset()));
             facts.add("read " + from + ": " + slice.sizeBytes() + " bytes, " + aborted);
@@ -493,8 +501,8 @@ final class ProducersAgreeWithKafkaTest {
         return new long[] {start, (start + stable) / 2, stable};
     }
 
-    /// Those at or before the log's start are of no more use: Kafka deletes them when it opens a
-    /// log.
+    /// Describes the snapshots after the log start offset. The others are obsolete, and Kafka
+    /// deletes them when it opens a log.
     private List<String> snapshots(Path directory) throws IOException {
         try (var files = Files.list(directory)) {
             List<Path> snapshots =
@@ -505,7 +513,8 @@ final class ProducersAgreeWithKafkaTest {
                 if (offset <= log.logStartOffset()) {
                     continue;
                 }
-                // Of a producer's entries Kafka keeps the last, the only one that it writes.
+                // Kafka keeps only the last entry of a producer, which is the only one that it
+                // writes.
                 Map<Long, String> producers = new TreeMap<>();
                 for (var entry : ProducerStateManager.readSnapshot(file.toFile())) {
                     producers.put(entry.producerId(), entry.toString());

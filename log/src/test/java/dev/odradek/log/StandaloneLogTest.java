@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The log of the metadata, over the lives of several processes.
+/// Tests the metadata log across process restarts.
 final class StandaloneLogTest {
     private static final Path DIRECTORY = Path.of("/metadata/log-0");
 
@@ -62,7 +62,7 @@ final class StandaloneLogTest {
         log.appendAsLeader(batch().ofSize(1, 10_000), 0, AppendOrigin.CLIENT);
     }
 
-    /// How much of a refused flush comes through is the seed's choice.
+    /// The seed determines how much data of the failed flush reaches the device.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
     void whatTheDeviceRefusedWhenTheProcessDiedIsWrittenAgain(long seed) throws IOException {
@@ -77,7 +77,7 @@ final class StandaloneLogTest {
                 1,
                 DiskError.INPUT_OUTPUT);
         assertThatThrownBy(log.maintenance()::flush).isInstanceOf(LogFailureException.class);
-        // It dies before it can say so.
+        // Simulate a crash before the process could record the failure.
         Path mark = DIRECTORY.resolve(".odradek-page-cache");
         disk.mount().delete(mark);
         PageCacheMark.write(disk.mount(), DIRECTORY);

@@ -171,7 +171,7 @@ final class TransactionsTest {
         assertRefused(end(1, 0, true, 4), ErrorCode.TRANSACTION_COORDINATOR_FENCED);
     }
 
-    /// The new leader never had the marker, and the coordinator sends it another one.
+    /// The new leader never received the marker, and the coordinator sends it a different one.
     @Test
     void aTruncationOpensTheTransactionWhoseMarkerItTakes() {
         append(batch().producer(1, 0, 0).transactional().of("a"));

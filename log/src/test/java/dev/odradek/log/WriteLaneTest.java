@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/// Where the writes to a log directory run, and when they are rejected. The test plays the loop's
-/// thread and the workers.
+/// Tests where writes to a log directory run, and when they are rejected. The test thread acts as
+/// both the event loop and the worker threads.
 class WriteLaneTest {
     private static final int LIMIT = 1000;
 

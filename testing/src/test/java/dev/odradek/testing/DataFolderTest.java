@@ -28,7 +28,7 @@ class DataFolderTest {
         Path others = Files.createDirectory(parent.resolve("somebody-else"));
 
         try (DataFolder mine = DataFolder.create(parent)) {
-            assertThat(left).as("too young to tell").exists();
+            assertThat(left).as("too recent to count as abandoned").exists();
 
             DataFolder.deleteAbandoned(parent, Long.MAX_VALUE);
 

@@ -14,7 +14,7 @@ import org.junit.platform.testkit.engine.EngineTestKit;
 import org.junit.platform.testkit.engine.Events;
 
 class OdradekExtensionTest {
-    /// What the tests below saw, in order.
+    /// The bootstrap servers that the nested test classes observed, in order.
     private static final List<String> seen = new ArrayList<>();
 
     private static Events run(Class<?>... classes) {

@@ -21,7 +21,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/// What tests do with Kafka's clients.
+/// Test helpers that use Kafka's clients.
 final class Records {
     private static final Duration WAIT = Duration.ofSeconds(60);
 
@@ -40,7 +40,7 @@ final class Records {
         }
     }
 
-    /// The first `count` values that a new group gets.
+    /// Returns the first `count` values that the topic's consumer group receives.
     static List<String> receive(String servers, String topic, int count) {
         Map<String, Object> settings =
                 Map.of(
@@ -64,12 +64,12 @@ final class Records {
         }
     }
 
-    /// Looks until the first offset of partition 0 is at least `offset`, at most a minute.
+    /// Polls for up to a minute until the log start offset of partition 0 is at least `offset`.
     static long awaitStart(String servers, String topic, long offset) throws Exception {
         return awaitOffset(servers, topic, OffsetSpec.earliest(), offset);
     }
 
-    /// Looks until all below `offset` is committed or aborted, at most a minute.
+    /// Polls for up to a minute until the last stable offset of partition 0 is at least `offset`.
     static long awaitStable(String servers, String topic, long offset) throws Exception {
         return awaitOffset(servers, topic, OffsetSpec.latest(), offset);
     }
@@ -89,9 +89,9 @@ final class Records {
         }
     }
 
-    /// Looks until no group has members, at most a minute.
+    /// Polls for up to a minute until no group has members.
     ///
-    /// @return how many have
+    /// @return the number of groups that still have members
     static long awaitNoMembers(String servers) throws Exception {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
             return await(
@@ -109,7 +109,7 @@ final class Records {
         }
     }
 
-    /// Looks until it finds what is wanted, at most a minute.
+    /// Polls for up to a minute until the value is accepted, and returns the last value.
     static long await(LongPredicate wanted, Callable<Long> look) throws Exception {
         long untilNanos = System.nanoTime() + WAIT.toNanos();
         while (true) {

@@ -41,7 +41,7 @@ class TestClusterTest {
         }
     }
 
-    /// What a test could find changed by a broker that it ran.
+    /// The JVM-wide state that running a broker could change.
     private record Host(
             Set<Thread> threads,
             Properties properties,
@@ -49,7 +49,7 @@ class TestClusterTest {
             List<Handler> logHandlers,
             Set<ObjectName> mbeans) {
         static Host now() {
-            // The JDK notes the time zone as a property when anybody first asks for it.
+            // The JDK sets the time zone property on first use.
             TimeZone.getDefault();
             return new Host(
                     Thread.getAllStackTraces().keySet(),
@@ -81,7 +81,8 @@ class TestClusterTest {
         assertThat(after.mbeans()).isEqualTo(before.mbeans());
     }
 
-    /// Those that a JVM would wait for and that do not end by themselves, as one of netty's does.
+    /// Returns the new non-daemon threads that do not exit by themselves. One of netty's threads
+    /// exits after a delay.
     private static List<Thread> endless(Set<Thread> after, Set<Thread> before) throws Exception {
         List<Thread> endless = new ArrayList<>();
         for (Thread thread : after) {
@@ -127,7 +128,7 @@ class TestClusterTest {
                 cluster.advance(Duration.ofMinutes(11));
 
                 assertThat(Records.awaitStable(cluster.bootstrapServers(), TOPIC, 2))
-                        .as("the abort is behind the record")
+                        .as("the abort marker follows the record")
                         .isEqualTo(2);
             }
         }
@@ -137,7 +138,8 @@ class TestClusterTest {
     void timeMovesForMembersOfGroups() throws Exception {
         try (TestCluster cluster = TestCluster.builder().topic(TOPIC, 1).start()) {
             String servers = cluster.bootstrapServers();
-            // Its heartbeats are an hour apart, so nothing but the broker's time ends its session.
+            // Heartbeats are almost half an hour apart, so only the broker's clock can expire the
+            // session.
             Map<String, Object> settings =
                     Map.of(
                             "bootstrap.servers",
@@ -181,7 +183,7 @@ class TestClusterTest {
     @Test
     void ofThreeNodesOneMayStop() throws Exception {
         try (TestCluster cluster = TestCluster.builder().nodes(3).topic(TOPIC, 3).start()) {
-            // Makes the topic of the groups' offsets, for which all nodes must be there.
+            // Creates the offsets topic, which requires all nodes to be running.
             Records.send(cluster.bootstrapServers(), TOPIC, "a");
             assertThat(Records.receive(cluster.bootstrapServers(), TOPIC, 1)).containsExactly("a");
 
@@ -217,7 +219,7 @@ class TestClusterTest {
         try (TestCluster cluster = TestCluster.start()) {
             assertThatThrownBy(() -> cluster.createTopic("no/name", 1))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("Topic no/name cannot be created: INVALID_TOPIC");
+                    .hasMessageContaining("Failed to create topic no/name: INVALID_TOPIC");
         }
     }
 
@@ -225,7 +227,7 @@ class TestClusterTest {
     void twoNodesAreNoQuorum() {
         assertThatThrownBy(() -> TestCluster.builder().nodes(2).start())
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("A test's cluster has 1 or 3 nodes, not 2: change nodes");
+                .hasMessage("A test cluster must have 1 or 3 nodes, not 2");
     }
 
     @Test
@@ -236,6 +238,6 @@ class TestClusterTest {
 
         assertThatThrownBy(() -> cluster.createTopic(TOPIC, 1))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessage("The test's broker is closed");
+                .hasMessage("The test cluster is closed");
     }
 }

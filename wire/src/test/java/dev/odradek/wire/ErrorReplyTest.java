@@ -50,8 +50,8 @@ class ErrorReplyTest {
                 reply.write(new MessageWriter(body), version);
 
                 if (api.key() == ApiKey.ALTER_CONFIGS) {
-                    // Kafka's class cannot read results for the same resource twice, which random
-                    // requests ask for.
+                    // Kafka's class cannot read two results for the same resource, which random
+                    // requests can contain.
                     told = true;
                     continue;
                 }
@@ -69,14 +69,15 @@ class ErrorReplyTest {
                 told |= tells;
             }
             if (api.key() == ApiKey.DESCRIBE_LOG_DIRS && version < 3) {
-                // These versions tell of errors per directory only, and none was named.
+                // These versions report errors only per directory, and the response lists no
+                // directory.
                 continue;
             }
             if (api.key() == ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS) {
-                // Kafka's class counts the errors of users only, not the one at the top.
+                // Kafka's class counts only per-user errors, not the top-level error.
                 continue;
             }
-            assertThat(told).as("%s v%s tells of the error", api, version).isTrue();
+            assertThat(told).as("%s v%s reports the error", api, version).isTrue();
         }
     }
 

@@ -18,15 +18,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Bytes that are no message are refused with one exception type, and with bounded memory.
+/// Checks that malformed messages are rejected with a single exception type and with bounded memory
+/// use.
 class MalformedMessageTest {
 
-    /// What a frame may cost, objects that the estimate leaves out included.
+    /// The allowed allocation per frame byte, including objects that the reader's estimate omits.
     private static final long BYTES_PER_BYTE_MAX = 2L * MessageReader.BUDGET_PER_BYTE;
 
     private static final long BYTES_FLOOR = 2L * MessageReader.BUDGET_FLOOR_BYTES;
 
-    /// Mutations of each kind, for each version of a message.
+    /// The number of mutations of each kind per message version.
     private static final int MUTATIONS = Boolean.getBoolean("thorough") ? 60 : 10;
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -42,7 +43,8 @@ class MalformedMessageTest {
         return MessagePair.write(ours, version);
     }
 
-    /// Reads, and checks what that costs. Anything but a message or the one exception is a failure.
+    /// Reads a message and checks the allocated memory. Returns null for a malformed message; any
+    /// other exception fails the test.
     private static @Nullable Message read(MessagePair pair, byte[] bytes, short version) {
         MessageReader reader = new MessageReader(Unpooled.wrappedBuffer(bytes));
         long before = THREADS.getCurrentThreadAllocatedBytes();
@@ -66,7 +68,7 @@ class MalformedMessageTest {
             byte[] whole = sample(pair, version, version);
             for (int length = 0; length < whole.length; length++) {
                 assertThat(read(pair, Arrays.copyOf(whole, length), version))
-                        .as("%s v%s cut at %s of %s", pair, version, length, whole.length)
+                        .as("%s v%s truncated to %s of %s bytes", pair, version, length, whole.length)
                         .isNull();
             }
         }
@@ -117,7 +119,8 @@ class MalformedMessageTest {
         }
     }
 
-    /// A big frame of one value: the dearest lists that the schema allows, over and over.
+    /// A large frame of one repeated byte decodes to the most expensive lists that the schema
+    /// allows.
     @ParameterizedTest
     @MethodSource("messages")
     void bigFramesOfRepeatedBytesCostNoMoreThanAllowed(MessagePair pair) {
@@ -126,7 +129,7 @@ class MalformedMessageTest {
             Arrays.fill(frame, filler);
             read(pair, frame, pair.highest());
             read(pair, frame, pair.lowest());
-            // A list of many elements in front, that are as small as they can be.
+            // Start with a list of many elements of minimal size.
             frame[0] = (byte) 0xA0;
             frame[1] = (byte) 0x8D;
             frame[2] = 0x02;
@@ -191,7 +194,7 @@ class MalformedMessageTest {
     void aTagCountBeyondTheFrameIsRefused() {
         assertThatExceptionOfType(MalformedMessageException.class)
                 .isThrownBy(() -> new MessageReader(tagSection(3, 0, 0, 1, 0)).readUnknownTags())
-                .withMessage("tag section of length 3 with 4 bytes left, at byte 0");
+                .withMessage("tag section has invalid length 3 with 4 bytes remaining, at byte 0");
     }
 
     @Test
@@ -200,6 +203,6 @@ class MalformedMessageTest {
 
         assertThatExceptionOfType(MalformedMessageException.class)
                 .isThrownBy(() -> reader.readNullableIntList(false))
-                .withMessage("list of length -2 with 4 bytes left, at byte 0");
+                .withMessage("list has invalid length -2 with 4 bytes remaining, at byte 0");
     }
 }

@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// For every message and every version, bytes are those of Kafka's own classes.
+/// Checks that every version of every message serializes to the same bytes as Kafka's class.
 class MessageBytesTest {
 
     private static final int ROUNDS = Boolean.getBoolean("thorough") ? 24 : 6;
 
-    /// The seed of the first round, if given. A failure names its seed.
+    /// The seed of the first round, if set. A failure reports its seed.
     private static final @Nullable Long SEED = Long.getLong("seed");
 
     static List<MessagePair> messages() {
@@ -98,7 +98,7 @@ class MessageBytesTest {
         }
     }
 
-    /// The bytes, or null if the version cannot carry the message.
+    /// Returns the serialized message, or null if the version cannot represent it.
     private static byte @Nullable [] attempt(Message message, short version) {
         try {
             return MessagePair.write(message, version);

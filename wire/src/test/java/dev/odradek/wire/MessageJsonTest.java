@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Requests and responses as JSON are what Kafka's request log has, but for secrets.
+/// Checks that the JSON form of requests and responses matches Kafka's request log, except that
+/// secrets are hidden.
 class MessageJsonTest {
     private static final int ROUNDS = 4;
     private static final String SECRETS =

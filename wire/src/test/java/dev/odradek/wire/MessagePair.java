@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.types.Schema;
 
-/// A generated message of ours and Kafka's class for the same schema.
+/// A generated Odradek message class and Kafka's class for the same schema.
 record MessagePair(
         Class<? extends Message> ours,
         Class<? extends org.apache.kafka.common.protocol.Message> theirs,
@@ -38,7 +38,7 @@ record MessagePair(
                     "org.apache.kafka.server.storage.log.generated.",
                     "org.apache.kafka.storage.internals.log.generated.");
 
-    /// Every message there is, by name.
+    /// Returns all messages, sorted by name.
     static List<MessagePair> all() {
         try {
             Path classes =
@@ -89,7 +89,7 @@ record MessagePair(
                     return Class.forName(javaPackage + name + suffix)
                             .asSubclass(org.apache.kafka.common.protocol.Message.class);
                 } catch (ClassNotFoundException e) {
-                    // The next one may be it.
+                    // Try the next candidate name.
                     continue;
                 }
             }
@@ -113,7 +113,7 @@ record MessagePair(
         return create(theirs);
     }
 
-    /// Kafka's description of the bytes at a version.
+    /// Returns Kafka's schema for a version.
     Schema schema(short version) {
         try {
             return ((Schema[]) theirs.getField("SCHEMAS").get(null))[version];
@@ -122,7 +122,7 @@ record MessagePair(
         }
     }
 
-    /// Reads with our class.
+    /// Reads a message with the Odradek class.
     Message read(MessageReader reader, short version) {
         try {
             return (Message)

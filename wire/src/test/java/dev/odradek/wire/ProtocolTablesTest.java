@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/// The tables of the protocol against Kafka's.
+/// Compares the protocol tables with Kafka's.
 class ProtocolTablesTest {
 
     @Test

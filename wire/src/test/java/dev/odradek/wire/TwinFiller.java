@@ -27,13 +27,13 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
-/// Fills a message of ours and one of Kafka's with the same random values, as Kafka's description
-/// of a version allows.
+/// Fills an Odradek message and a Kafka message with the same random values, following Kafka's
+/// schema for a version.
 final class TwinFiller {
 
     private static final int UNKNOWN_TAG_FIRST = 50;
 
-    // Searching a class by name costs much more than filling a field.
+    // Reflective lookups are cached, because they cost much more than filling a field.
     private static final Map<Member, Field> FIELDS = new ConcurrentHashMap<>();
     private static final Map<Member, Method> SETTERS = new ConcurrentHashMap<>();
 
@@ -47,7 +47,7 @@ final class TwinFiller {
         this.unknownTags = unknownTags;
     }
 
-    /// Two equal values, one for each side.
+    /// Two equal values, one for each implementation.
     private record Twin(@Nullable Object ours, @Nullable Object theirs) {}
 
     void fill(Object ours, Object theirs, Schema schema) {
@@ -67,9 +67,9 @@ final class TwinFiller {
         }
     }
 
-    /// Sets one field that the version does not have, to something that is not its default.
+    /// Sets one field that the version does not support to a non-default value.
     ///
-    /// @return whether there is such a field
+    /// @return whether such a field exists
     boolean setAbsent(Object ours, Object theirs, Schema schema, Map<String, Type> anyVersion) {
         Map<String, Type> absent = new TreeMap<>(anyVersion);
         absent.keySet().removeAll(types(schema).keySet());
@@ -82,7 +82,7 @@ final class TwinFiller {
         return true;
     }
 
-    /// Names and types of all fields, tagged ones included.
+    /// Returns the names and types of all fields, including tagged fields.
     static Map<String, Type> types(Schema schema) {
         Map<String, Type> types = new TreeMap<>();
         for (BoundField bound : schema.fields()) {
@@ -131,14 +131,14 @@ final class TwinFiller {
                 .filter(f -> !Modifier.isStatic(f.getModifiers()))
                 .filter(f -> plain(f.getName()).equals(plain(schemaName)))
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException(type + " lacks " + schemaName));
+                .orElseThrow(() -> new IllegalStateException(type + " has no field " + schemaName));
     }
 
     private static Method setter(Class<?> type, String schemaName) {
         return Arrays.stream(type.getMethods())
                 .filter(m -> plain(m.getName()).equals("set" + plain(schemaName)))
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException(type + " lacks " + schemaName));
+                .orElseThrow(() -> new IllegalStateException(type + " has no setter for " + schemaName));
     }
 
     private Twin value(java.lang.reflect.Type ourType, Method setter, Type type)
@@ -235,7 +235,7 @@ final class TwinFiller {
         if (java == byte[].class) {
             return bytes();
         }
-        throw new IllegalStateException("what is a " + java);
+        throw new IllegalStateException("Unsupported type " + java);
     }
 
     private String string() {
@@ -254,7 +254,8 @@ final class TwinFiller {
         return bytes;
     }
 
-    /// Adds tags after all known ones. Kafka refuses those between, which a later version knows.
+    /// Adds unknown tags above all known ones. Kafka rejects tags in between that a later version
+    /// defines.
     private void addUnknownTags(Object ours, Object theirs) {
         List<RawTaggedField> fields = new ArrayList<>();
         int tag = UNKNOWN_TAG_FIRST;

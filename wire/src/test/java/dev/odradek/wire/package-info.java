@@ -1,6 +1,6 @@
 /// Tests of the protocol against Kafka's own classes.
 ///
-/// Threads: one per test.
+/// Each test runs on a single thread.
 @NullMarked
 package dev.odradek.wire;
 

@@ -17,7 +17,7 @@ class ColdReadsTest {
     private static final Path PARTITION = Path.of("/data/orders-0");
     private static final Path ELSEWHERE = Path.of("/data2/orders-1");
 
-    /// A pool whose threads are the test's hand.
+    /// A pool whose tasks the test runs manually.
     private static final class Hand implements WorkerPool {
         final ArrayDeque<Runnable> started = new ArrayDeque<>();
         boolean closed;
@@ -41,7 +41,7 @@ class ColdReadsTest {
         }
     }
 
-    /// A file of 1 GiB, nothing of which is in memory.
+    /// A 1 GiB file with no page in memory.
     private static final class ColdFile implements DiskFile {
         final List<Long> loads = new ArrayList<>();
         boolean broken;
@@ -188,7 +188,7 @@ class ColdReadsTest {
         coldReads.load(lease, 0, 1, failure -> done.add(String.valueOf(failure)));
         coldReads.prefetch(lease, 0);
 
-        assertThat(done).hasSize(1).first().asString().contains("the node stops");
+        assertThat(done).hasSize(1).first().asString().contains("the node is shutting down");
     }
 
     @Test
@@ -216,7 +216,7 @@ class ColdReadsTest {
             try {
                 hand.started.remove().run();
             } catch (IllegalStateException e) {
-                // As the pool would report it.
+                // A real pool would log the exception and continue.
             }
         }
 

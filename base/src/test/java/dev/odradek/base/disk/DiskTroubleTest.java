@@ -32,7 +32,7 @@ final class DiskTroubleTest {
 
     @Test
     void theTextsOfTheLocaleAreKnown() {
-        // Tests run in the C locale, or in English: the texts are the ones that are known anyway.
+        // Tests run in the C locale or in English, so these are the built-in messages.
         assertThat(LinuxErrors.texts(28, 24))
                 .containsExactly("No space left on device", "Too many open files");
     }

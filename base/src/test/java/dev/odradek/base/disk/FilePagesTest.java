@@ -36,7 +36,7 @@ class FilePagesTest {
         assertThat(loaded.contains(10L * STRETCH, 1)).isTrue();
     }
 
-    /// As on tmpfs before Linux 6.5.
+    /// Covers tmpfs before Linux 6.5.
     @Test
     @EnabledOnOs(OS.LINUX)
     void aFileSystemThatCannotTellDoesNotSayNo() throws IOException {
@@ -55,7 +55,8 @@ class FilePagesTest {
         }
     }
 
-    /// Without a descriptor of its own the mapping tells, and the error number is no state.
+    /// Without a separate descriptor, residency comes from the mapping. The error number must not
+    /// be taken for a residency state.
     @Test
     @EnabledOnOs(OS.LINUX)
     void aFileThatHasLostItsNameIsStillThere() throws IOException {
@@ -70,7 +71,7 @@ class FilePagesTest {
         }
     }
 
-    /// As on file systems that keep nothing in the page cache.
+    /// Covers file systems that bypass the page cache.
     @Test
     void whatWasLoadedIsNotColdForEver() throws IOException {
         LinuxPages.get();

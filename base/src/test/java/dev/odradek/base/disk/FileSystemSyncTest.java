@@ -22,7 +22,7 @@ class FileSystemSyncTest {
                 LinuxSync.reportsAllErrors(
                         System.getProperty("os.version"), Files.getFileStore(directory).type());
         try (FileSystemFlush whole = new RealDisk().fileSystemFlush(directory)) {
-            assertThat(whole.flush()).as("before it is watched").isFalse();
+            assertThat(whole.flush()).as("before watch() is called").isFalse();
             assertThat(whole.flush()).isEqualTo(reports);
         }
     }
@@ -63,7 +63,7 @@ class FileSystemSyncTest {
 
         String incarnation = disk.incarnation(directory);
 
-        assumeThat(incarnation).as("a kernel with unique mount ids").isNotNull();
+        assumeThat(incarnation).as("a kernel with unique mount IDs").isNotNull();
         assertThat(disk.incarnation(directory)).isEqualTo(incarnation);
         assertThat(disk.incarnation(other)).isNotEqualTo(incarnation);
     }

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 
-/// A JVM takes its locale from the environment, once: each test starts one that speaks German, and
-/// not in UTF-8.
+/// A JVM reads its locale from the environment once, so each test starts a JVM with a German,
+/// non-UTF-8 locale.
 @EnabledOnOs(OS.LINUX)
 class LocaleTest {
     private static final String LOCALE = "de_DE.ISO-8859-1";
@@ -27,7 +27,7 @@ class LocaleTest {
 
     @TempDir Path directory;
 
-    /// What runs in the other JVM.
+    /// The main class of the child JVM.
     static final class InGerman {
         public static void main(String[] args) throws IOException {
             var disk = new RealDisk();
@@ -48,7 +48,7 @@ class LocaleTest {
             LinuxCalls.close(descriptor);
             disk.releaseReserve(file, 10);
             String here = disk.incarnation(Path.of(args[1]));
-            System.out.println("told apart " + (here == null || disk.incarnation(folder) != null));
+            System.out.println("has incarnation " + (here == null || disk.incarnation(folder) != null));
         }
 
         private static String writeToFullDisk(Disk disk) {
@@ -63,10 +63,10 @@ class LocaleTest {
 
     private List<String> runInGerman(String... args) throws IOException, InterruptedException {
         assumeThat(Files.exists(GERMAN) && Files.exists(GERMAN_DEFINITION))
-                .as("the German texts of the C library (Debian: locales)")
+                .as("the German messages of the C library (Debian: locales)")
                 .isTrue();
         Path locale = directory.resolve(LOCALE);
-        // It warns of what the locale lacks, and ends with 1 then.
+        // `localedef` warns about missing parts of the locale and then exits with status 1.
         assertThat(run(List.of("localedef", "-i", "de_DE", "-f", "ISO-8859-1", "" + locale)))
                 .isNotNull();
         var command = new ArrayList<String>();
@@ -111,6 +111,6 @@ class LocaleTest {
     @Test
     void pathsReachTheSystemInTheEncodingOfTheLocale() throws Exception {
         assertThat(runInGerman("paths", directory.toString()))
-                .containsExactly("resident true", "opened true", "told apart true");
+                .containsExactly("resident true", "opened true", "has incarnation true");
     }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// What holds elsewhere holds on overlayfs, the file system of containers; where this user may
+/// Runs the residency tests on overlayfs, the file system of containers, if the current user can
 /// mount one.
 class OverlayTest extends ResidencyTest {
     private @Nullable Path mounted;
@@ -51,7 +51,7 @@ class OverlayTest extends ResidencyTest {
         }
     }
 
-    /// The log copies such a directory.
+    /// The log copies such a directory instead of renaming it.
     @Test
     void aDirectoryOfTheLowerLayerIsNotRenamed() {
         Path folder = Objects.requireNonNull(mounted);

@@ -33,7 +33,7 @@ class ReserveTest {
         Path file = directory.resolve("log");
         try (DiskFile log = disk.open(file, Disk.Access.CREATE)) {
             boolean reserved = disk.reserve(file, MEBIBYTE);
-            assumeThat(reserved).as("a file system that can").isTrue();
+            assumeThat(reserved).as("a file system that supports preallocation").isTrue();
             assertThat(Files.size(file)).isZero();
             assertThat(allocatedBytes(file)).isGreaterThanOrEqualTo(MEBIBYTE);
 
@@ -51,8 +51,8 @@ class ReserveTest {
         var disk = new RealDisk();
         Path file = Files.createFile(directory.resolve("log"));
 
-        // More than any file may have: less would fill the disk, until that fails, for all who use
-        // it.
+        // Exceed the maximum file size. A smaller request would fill the disk for all of its users
+        // before it failed.
         assertThat(disk.reserve(file, 1L << 62)).isFalse();
         assertThat(disk.reserve(directory.resolve("none"), 1)).isFalse();
         assertThat(Files.size(file)).isZero();

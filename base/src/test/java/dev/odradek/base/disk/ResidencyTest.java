@@ -14,7 +14,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What is said of the operating system's page cache is true of it.
+/// Checks the reported residency against the operating system's page cache.
 @EnabledOnOs(OS.LINUX)
 @SuppressWarnings("NullAway.Init") // open() sets them
 class ResidencyTest {
@@ -32,16 +32,16 @@ class ResidencyTest {
         file.force(true);
     }
 
-    /// Where the file is made.
+    /// Returns the directory in which to create the file.
     ///
-    /// @param directory empty, of this test alone
+    /// @param directory an empty directory that belongs to this test
     Path folder(Path directory) throws Exception {
         return directory;
     }
 
     @AfterEach
     void close() throws IOException {
-        // There is none where the test cannot run.
+        // The file is null if the test was skipped.
         if (file != null) {
             file.close();
         }
@@ -87,7 +87,7 @@ class ResidencyTest {
         assertThat(ResidentReads.attempt(this::readAByte)).isTrue();
     }
 
-    /// Compaction puts another file in the place of one that is still read.
+    /// Compaction replaces a file that is still being read.
     @Test
     void aFileIsReadThoughAnotherHasItsName() throws Exception {
         Path other = path.resolveSibling("other");
@@ -96,7 +96,7 @@ class ResidencyTest {
         Files.move(other, path, StandardCopyOption.REPLACE_EXISTING);
         ByteBuffer target = ByteBuffer.allocateDirect(4);
 
-        file.isResident(0, 4); // now the next read is tried at once
+        file.isResident(0, 4); // Makes the next read skip the residency check.
         file.readResident(target, 0);
 
         assertThat(target.flip()).isIn(ByteBuffer.allocate(4), ByteBuffer.allocate(0));
@@ -107,7 +107,7 @@ class ResidencyTest {
         file.write(ByteBuffer.wrap(new byte[] {1, 2, 3}), 5_000_000);
         file.force(true);
         ByteBuffer target = ByteBuffer.allocateDirect(5).position(1).limit(4);
-        // The first asks, those after it expect it to be there.
+        // The first read checks residency, and the later reads assume it.
         for (int i = 0; i < 3; i++) {
             assertThat(file.readResident(target.position(1), 5_000_000)).isTrue();
             assertThat(target.flip().position(1)).isEqualTo(ByteBuffer.wrap(new byte[] {1, 2, 3}));
@@ -115,7 +115,7 @@ class ResidencyTest {
 
         drop();
 
-        // The device may be quick enough: asking has begun to bring it in.
+        // The read may succeed on a fast device, because the check itself starts to load the page.
         boolean isRead = file.readResident(target, 5_000_000);
         assertThat(target.remaining()).isEqualTo(isRead ? 0 : 3);
         file.load(5_000_000, 3);
@@ -157,7 +157,7 @@ class ResidencyTest {
         }
     }
 
-    /// Asks the system to forget the file's pages, which are all on the device.
+    /// Asks the kernel to evict the file's pages, all of which have been flushed.
     private void drop() throws Exception {
         assertThat(Files.size(path)).isEqualTo(BYTES);
         int status =

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The watchdog has no clock, so these tests let time pass by running its samples.
+/// The watchdog has no clock, so these tests advance time by running its samples.
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
 final class StallWatchdogTest {
     @TempDir Path directory;
@@ -129,7 +129,7 @@ final class StallWatchdogTest {
         assertThat(disk.activity(directory.resolve("inner-0"))).isSameAs(activity);
     }
 
-    /// Keeps timers, or as a pool its tasks, until the test runs them.
+    /// Holds timers, or tasks when used as a pool, until the test runs them.
     private final class Manual implements TaskQueue, WorkerPool {
         final Queue<Runnable> tasks = new ArrayDeque<>();
 

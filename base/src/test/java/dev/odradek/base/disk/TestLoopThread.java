@@ -4,7 +4,7 @@ import dev.odradek.base.task.LoopThread;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/// Stands in for the thread of an event loop.
+/// A stand-in for an event loop thread.
 final class TestLoopThread extends Thread implements LoopThread {
     private final boolean ownsLoop;
 
@@ -13,7 +13,7 @@ final class TestLoopThread extends Thread implements LoopThread {
         this.ownsLoop = ownsLoop;
     }
 
-    /// Runs `task` on such a thread, and waits for it.
+    /// Runs `task` on a new loop thread and waits for it to finish.
     static void run(boolean ownsLoop, Runnable task)
             throws ExecutionException, InterruptedException {
         var result = new FutureTask<>(task, true);

@@ -8,7 +8,7 @@ import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
 
-/// A file of a file system that has no mappings; it can be read, and nothing else.
+/// A read-only channel on a file system that does not support memory mapping.
 final class UnmappableChannel extends FileChannel {
     private final FileChannel file;
 
@@ -17,7 +17,7 @@ final class UnmappableChannel extends FileChannel {
     }
 
     private static UnsupportedOperationException unsupported() {
-        return new UnsupportedOperationException("not for this test");
+        return new UnsupportedOperationException("not supported in this test");
     }
 
     @Override

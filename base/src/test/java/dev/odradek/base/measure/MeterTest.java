@@ -43,7 +43,7 @@ final class MeterTest {
         assertThat(rate("OneMinuteRate")).isEqualTo(20);
     }
 
-    /// After a minute without events a rate over one minute is a third of what it was, by e.
+    /// After one idle minute, the one-minute rate has decayed by a factor of e.
     @Test
     void ratesFadeWhileNobodyLooks() {
         meter.mark(100);

@@ -3,7 +3,7 @@ package dev.odradek.base.measure;
 import dev.odradek.base.time.Clock;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// A clock that a test sets.
+/// A clock that the test sets.
 record TestClock(AtomicLong nanos) implements Clock {
     @Override
     public long wallMs() {

@@ -139,7 +139,7 @@ class ThreadPoolTest {
                 workers.execute(ran::incrementAndGet);
             }
         } catch (QueueClosedException _) {
-            // The end of the round.
+            // The pool was closed, which ends the round.
         }
         return accepted;
     }

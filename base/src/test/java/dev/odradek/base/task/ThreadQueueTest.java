@@ -93,7 +93,7 @@ class ThreadQueueTest {
         }
     }
 
-    /// Stands still until it is set, however long the machine makes this thread wait.
+    /// A clock that advances only when the test sets it, regardless of scheduling delays.
     private static final class SetClock implements Clock {
         private volatile long nanos;
 
@@ -111,7 +111,8 @@ class ThreadQueueTest {
     @Test
     void aCancelledTimerDoesNotFire() throws InterruptedException {
         var fired = new LinkedBlockingQueue<String>();
-        // On the queue itself, so that the timer cannot fire before it is cancelled.
+        // Schedule from the queue's own thread, so that the timer cannot fire before it is
+        // canceled.
         queue.execute(() -> queue.schedule(5, () -> fired.add("cancelled")).cancel());
         queue.execute(() -> queue.schedule(10, () -> fired.add("kept")));
 
@@ -153,7 +154,7 @@ class ThreadQueueTest {
                 new ThreadTasks(
                                 Clock.system(),
                                 (_, _) -> {
-                                    throw new OutOfMemoryError("no words");
+                                    throw new OutOfMemoryError("failure in the handler");
                                 })
                         .queue("mute", 2)) {
             mute.execute(() -> {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Each file, written by Kafka's own class and by ours, and read by the other.
+/// Checks that Kafka's classes read each checkpoint file that Odradek writes, and vice versa.
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
 final class CheckpointFilesTest {
     private static final TopicPartition A = new TopicPartition("a.topic", 3);

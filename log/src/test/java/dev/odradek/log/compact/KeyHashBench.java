@@ -8,7 +8,7 @@ import java.security.DigestException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/// Says what a key costs [KeyHash], and what it costs the JDK's MD5, in processor time.
+/// Measures the CPU time per key of [KeyHash] and of the JDK's MD5.
 public final class KeyHashBench {
     private static final int KEYS = 2_000_000;
     private static final int BUFFER_BYTES = 1 << 20;

@@ -12,8 +12,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class KeyHashTest {
     private static final KeyHash HASH = new KeyHash(0x0706050403020100L, 0x0f0e0d0c0b0a0908L);
 
-    /// From `openssl mac -macopt size:16 SIPHASH` with the key 00 01 .. 0f over the bytes 00 01 ..;
-    /// the first are those that the authors publish, too.
+    /// The expected values come from `openssl mac -macopt size:16 SIPHASH` with the key 00 01 .. 0f
+    /// over the bytes 00 01 ... The first ones also match the test vectors that the SipHash authors
+    /// publish.
     @ParameterizedTest
     @CsvSource({
         "0, A3817F04BA25A8E66DF67214C7550293",

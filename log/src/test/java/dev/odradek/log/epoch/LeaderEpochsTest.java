@@ -38,7 +38,7 @@ final class LeaderEpochsTest {
         assertThat(epochs.confirm(1, 5)).isSameAs(epochs);
         assertThat(epochs.confirm(3, 10)).isSameAs(epochs);
         assertThat(epochs.confirm(4, 90)).isSameAs(epochs);
-        // The records of epoch 3 were lost, and its truncation with them.
+        // The records of epoch 3 were lost, and so was the truncation of its entry.
         assertThat(epochs.confirm(1, 12).entries()).containsExactly(new EpochEntry(1, 0));
         assertThat(epochs.confirm(2, 12).entries())
                 .containsExactly(new EpochEntry(1, 0), new EpochEntry(2, 12));

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Look-ups of indexes in memory and in files against sorted maps, and the files against Kafka's
-/// readers.
+/// Checks lookups in in-memory and on-disk indexes against sorted maps, and the index files against
+/// Kafka's readers.
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
 final class IndexesTest {
     private static final long BASE = 5_000_000_000L;

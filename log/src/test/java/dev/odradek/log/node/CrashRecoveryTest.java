@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a crash may leave behind, and what must be there after the next start.
+/// Tests log recovery from the states that a crash can leave on disk.
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
 final class CrashRecoveryTest {
     @TempDir Path path;
@@ -72,7 +72,7 @@ final class CrashRecoveryTest {
         for (int cut = 1; cut < batchBytes; cut++) {
             Files.write(file, java.util.Arrays.copyOf(whole, whole.length - cut));
             PartitionLog log = node.start();
-            assertThat(log.logEndOffset()).as("cut %d bytes", cut).isEqualTo(6);
+            assertThat(log.logEndOffset()).as("%d bytes truncated", cut).isEqualTo(6);
             assertThat(TestNode.values(log)).isEqualTo(values.subList(0, 6));
             assertThat(log.activeProducers().getFirst().lastSequence()).isEqualTo(5);
             assertThat(Files.size(file)).isEqualTo(3L * batchBytes);
@@ -88,7 +88,7 @@ final class CrashRecoveryTest {
         Path file = lastSegment(node);
         byte[] whole = Files.readAllBytes(file);
         int batchBytes = whole.length / 4;
-        // The base offset and the leader epoch, before the CRC's range, are not protected by it.
+        // The CRC does not cover the base offset and the leader epoch, which precede it.
         for (int at = 16; at < batchBytes; at++) {
             byte[] flipped = whole.clone();
             flipped[3 * batchBytes + at] ^= 0x41;
@@ -190,7 +190,7 @@ final class CrashRecoveryTest {
             node.kill();
             Path first = node.partitionPath().resolve("00000000000000000000.log");
             byte[] whole = Files.readAllBytes(first);
-            // All its batches are as long: the first half of them is left.
+            // Keep the first half of the segment's batches.
             int batches = 0;
             for (int at = 0; at < whole.length; batches++) {
                 at += 12 + java.nio.ByteBuffer.wrap(whole).getInt(at + 8);
@@ -217,7 +217,7 @@ final class CrashRecoveryTest {
         var node = node();
         List<String> values = fill(node.start(), 10);
         node.kill();
-        // The new segment's file was made, nothing was written to it, no snapshot taken.
+        // The new segment file was created, but it is empty and no snapshot was taken.
         Files.createFile(node.partitionPath().resolve("00000000000000000020.log"));
 
         PartitionLog log = node.start();

@@ -32,7 +32,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A node with two log directories, of which one fails.
+/// Tests a node with two log directories, one of which fails.
 final class DirectoryFailureTest {
     private static final Path A = Path.of("/a");
     private static final Path B = Path.of("/b");
@@ -117,7 +117,7 @@ final class DirectoryFailureTest {
 
         assertThatThrownBy(() -> append(hurt, "lost")).isInstanceOf(LogFailureException.class);
 
-        // At once, whatever has become known to others.
+        // The other logs in the directory fail immediately, before the directory is taken offline.
         assertThatThrownBy(() -> append(beside, "c")).isInstanceOf(LogFailureException.class);
         assertThat(heard).containsExactly("/a");
         append(other, "d");
@@ -192,11 +192,11 @@ final class DirectoryFailureTest {
         tasks.runDue();
 
         assertThatThrownBy(() -> logIn(directories, 0, A_ID)).hasMessageContaining("offline");
-        // Nor what nobody knows the place of.
+        // The same applies to a log whose directory is unknown.
         assertThatThrownBy(() -> logIn(directories, 5, new Uuid(0, 1)))
                 .hasMessageContaining("offline");
 
-        // A new one finds its place.
+        // A new log is placed in the remaining directory.
         assertThat(directories.create(partition(6), TOPIC, CONFIG).directory().getParent())
                 .isEqualTo(B);
     }
@@ -224,7 +224,8 @@ final class DirectoryFailureTest {
 
         LogDirectories third = open();
         assertThat(TestNode.values(opened(third, 0))).containsExactly("a");
-        // What one directory knows of a stop is not what all do.
+        // The directories disagree about the last shutdown, so the previous broker epoch is
+        // unknown.
         assertThat(third.previousBrokerEpoch()).isEqualTo(-1);
     }
 
@@ -255,7 +256,7 @@ final class DirectoryFailureTest {
         append(logIn(first, 0, A_ID), "a");
         first.abandon();
         Predicate<Path> isOfLog = path -> path.startsWith(A.resolve("orders-0"));
-        // Again when other files were closed for it.
+        // Also fail the retry that follows the closing of cached files.
         disk.fail(DiskCall.OPEN, isOfLog, 1, DiskError.NO_DESCRIPTORS);
         disk.fail(DiskCall.OPEN, isOfLog, 1, DiskError.NO_DESCRIPTORS);
 

@@ -48,7 +48,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Log directories on real threads. Calls in one of them block, and the others go on.
+/// Tests log directories on real threads. Calls block in one directory while the others must make
+/// progress.
 @SuppressWarnings("NullAway.Init") // JUnit calls open()
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class DirectoryIsolationTest {
@@ -393,7 +394,7 @@ final class DirectoryIsolationTest {
         }
     }
 
-    /// Runs tasks when the test says so, whatever their delay.
+    /// Runs tasks on request, regardless of their delay.
     private static final class ManualTimer implements TaskQueue {
         private final Queue<Runnable> scheduled = new ConcurrentLinkedQueue<>();
 

@@ -6,7 +6,7 @@ import dev.odradek.sim.Seeds;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/// Write-backs that fail, in random schedules. [Seeds] describes the options.
+/// Runs random schedules in which writebacks fail. [Seeds] describes the options.
 final class FailedWriteBackTest {
     @Test
     void whatCountsAsFlushedIsThereAfterAPowerCut() {

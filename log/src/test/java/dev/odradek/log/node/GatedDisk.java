@@ -31,7 +31,7 @@ final class GatedDisk {
         return disk;
     }
 
-    /// @param calls tests the name of the method and its file
+    /// @param calls selects the calls to block by method name and file
     void block(BiPredicate<String, Path> calls) {
         blocks = calls;
     }

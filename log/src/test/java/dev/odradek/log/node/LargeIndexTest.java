@@ -32,7 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Indexes with more entries than the heap keeps: every batch but the first has one.
+/// Tests indexes with more entries than are kept on the heap. Every batch except the first has an
+/// entry.
 @SuppressWarnings("NullAway.Init") // each test calls start()
 final class LargeIndexTest {
     private static final LogConfig CONFIG =
@@ -207,7 +208,7 @@ final class LargeIndexTest {
         }
     }
 
-    /// An incomplete index of a sealed segment would look valid to the next start.
+    /// An incomplete index of a sealed segment would look valid at the next startup.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void crashDuringTheRebuildOfPreallocatedIndexesLeavesNoPartialIndex(boolean cutsPower)

@@ -34,7 +34,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@SuppressWarnings("NullAway") // JUnit sets the fields, and a missing log fails the test anyway
+@SuppressWarnings("NullAway") // JUnit sets the fields; a null log fails the test
 final class LogDirectoriesTest {
     private static final Uuid FIRST = new Uuid(1, 1);
     private static final Uuid SECOND = new Uuid(2, 2);
@@ -107,7 +107,7 @@ final class LogDirectoriesTest {
     @Test
     void aPathThatIsNoDirectoryIsRefused() throws IOException {
         Path file = Files.createFile(path.resolve("file"));
-        assertRefused(file, "cannot be read and written");
+        assertRefused(file, "is not readable and writable");
     }
 
     @Test
@@ -140,7 +140,7 @@ final class LogDirectoriesTest {
         again.close(13);
     }
 
-    /// Returns a cleanly stopped directory with one record in `orders-0`.
+    /// Returns a cleanly shut down directory with one record in `orders-0`.
     private Path stoppedCleanly(long brokerEpoch) throws IOException {
         Path directory = formatted("a", "cluster-a", 5, FIRST);
         LogDirectories directories = open(List.of(directory));
@@ -213,8 +213,8 @@ final class LogDirectoriesTest {
         Files.createDirectories(b.resolve("t-0"));
         assertThatThrownBy(() -> open(List.of(a, b)))
                 .isInstanceOf(LogDirectoryException.class)
-                .hasMessageContaining("too; delete the one");
-        // Nothing is held after the failure.
+                .hasMessageContaining("the partition also exists in");
+        // The failed startup holds no locks.
         disk.deleteTree(b.resolve("t-0"));
         open(List.of(a, b)).close(-1);
     }
@@ -234,7 +234,7 @@ final class LogDirectoriesTest {
         assertThat(directories.get(partition)).isNull();
         assertThat(disk.list(directory))
                 .anyMatch(name -> name.matches("t-0\\.[0-9a-f]{32}-delete"));
-        // Whoever still reads goes on reading.
+        // A read that is in progress still completes.
         var bytes = io.netty.buffer.Unpooled.buffer();
         slice.readInto(bytes);
         slice.release();
@@ -288,7 +288,8 @@ final class LogDirectoriesTest {
 
         assertThat(directory.resolve("replication-offset-checkpoint")).hasContent("0\n1\nt 0 2\n");
         assertThat(directory.resolve("log-start-offset-checkpoint")).hasContent("0\n1\nt 0 1\n");
-        // Nothing was flushed, wherever the log starts.
+        // The recovery point stays 0 because nothing was flushed, regardless of the log start
+        // offset.
         assertThat(directory.resolve("recovery-point-offset-checkpoint"))
                 .hasContent("0\n1\nt 0 0\n");
         directories = open(List.of(directory));

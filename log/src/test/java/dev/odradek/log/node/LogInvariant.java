@@ -13,7 +13,8 @@ enum LogInvariant {
     RECOVERED_RECORDS_MATCH,
     /// Recovery does not move the log start offset before its checkpoint.
     LOG_START_KEPT,
-    /// The recovered high watermark is at least its checkpoint, and at most what it once was.
+    /// The recovered high watermark is at least its checkpoint, and at most its highest earlier
+    /// value.
     HIGH_WATERMARK_KEPT,
     /// A second recovery finds what the first one found.
     RECOVERY_REPEATABLE,
@@ -23,7 +24,7 @@ enum LogInvariant {
     EPOCHS_MATCH,
     /// The producer state is that of the batches.
     PRODUCERS_MATCH,
-    /// Look-ups by offset and by timestamp find the right record.
+    /// Lookups by offset and by timestamp find the right record.
     LOOKUPS_MATCH,
     /// Fetches list exactly the transactions that were aborted.
     ABORTED_TRANSACTIONS_MATCH,

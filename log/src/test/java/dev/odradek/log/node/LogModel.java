@@ -13,27 +13,29 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// What a log must hold, and what it may hold after a crash: a list of batches that were appended,
-/// up to where they must survive, and the earlier lists that a lost truncation may bring back.
+/// A model of what a log must contain, and what it may contain after a crash: the appended batches,
+/// the offset up to which they must survive, and the earlier versions that a lost truncation may
+/// bring back.
 ///
-/// A call is announced before it is made, since a crash within it may keep all, some or nothing of
-/// what it does, and settled by [#done].
+/// Each operation is announced to the model before it runs, because a crash during the operation
+/// may keep all, some or none of its effects. [#done] confirms that it has returned.
 final class LogModel {
-    /// What the disk may hold.
+    /// One possible content of the log on disk.
     private static final class Version {
-        // What is there, and all that was written there before the cleaner took something of it.
+        // The current batches, and the same batches as they were written, before any cleaning.
         final List<ModelBatch> batches;
         final List<ModelBatch> history;
-        // Below here everything survives a power cut; below the other, the end of the process.
+        // Records below the first offset survive a power loss; those below the second, a process
+        // crash.
         long promised;
         long certain;
-        // It starts here at the latest.
+        // The upper bound of the log start offset.
         long startAtMost;
-        // From here on it differs from what came later.
+        // The first offset at which this version differs from the later ones.
         long divergesAt = Long.MAX_VALUE;
-        // Whether the truncation that left it behind has not returned.
+        // Whether the truncation that superseded this version is still in progress.
         boolean duringCall;
-        // The log's end before that truncation. A compacted log may end after its last batch.
+        // The log end offset before that truncation. A compacted log may end after its last batch.
         long endBeforeTruncation;
 
         Version(
@@ -66,28 +68,28 @@ final class LogModel {
     private long highWatermarkAtLeast;
     private long highWatermarkAtMost;
     private int leaderEpoch;
-    // Where it has ever started in this life of the node: epochs before are forgotten, and may stay
-    // so when a crash brings the records back.
+    // The highest log start offset so far. Leader epochs before it are discarded, and may stay
+    // discarded when a crash brings the records back.
     private long startReached;
-    // Up to here something may have been cleaned.
+    // Records below this offset may have been cleaned.
     private long cleanedTo;
     private boolean producersForgotten;
 
-    /// @param compacts whether cleaning leaves holes: as in Kafka, those of a power cut, in what
-    ///   was not durable, cannot be told from them
-    /// @param deleteRetentionMs how long a cleaned tombstone stays
+    /// @param compacts whether cleaning leaves offset gaps. As in Kafka, these are
+    ///   indistinguishable from the gaps that a power loss leaves in unflushed data.
+    /// @param deleteRetentionMs how long a tombstone is retained after it is first cleaned
     LogModel(boolean compacts, long deleteRetentionMs) {
         this.compacts = compacts;
         cleaning = new ModelCleaning(deleteRetentionMs);
     }
 
-    /// Whether the batches that were the last of their producers are gone, and the cleaner had
-    /// taken earlier ones because of them.
+    /// Whether a truncation may have removed the last batches of producers whose earlier batches
+    /// the cleaner had already removed.
     boolean areProducersForgotten() {
         return producersForgotten;
     }
 
-    /// Up to here keys may be missing.
+    /// Returns the offset below which keys may be missing.
     long cleanedTo() {
         return cleanedTo;
     }
@@ -108,8 +110,8 @@ final class LogModel {
         return start;
     }
 
-    /// The furthest that it has ever started. What was deleted before it may be forgotten, even if
-    /// a crash brings the records back.
+    /// Returns the highest log start offset so far. State about the records before it may be lost,
+    /// even if a crash brings the records back.
     long startReached() {
         return Math.max(start, startReached);
     }
@@ -126,7 +128,7 @@ final class LogModel {
         leaderEpoch = epoch;
     }
 
-    // --- what is done ----------------------------------------------------------------------------
+    // --- Operations ------------------------------------------------------------------------------
 
     void appends(List<ModelBatch> appended) {
         current.batches.addAll(appended);
@@ -190,14 +192,14 @@ final class LogModel {
         current.certain = Math.min(current.certain, divergesAt);
     }
 
-    /// Is cleaned; what begins at or behind `firstUncleanable` stays.
+    /// Announces a cleaning. Batches that start at or after `firstUncleanable` must be retained.
     void cleans(long firstUncleanable, long wallMs) {
         cleaning.begins(firstUncleanable, wallMs);
     }
 
-    /// The cleaning has returned.
+    /// Checks the result of a completed cleaning.
     ///
-    /// @return what is wrong with what it left; null when nothing is
+    /// @return a description of the problem, or null if the result is valid
     @Nullable String cleaned(List<ModelBatch> found) {
         String wrong = cleaning.wrong(within(current.batches, start, end), found);
         if (wrong == null) {
@@ -206,7 +208,7 @@ final class LogModel {
         return wrong;
     }
 
-    /// Takes what a cleaning left for the truth.
+    /// Adopts the result of a cleaning as the model's state.
     private void adopt(List<ModelBatch> found) {
         long bound = cleaning.bound();
         cleaning.ended(found);
@@ -237,7 +239,7 @@ final class LogModel {
         highWatermarkAtMost = Math.max(highWatermarkAtMost, highWatermark);
     }
 
-    /// Records before `offset` may go.
+    /// Announces that the records before `offset` may be deleted.
     void deletesBefore(long offset) {
         startReached = Math.max(startReached, offset);
         current.startAtMost = Math.max(current.startAtMost, offset);
@@ -263,7 +265,7 @@ final class LogModel {
         highWatermarkAtLeast = highWatermark;
     }
 
-    /// The call that was announced has returned.
+    /// Confirms that the announced operation has returned.
     void done() {
         current.certain = end;
         current.startAtMost = start;
@@ -272,13 +274,13 @@ final class LogModel {
         startReached = Math.max(start, Math.min(startReached, end));
     }
 
-    /// Everything below `offset` is durable.
+    /// Records that everything below `offset` is durable.
     void promised(long offset) {
         current.promised = Math.max(current.promised, Math.min(offset, end));
         earlier.removeIf(version -> version.divergesAt < current.promised);
     }
 
-    /// Nothing is left; a new log of the same name begins.
+    /// Records that the log was deleted and a new one with the same name begins.
     void dropped() {
         earlier.clear();
         current = new Version(List.of(), List.of(), 0, 0, 0);
@@ -295,15 +297,15 @@ final class LogModel {
         leaderEpoch++;
     }
 
-    // --- what is expected ------------------------------------------------------------------------
+    // --- Expectations ----------------------------------------------------------------------------
 
-    /// Takes what was found after a crash for the truth from now on, if it may be.
+    /// Checks the state recovered after a crash and, if the model allows it, adopts it.
     ///
-    /// @param powerCut false when only the process ended
-    /// @param durableBelow what the log says is on the device
-    /// @param checkedStart whether the file system keeps the order of directory changes, so that
-    ///   deleted records must not come back
-    /// @throws ViolationException if the model does not allow it
+    /// @param powerCut false if only the process crashed
+    /// @param durableBelow the offset below which the log reports its data as durable
+    /// @param checkedStart whether the file system preserves the order of directory changes, so
+    ///   that deleted records must not reappear
+    /// @throws ViolationException if the model does not allow the recovered state
     void recovered(
             List<ModelBatch> found,
             LogOffsets offsets,
@@ -311,7 +313,8 @@ final class LogModel {
             long durableBelow,
             boolean checkedStart) {
         if (powerCut && !checkedStart && current.promised == 0) {
-            // Nothing was flushed, and such a file system may keep a later segment's name alone.
+            // Nothing was flushed, and such a file system may keep only the directory entry of a
+            // later segment.
             current.startAtMost = Long.MAX_VALUE;
         }
         String wrong = differs(current, found, offsets, powerCut);
@@ -321,7 +324,8 @@ final class LogModel {
             matched = wrong == null ? current : null;
         }
         for (Version version : earlier) {
-            // An empty log may be any of them: the producers tell it from one that began anew.
+            // An empty log may match any version. Only the producer state distinguishes it from a
+            // fully truncated log.
             if ((matched == null || (found.isEmpty() && matched.batches.isEmpty()))
                     && (powerCut || version.duringCall)
                     && differs(version, found, offsets, powerCut) == null) {
@@ -342,7 +346,7 @@ final class LogModel {
         if (powerCut) {
             earlier.clear();
         } else if (!matched.equals(current)) {
-            // A call that the end of the process cut short: what it was about is still possible.
+            // The process crash interrupted an operation, whose outcome therefore remains possible.
             earlier.remove(matched);
             current.divergesAt = foundEnd;
             earlier.add(current);
@@ -374,7 +378,7 @@ final class LogModel {
         if (cleaning.isUnderWay()) {
             adopt(found);
         }
-        // What followed a lost truncation may be lost with it.
+        // Checkpoints written after a lost truncation may be lost with it.
         startAtLeast = Math.min(startAtLeast, foundStart);
         highWatermarkAtLeast = Math.min(highWatermarkAtLeast, high);
     }
@@ -405,8 +409,8 @@ final class LogModel {
                 : cleaning.wrong(expected(current, found, offsets, powerCut), found);
     }
 
-    /// What is there of a version, unless a power cut took it, or nobody could read it when it was
-    /// cleaned.
+    /// Returns the batches of a version that must be present. Excludes those that a power loss may
+    /// have destroyed, and those that were below the log start offset when the log was cleaned.
     private List<ModelBatch> expected(
             Version version, List<ModelBatch> found, LogOffsets offsets, boolean powerCut) {
         List<ModelBatch> batches =
@@ -440,7 +444,7 @@ final class LogModel {
         if (!compacts) {
             return safe;
         }
-        // A truncation into a hole leaves an end offset that no batch shows.
+        // A truncation into an offset gap leaves a log end offset that no batch reflects.
         long last = 0;
         for (ModelBatch batch : version.batches) {
             last = batch.baseOffset() < safe ? batch.nextOffset() : last;
@@ -453,10 +457,10 @@ final class LogModel {
         long foundEnd = offsets.logEndOffset();
         long endAtLeast = endAtLeast(version, powerCut);
         if (foundEnd < endAtLeast) {
-            return "ends at " + foundEnd + ", before " + endAtLeast + ", up to where all was safe";
+            return "ends at " + foundEnd + ", but all records below " + endAtLeast + " must survive";
         }
         return foundStart > version.startAtMost
-                ? "starts at " + foundStart + ", behind its start " + version.startAtMost
+                ? "starts at " + foundStart + ", expected at most " + version.startAtMost
                 : null;
     }
 
@@ -469,38 +473,38 @@ final class LogModel {
         long foundStart = offsets.logStartOffset();
         long foundEnd = offsets.logEndOffset();
         if (found.isEmpty() && foundStart == foundEnd) {
-            // All that is gone was deleted, or not safe.
+            // Every missing record was either deleted or not durable.
             return null;
         }
         if (foundEnd > version.end()) {
-            return "ends at " + foundEnd + ", behind " + version.end();
+            return "ends at " + foundEnd + ", expected at most " + version.end();
         }
         List<ModelBatch> expected = expected(version, found, offsets, powerCut);
         if (!found.equals(expected)) {
-            return "holds " + found + ", and not " + expected;
+            return "contains " + found + ", expected " + expected;
         }
         return compacts || (!found.isEmpty() && found.getLast().nextOffset() == foundEnd)
                 ? null
-                : "holds " + found + " between " + foundStart + " and " + foundEnd;
+                : "contains " + found + " between " + foundStart + " and " + foundEnd;
     }
 
-    /// What the producers are after all that was written.
+    /// Returns the producer state derived from every batch that was written.
     ModelProducers producers() {
         return new ModelProducers(current.history);
     }
 
-    /// What the batches say that are left.
+    /// Returns the producer state derived from the batches that remain after cleaning.
     ModelProducers producersOfWhatIsLeft() {
         return new ModelProducers(current.batches);
     }
 
-    /// Whether nothing of the past can come back, and nothing can be lost.
+    /// Whether no earlier version can reappear and no record can be lost.
     boolean isSettled() {
         return earlier.isEmpty() && current.promised >= end;
     }
 
-    /// Whether these are the leader epochs of the records that are there. Where there are holes, an
-    /// epoch without records may be known, or one from a later record on only.
+    /// Whether `found` matches the leader epochs of the records in the log. With offset gaps, an
+    /// epoch may have no records, or may start at a later record.
     boolean areEpochs(List<EpochEntry> found) {
         for (long from = start; from <= Math.max(start, startReached); from++) {
             if (epochs(from).equals(found) || (compacts && areEpochsOfWhatIsLeft(found))) {

@@ -40,13 +40,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A log moves from directory A to B while it is used.
+/// Tests moving a log from directory A to directory B while it is in use.
 final class LogMoveTest {
     private final MovingNode node = new MovingNode(1);
 
     private void finish() {
         assertThat(node.tasks.runUntil(() -> node.directories.moves().count() == 0, 60_000))
-                .as("the move ends")
+                .as("the move completes")
                 .isTrue();
     }
 
@@ -66,7 +66,7 @@ final class LogMoveTest {
         node.tasks.runForMs(1_000);
         assertThat(node.future(B)).extracting(FutureLog::offsetLag).isEqualTo(0L);
         assertThat(node.told).containsExactly(id(B));
-        // It goes on until the cluster knows.
+        // The move keeps copying until the controller acknowledges the new assignment.
         node.append(5);
         node.directories.moves().resume(ORDERS);
         node.tasks.runForMs(1_000);
@@ -79,7 +79,7 @@ final class LogMoveTest {
         assertThat(node.future(B)).isNull();
         assertThat(node.names(A)).containsExactly("orders-0");
         node.tasks.runDue();
-        // What it was told is taken back.
+        // The reported assignment is reverted.
         assertThat(node.told).containsExactly(id(B), id(A));
         node.answers = true;
         node.move(B);
@@ -108,7 +108,8 @@ final class LogMoveTest {
         assertThat(again.logEndOffset()).isEqualTo(44);
     }
 
-    /// Retries of what was acknowledged before are known as such after.
+    /// Retries of batches that were acknowledged before the move are recognized as duplicates after
+    /// it.
     @Test
     void theLastBatchesOfAProducerMoveAlong() {
         startWith(10);
@@ -204,7 +205,7 @@ final class LogMoveTest {
         assertThat(node.log().latestEpoch()).isEqualTo(2);
     }
 
-    /// Asks again, of a cluster that answers now.
+    /// Requests the move again, now with a controller that responds.
     private void accept() {
         node.answers = true;
         node.move(A);
@@ -219,7 +220,7 @@ final class LogMoveTest {
             log.appendAsLeader(batch().of("a" + i, "b" + i, "c" + i), 0, AppendOrigin.CLIENT);
         }
         log.highWatermark(12);
-        // Within a batch.
+        // The new log start offset is inside a batch.
         log.deleteRecordsBefore(4);
         node.beforeSwap = () -> log.deleteRecordsBefore(7);
         node.move(B);
@@ -270,7 +271,8 @@ final class LogMoveTest {
         node.tasks.runForMs(1_000);
         assertThat(cleaner.cleanOne()).isFalse();
         List<String> pairs = CleanedLog.pairs(log);
-        // What is missing is no hole: of a copy, too.
+        // Recovery must not treat the offset gaps of compaction as data loss, in the future log
+        // either.
         node.directories.abandon();
         node.disk.cutPower();
         node.answers = true;
@@ -312,7 +314,7 @@ final class LogMoveTest {
         assertThat(node.assigned).isEqualTo(id(C));
     }
 
-    /// As a broker does that finds space again in the directory that the log is about to leave.
+    /// A broker reassigns the replica like this when the source directory has free space again.
     @Test
     void theClusterKnowsWhereTheLogLiesThoughItWasToldOtherwiseBeforeTheSwap() {
         startWith(10);
@@ -343,7 +345,8 @@ final class LogMoveTest {
                 .isInstanceOf(LogFailureException.class);
         node.tasks.runForMs(100);
         assertThat(moves.validateDestination("/c")).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
-        // While one is offline no copy is made: it may be there already.
+        // No future log is created while a directory is offline, because that directory may already
+        // hold one.
         assertThat(node.move(B)).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
         assertThat(node.move(A)).isEqualTo(ErrorCode.NONE);
         assertThat(node.names(B)).isEmpty();
@@ -389,7 +392,7 @@ final class LogMoveTest {
         node.append(1);
         assertThat(TestNode.values(node.log())).hasSize(21);
 
-        // The directory is back after a restart, and the move goes on.
+        // After a restart, the directory is online again and the move resumes.
         node.directories.close(1);
         node.answers = true;
         node.start();
@@ -409,7 +412,8 @@ final class LogMoveTest {
         assertThatThrownBy(() -> node.append(1)).isInstanceOf(LogFailureException.class);
         node.tasks.runForMs(5_000);
         assertThat(node.directories.get(ORDERS)).isNull();
-        // The cluster had been told of B; the replica is offline with A.
+        // B had been reported to the controller. The replica is now reported in A, which is
+        // offline.
         assertThat(node.told).containsExactly(id(B), id(A));
         assertThat(node.future(B)).extracting(FutureLog::offsetLag).isEqualTo(-1L);
         assertThatThrownBy(
@@ -463,7 +467,8 @@ final class LogMoveTest {
         assertThat(TestNode.values(node.log())).hasSize(33);
     }
 
-    /// What the log lost in a power cut, and wrote otherwise since, is not in the copy.
+    /// Records that the source log lost in a power loss, and has overwritten since, must not remain
+    /// in the future log.
     @Test
     void aCopyThatKnowsMoreThanTheLogIsCut() throws IOException {
         startWith(10);
@@ -492,7 +497,7 @@ final class LogMoveTest {
                 .doesNotContain("value " + (end - 2) + " of epoch 0");
     }
 
-    /// Ends the node with a complete copy of ten records in B, and takes the log away.
+    /// Stops the node with a complete future log of ten records in B, and deletes the source log.
     private void leaveACopyAlone() throws IOException {
         startWith(10);
         node.answers = false;
@@ -536,7 +541,7 @@ final class LogMoveTest {
         assertThat(TestNode.values(node.log())).hasSize(10);
     }
 
-    /// Dies at each call to the disk in turn.
+    /// Crashes at each disk call in turn.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aCrashAnywhereLosesNothingAndTheMoveEndsAfterIt(boolean powerCut) throws IOException {
@@ -585,8 +590,8 @@ final class LogMoveTest {
         assertThat(crashes).isGreaterThan(50);
     }
 
-    /// As above, where the disk merely fails, once or a few times; a log that does not say that it
-    /// has failed takes appends.
+    /// Fails each disk call in turn, once or several times. A log that reports no failure must
+    /// accept appends.
     @ParameterizedTest
     @ValueSource(strings = {"/a", "/b"})
     void aDiskThatFailsAnywhereLosesNothing(String directory) throws IOException {
@@ -644,7 +649,7 @@ final class LogMoveTest {
         return struck;
     }
 
-    /// Appends, truncations, restarts and moves to and fro, in any order.
+    /// Runs appends, truncations, restarts and moves in random order.
     @Test
     void whateverHappensOnTheWayTheRecordsStayTheSame() {
         Seeds.forEach(

@@ -44,10 +44,10 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// One life of a log, drawn from a seed: appends, rolls, flushes, truncations and deletions, with
-/// crashes of the process and of the machine, and failures of the disk, at any call; after each
-/// start the log is compared with [LogModel].
-@SuppressWarnings("NullAway.Init") // the log is there once the node has started
+/// A random schedule of operations on one log, generated from a seed: appends, rolls, flushes,
+/// truncations and deletions, with process crashes, power losses and disk failures at any call.
+/// After each startup, the log is compared with [LogModel].
+@SuppressWarnings("NullAway.Init") // the log is set once the node has started
 final class LogSchedule {
     private static final int STEPS_MIN = 20;
     private static final int STEPS_MORE = 60;
@@ -62,20 +62,21 @@ final class LogSchedule {
     private final SimDisk disk;
     private final LogModel model;
     private PartitionLog log;
-    // Whether a fault was ordered in this life of the node, and whether a sync was to fail.
+    // Whether a fault was injected since the node last started, and whether it targets a sync.
     private boolean faulty;
     private boolean syncFails;
     private boolean failed;
-    // Whether a deletion or a creation has begun and not returned.
+    // Whether a deletion or creation of the log is in progress.
     private boolean maybeGone;
-    // Whether the log is there, with its topic's id, after a power cut too.
+    // Whether the log and its topic ID are durable, so that they survive a power loss.
     private boolean rooted;
     private int topicsMade;
     private int batchesMade;
 
     LogSchedule(long seed) {
         random = new SplittableRandom(seed);
-        // One in four: most is to be found where the journal keeps its order, as it does on ext4.
+        // Only one run in four reorders metadata, because most bugs show up with an ordered
+        // journal, as on ext4.
         order = random.nextInt(4) == 0 ? MetadataOrder.ANY : MetadataOrder.JOURNALLED;
         int segmentBytes = 700 + random.nextInt(3000);
         int indexIntervalBytes = random.nextInt(600);
@@ -84,7 +85,7 @@ final class LogSchedule {
         long fileDeleteDelayMs = random.nextInt(3) * 5_000L;
         long retentionBytes = random.nextInt(3) == 0 ? segmentBytes * random.nextInt(1, 4) : -1;
         long retentionMs = random.nextInt(4) == 0 ? 20_000 : -1;
-        // 0 compacts, 1 compacts and deletes, the others delete.
+        // Cleanup policy: 0 is compact, 1 is compact and delete, and all others are delete.
         int policy = random.nextInt(5);
         long lagMinMs = random.nextInt(3) == 0 ? 3_000 : 0;
         long deleteRetentionMs = random.nextInt(3) * 4_000L;
@@ -131,7 +132,7 @@ final class LogSchedule {
         checkContent();
     }
 
-    // --- steps -----------------------------------------------------------------------------------
+    // --- Steps -----------------------------------------------------------------------------------
 
     interface Action {
         void run() throws Exception;
@@ -162,7 +163,7 @@ final class LogSchedule {
             case 47 -> attempt("checkpoint high watermarks", this::checkpointHighWatermarks);
             case 48 -> attempt("new epoch", this::assignEpoch);
             case 49, 50, 51 -> attempt("truncate", this::truncate);
-            case 52 -> attempt("restart the log", this::truncateFully);
+            case 52 -> attempt("truncate fully", this::truncateFully);
             case 53 -> attempt("retry", () -> PRODUCERS_MATCH.check(this::retry));
             case 54, 55 -> attempt("look", this::checkLookups);
             case 56 -> attempt("stop", this::stopCleanly);
@@ -179,7 +180,7 @@ final class LogSchedule {
         }
     }
 
-    /// Does something that a crash may end, and starts the node again if one did.
+    /// Runs an action that may crash, and restarts the node if it does.
     private void attempt(String what, Action action) {
         disk.note("--- " + what);
         try {
@@ -197,7 +198,7 @@ final class LogSchedule {
             disk.note("crashed");
         } catch (LogFailureException | LogDirectoryException e) {
             if (!faulty) {
-                throw new AssertionError(what + " failed on a sound disk", e);
+                throw new AssertionError(what + " failed on a healthy disk", e);
             }
             disk.note("failed");
             failed = true;
@@ -209,7 +210,7 @@ final class LogSchedule {
         if (disk.isCrashed()) {
             restart(random.nextInt(3) > 0);
         } else if (failed || log.failure() != null) {
-            assertThat(faulty).as("a fault was ordered before %s", log.failure()).isTrue();
+            assertThat(faulty).as("a fault was injected before %s", log.failure()).isTrue();
             restart(random.nextBoolean());
         }
     }
@@ -264,7 +265,7 @@ final class LogSchedule {
         }
     }
 
-    /// @param before batches of the same append that come first
+    /// @param before the preceding batches of the same append
     private ModelBatch nextBatch(
             long offset, int epoch, boolean transactional, @Nullable List<ModelBatch> before) {
         long[] ids = transactional ? TRANSACTIONAL_PRODUCERS : PLAIN_PRODUCERS;
@@ -279,7 +280,8 @@ final class LogSchedule {
             ModelProducers.Producer known = new ModelProducers(all).byId.get(id);
             producerEpoch = known == null ? 0 : known.epoch;
             sequence = known == null ? 0 : known.lastSequence + 1;
-            // Where only a marker is left of an epoch, no sequence follows its last one.
+            // If only a marker remains of a producer epoch, its last sequence is unknown, so bump
+            // the epoch.
             boolean forgotten =
                     known != null
                             && known.lastBatch != null
@@ -374,7 +376,7 @@ final class LogSchedule {
         model.deletesBefore(model.highWatermark());
         log.maintenance().applyRetention();
         assertThat(log.logStartOffset())
-                .as("start after retention")
+                .as("log start offset after retention")
                 .isBetween(model.start(), model.highWatermark());
         model.startsAt(log.logStartOffset());
         model.done();
@@ -382,7 +384,7 @@ final class LogSchedule {
 
     private void clean() throws IOException {
         var cleaner = node.directories.cleaner();
-        // No threads: the caller's is the one that cleans.
+        // Start no cleaner threads, because the calling thread cleans.
         long tableBytes = random.nextInt(3) == 0 ? 100 + random.nextInt(200) : 1_000_000;
         cleaner.start(
                 new CleanerLimits(true, 0, tableBytes, 0.9, 16 * 1024, Double.MAX_VALUE, 15_000));
@@ -406,7 +408,7 @@ final class LogSchedule {
                         .read(node.mount, SimulatedNode.DIRECTORY)
                         .get(SimulatedNode.ORDERS);
         if (cleanedUpTo != null) {
-            // What had been deleted was not cleaned any more, and may have come back.
+            // Deleted records were no longer cleaned, and a crash may have brought them back.
             String dirty = ModelCleaning.isDirty(model.startReached(), cleanedUpTo, content());
             COMPACTION_CORRECT.check(dirty == null, "%s", dirty);
         }
@@ -428,7 +430,7 @@ final class LogSchedule {
         log.assignEpoch(model.leaderEpoch(), model.end());
     }
 
-    /// As a follower does: to the end of a batch, mostly not below the high watermark.
+    /// Truncates like a follower: to a batch boundary, and usually not below the high watermark.
     private void truncate() {
         long lowest =
                 switch (random.nextInt(8)) {
@@ -516,7 +518,7 @@ final class LogSchedule {
         }
     }
 
-    // --- ends and beginnings ---------------------------------------------------------------------
+    // --- Shutdown and startup --------------------------------------------------------------------
 
     private void stopCleanly() {
         int epoch = random.nextInt(1000);
@@ -534,7 +536,7 @@ final class LogSchedule {
         start(cut);
         if (clean) {
             assertThat(node.directories.previousBrokerEpoch())
-                    .as("broker epoch of the clean stop")
+                    .as("broker epoch of the clean shutdown")
                     .isIn((long) epoch, -1L);
             if (random.nextInt(3) == 0) {
                 RECOVERY_REPEATABLE.check(this::checkManifest);
@@ -542,7 +544,8 @@ final class LogSchedule {
         }
     }
 
-    /// A start by the manifest of a clean stop finds what a start finds that opens everything.
+    /// Checks that a startup from the manifest of a clean shutdown yields the same state as one
+    /// that opens every file.
     private void checkManifest() {
         String resumed = foundState();
         node.directories.close(0);
@@ -553,8 +556,8 @@ final class LogSchedule {
         } catch (java.io.IOException e) {
             throw new AssertionError(e);
         }
-        log = Objects.requireNonNull(node.boot(), "the log after a clean stop");
-        assertThat(foundState()).as("what is found without the manifest").isEqualTo(resumed);
+        log = Objects.requireNonNull(node.boot(), "the log after a clean shutdown");
+        assertThat(foundState()).as("state loaded without the manifest").isEqualTo(resumed);
         model.checkpointedHighWatermark();
         model.checkpointedStart();
     }
@@ -568,7 +571,7 @@ final class LogSchedule {
     }
 
     private void restart(boolean cutPower) {
-        // After a failed sync only a reboot says what is on the device.
+        // After a failed sync, only a reboot reveals what is on the device.
         boolean cut = cutPower || syncFails;
         end(cut);
         start(cut);
@@ -589,7 +592,7 @@ final class LogSchedule {
         failed = false;
     }
 
-    /// Starts the node, however often it crashes while it starts, and looks at what it found.
+    /// Starts the node, retrying after each crash during startup, and checks the recovered state.
     private void start(boolean afterPowerCut) {
         boolean powerCut = afterPowerCut;
         for (int attempt = 0; ; attempt++) {
@@ -622,7 +625,8 @@ final class LogSchedule {
         }
     }
 
-    /// As the broker sees it: an empty log may forget its topic in a crash right after it was made.
+    /// Matches the topic ID as the broker does: an empty log may lose its topic ID in a crash right
+    /// after its creation.
     private boolean isOfThisTopic(PartitionLog found) {
         var topicId = new Uuid(7, topicsMade);
         boolean blank = found.topicId().equals(Uuid.ZERO) && found.logEndOffset() == 0;
@@ -660,7 +664,8 @@ final class LogSchedule {
                 .isEqualTo(offsets);
         PRODUCERS_MATCH.check(this::checkProducers);
         if (!cut) {
-            // Without it: of producers whose records were deleted only a snapshot knew.
+            // Only without a power loss, which may lose the only snapshot of producers whose
+            // records were deleted.
             assertThat(new TreeSet<>(log.activeProducers().stream().map(Object::toString).toList()))
                     .as("producers after a second recovery")
                     .isEqualTo(producers);
@@ -668,13 +673,13 @@ final class LogSchedule {
         assertThat(epochs()).as("epochs after a second recovery").isEqualTo(epochs);
     }
 
-    /// Without the last stable offset: as Kafka's, a snapshot forgets that a transaction's marker
-    /// was not replicated yet.
+    /// Omits the last stable offset: as in Kafka, a snapshot does not record that a transaction
+    /// marker was not yet replicated.
     private String startEndAndHighWatermark() {
         return log.logStartOffset() + ".." + log.logEndOffset() + ", " + log.highWatermark();
     }
 
-    // --- checks ----------------------------------------------------------------------------------
+    // --- Checks ----------------------------------------------------------------------------------
 
     private void checkAll() {
         checkContent();
@@ -696,8 +701,8 @@ final class LogSchedule {
     }
 
     private void checkRecords() {
-        assertThat(log.logStartOffset()).as("log start").isEqualTo(model.start());
-        assertThat(log.logEndOffset()).as("log end").isEqualTo(model.end());
+        assertThat(log.logStartOffset()).as("log start offset").isEqualTo(model.start());
+        assertThat(log.logEndOffset()).as("log end offset").isEqualTo(model.end());
         assertThat(log.highWatermark()).as("high watermark").isEqualTo(model.highWatermark());
         List<ModelBatch> expected =
                 model.batches().stream()
@@ -713,7 +718,7 @@ final class LogSchedule {
                 .isTrue();
     }
 
-    /// Without one in which nothing was written.
+    /// Returns the leader epochs, except for a last epoch without records.
     private List<EpochEntry> epochs() {
         return log.epochs().entries().stream()
                 .filter(entry -> entry.startOffset() < log.logEndOffset())
@@ -722,7 +727,8 @@ final class LogSchedule {
 
     private void checkProducers() {
         var expected = model.producers().byId;
-        // A replay of what the cleaner left knows less than a snapshot of before.
+        // Replaying a cleaned log yields less producer state than a snapshot taken before the
+        // cleaning.
         var left = model.producersOfWhatIsLeft().byId;
         var seen = new TreeSet<Long>();
         for (ActiveProducer found : log.activeProducers()) {
@@ -762,14 +768,15 @@ final class LogSchedule {
         }
     }
 
-    /// Whether a producer's last batch is there, if only its header.
+    /// Whether the producer's last batch remains in the log, possibly as an empty batch.
     private static boolean isLeft(
             ModelProducers.Producer producer, Map<Long, ModelProducers.Producer> left) {
         ModelProducers.Producer found = left.get(producer.id);
         return found != null && found.lastOffset == producer.lastOffset;
     }
 
-    /// When only the marker of its last transaction is left.
+    /// Returns the last sequence expected when only the marker of the producer's last transaction
+    /// remains.
     private int forgottenSequence(ModelProducers.Producer producer) {
         ModelBatch last = producer.lastBatch;
         return last == null || last.lastOffset() < model.startReached()
@@ -804,7 +811,7 @@ final class LogSchedule {
         }
         List<ModelBatch> found = ModelBatch.read(bytes);
         assertThat(found.isEmpty() ? null : found.getFirst())
-                .as("look-up of offset %d", offset)
+                .as("lookup of offset %d", offset)
                 .isEqualTo(expected);
     }
 
@@ -821,11 +828,12 @@ final class LogSchedule {
         }
         var found = log.offsetForTimestamp(timestampMs);
         assertThat(found == null ? "none" : found.timestampMs() + " at " + found.offset())
-                .as("look-up of time %d", timestampMs)
+                .as("lookup of timestamp %d", timestampMs)
                 .isEqualTo(expected);
     }
 
-    /// A reader of committed data from the start is told of every aborted transaction.
+    /// Checks that a `read_committed` consumer reading from the log start offset receives every
+    /// aborted transaction.
     private void checkAborted() {
         var told = new TreeSet<String>();
         long next = model.start();
@@ -858,6 +866,6 @@ final class LogSchedule {
                 assertThat(told).as("aborted transactions").contains(text);
             }
         }
-        assertThat(possible).as("aborted transactions that there were").containsAll(told);
+        assertThat(possible).as("all aborted transactions").containsAll(told);
     }
 }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Random schedules against a model, on a disk that crashes and fails. [Seeds] describes the
+/// Checks random schedules against a model, on a disk that crashes and fails. [Seeds] describes the
 /// options.
 final class LogScheduleTest {
     private static final int TRACE_LINES = 400;

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Starts that take a log for what its last clean stop said of it, and starts that must not.
+/// Tests when startup restores a log from the manifest of the last clean shutdown, and when it must
+/// ignore the manifest.
 final class ManifestTest {
     private static final String MANIFEST = ".odradek-manifest";
     private static final String MARK = ".kafka_cleanshutdown";
@@ -65,7 +66,7 @@ final class ManifestTest {
         assertThat(facts(log)).isEqualTo(before);
         assertThat(TestNode.values(log)).isEqualTo(values);
         assertThat(node.handles.size()).isPositive();
-        assertThat(path.resolve(MANIFEST)).as("while the logs change").doesNotExist();
+        assertThat(path.resolve(MANIFEST)).as("manifest while the node is running").doesNotExist();
     }
 
     @Test
@@ -137,7 +138,7 @@ final class ManifestTest {
         node.stop();
         assertThat(path.resolve(MANIFEST)).exists();
         byte[] mark = Files.readAllBytes(path.resolve(MARK));
-        // Kafka deletes the mark, appends, and leaves one that reads the same.
+        // Kafka deletes the marker, appends, and writes a new marker with the same content.
         Files.delete(path.resolve(MARK));
         appendByKafka("by Kafka");
         Files.write(path.resolve(MARK), mark);
@@ -311,7 +312,7 @@ final class ManifestTest {
         }
     }
 
-    /// What can be seen of a log, and of its segments.
+    /// Returns the observable state of a log and its segments.
     static String facts(PartitionLog log) throws IOException {
         LogSummary summary = log.maintenance().summarize();
         var segments = new ArrayList<String>();

@@ -14,13 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A batch as [LogModel] knows it, and as a reader of the log finds it.
+/// A batch as [LogModel] stores it, and as it is read back from the log.
 ///
-/// @param producerId -1 for none
-/// @param sequence of the first record; -1 for none
-/// @param control whether it ends a transaction
-/// @param marker what it says then, unless the cleaner has emptied it
-/// @param records those that are left; a marker's one has neither key nor value
+/// @param producerId -1 if the batch has no producer
+/// @param sequence the sequence of the first record, or -1
+/// @param control whether the batch ends a transaction
+/// @param marker the transaction marker of a control batch, or null if the cleaner has removed it
+/// @param records the remaining records; the record of a marker has neither key nor value
 record ModelBatch(
         long baseOffset,
         long lastOffset,
@@ -36,7 +36,7 @@ record ModelBatch(
 
     /// A record.
     ///
-    /// @param key null where nothing is compacted
+    /// @param key null if the log is not compacted
     /// @param value null for a tombstone
     record Entry(long offset, long timestampMs, @Nullable String key, @Nullable String value) {}
 
@@ -48,13 +48,13 @@ record ModelBatch(
         return sequence < 0 ? -1 : sequence + (int) (lastOffset - baseOffset);
     }
 
-    /// Whether this is what is left of `original`, or all of it.
+    /// Whether this batch is `original`, or a possible result of cleaning it.
     boolean isLeftOf(ModelBatch original) {
         long latest = -1;
         for (Entry entry : records) {
             latest = Math.max(latest, entry.timestampMs());
         }
-        // What is empty now says of which record it was the rest before.
+        // An emptied batch keeps the maximum timestamp of the records that it last had.
         boolean timestampFits =
                 records.isEmpty()
                         ? original.records.stream()

@@ -8,12 +8,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What a cleaning may take out of a log, or may have taken when a crash ended it.
+/// A model of what a cleaning may remove from a log, including a cleaning that a crash interrupted.
 final class ModelCleaning {
     private final long deleteRetentionMs;
-    // When a cleaning has first left a tombstone there, by its offset.
+    // The time of the first cleaning that retained each tombstone, by offset.
     private final TreeMap<Long, Long> tombstones = new TreeMap<>();
-    // Nothing at or behind it may go; 0 when nothing is cleaned.
+    // Nothing at or after this offset may be removed. 0 if no cleaning is in progress.
     private long bound;
     private long nowMs;
 
@@ -21,9 +21,9 @@ final class ModelCleaning {
         this.deleteRetentionMs = deleteRetentionMs;
     }
 
-    /// A cleaning begins.
+    /// Records the start of a cleaning.
     ///
-    /// @param firstUncleanable what begins there stays
+    /// @param firstUncleanable the offset from which all batches must be retained
     void begins(long firstUncleanable, long wallMs) {
         bound = firstUncleanable;
         nowMs = wallMs;
@@ -37,7 +37,7 @@ final class ModelCleaning {
         return bound;
     }
 
-    /// It has ended, or a crash has ended it, and `found` is there.
+    /// Records that the cleaning completed or crashed, leaving `found`.
     void ended(List<ModelBatch> found) {
         for (ModelBatch batch : found) {
             for (ModelBatch.Entry entry : batch.records()) {
@@ -57,14 +57,15 @@ final class ModelCleaning {
         return entry.key() != null && entry.value() == null;
     }
 
-    /// What is wrong when of `before` that is left which was `found`; null when nothing is.
+    /// Returns why `found` is not a valid result of cleaning `before`, or null if it is valid.
     ///
-    /// @param before what had been there, cut to the offsets of the log that was found
+    /// @param before the batches before the cleaning, limited to the offset range of the log that
+    ///   was found
     @Nullable String wrong(List<ModelBatch> before, List<ModelBatch> found) {
         Map<Long, ModelBatch> left = new HashMap<>();
         found.forEach(batch -> left.put(batch.baseOffset(), batch));
         if (left.size() != found.size()) {
-            return "has batches twice: " + found;
+            return "contains duplicate batches: " + found;
         }
         Map<String, Long> newest = new HashMap<>();
         for (ModelBatch batch : before) {
@@ -81,11 +82,11 @@ final class ModelCleaning {
             if (rest != null && rest.transactional() && !rest.control()) {
                 ModelBatch marker = markerOf(batch, before);
                 if (marker != null && !found.contains(marker)) {
-                    return "holds " + rest + " without its marker " + marker;
+                    return "contains " + rest + " without its marker " + marker;
                 }
             }
         }
-        return left.isEmpty() ? null : "holds what was not there: " + left.values();
+        return left.isEmpty() ? null : "contains unexpected batches: " + left.values();
     }
 
     private @Nullable String wrong(
@@ -97,10 +98,10 @@ final class ModelCleaning {
             return null;
         }
         if (batch.nextOffset() > bound) {
-            return "has " + rest + " in place of " + batch + ", which was not to be cleaned";
+            return "has " + rest + " instead of " + batch + ", which was not cleanable";
         }
         if (rest != null && !rest.isLeftOf(batch)) {
-            return "has " + rest + " in place of " + batch;
+            return "has " + rest + " instead of " + batch;
         }
         if (batch.control() || isAborted(batch, before)) {
             return null;
@@ -118,7 +119,7 @@ final class ModelCleaning {
                                     >= tombstones.getOrDefault(entry.offset(), nowMs)
                                             + deleteRetentionMs;
             if (!superseded && !expired) {
-                return "lacks " + entry + " of " + batch + ", the newest of its key";
+                return "is missing " + entry + " of " + batch + ", the latest record of its key";
             }
         }
         return null;
@@ -129,7 +130,8 @@ final class ModelCleaning {
         return marker != null && marker.marker() != null && !marker.marker().committed();
     }
 
-    /// The batch that ended the transaction of a batch; null when none did.
+    /// Returns the control batch that ended the transaction of `batch`, or null if it is still
+    /// open.
     private static @Nullable ModelBatch markerOf(ModelBatch batch, List<ModelBatch> all) {
         for (ModelBatch each : all) {
             if (each.control()
@@ -141,7 +143,7 @@ final class ModelCleaning {
         return null;
     }
 
-    /// Why what is there is not clean in `[from, until)`; null when it is: no key twice.
+    /// Describes a key that occurs twice in `[from, until)`, or returns null if the range is clean.
     static @Nullable String isDirty(long from, long until, List<ModelBatch> found) {
         Map<String, ModelBatch.Entry> seen = new HashMap<>();
         for (ModelBatch batch : found) {
@@ -152,7 +154,7 @@ final class ModelCleaning {
                 if (entry.offset() >= from && entry.offset() < until) {
                     ModelBatch.Entry older = seen.put(String.valueOf(entry.key()), entry);
                     if (older != null) {
-                        return "clean up to " + until + ", and yet " + older + " and " + entry;
+                        return "checkpointed as clean up to " + until + ", but contains both " + older + " and " + entry;
                     }
                 }
             }

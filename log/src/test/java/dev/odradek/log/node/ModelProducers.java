@@ -4,21 +4,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// What a replay of batches says of their producers.
+/// The producer state that results from replaying a list of batches.
 final class ModelProducers {
-    /// One producer.
+    /// The state of one producer.
     static final class Producer {
         final long id;
         int epoch = -1;
         int lastSequence = -1;
         long lastTimestampMs = -1;
         int coordinatorEpoch = -1;
-        // Of the first batch of the open transaction; -1 when none is open.
+        // First offset of the open transaction, or -1 if no transaction is open.
         long openFrom = -1;
-        // Where its last batch or marker ends, where its last marker is, and its last data batch.
+        // Last offset of the producer's last batch or marker, and the offset of its last marker.
         long lastOffset = -1;
         long lastMarkerOffset = -1;
-        // Of its last record that is no marker.
+        // Offset of the producer's last data record.
         long lastRecordOffset = -1;
         @org.jspecify.annotations.Nullable ModelBatch lastBatch;
 
@@ -34,7 +34,8 @@ final class ModelProducers {
 
     /// An aborted transaction.
     ///
-    /// @param lastDataOffset of its last record; -1 when the cleaner took all of them
+    /// @param lastDataOffset the offset of its last record, or -1 if the cleaner removed all of
+    ///   them
     record Aborted(long producerId, long firstOffset, long lastDataOffset, long markerOffset) {}
 
     final TreeMap<Long, Producer> byId = new TreeMap<>();
@@ -56,7 +57,7 @@ final class ModelProducers {
         }
         var marker = batch.marker();
         if (batch.control() && marker == null) {
-            // The cleaner left its place.
+            // The cleaner emptied this control batch.
             return;
         }
         if (marker == null) {

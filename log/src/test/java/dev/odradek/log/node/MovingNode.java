@@ -26,9 +26,9 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The logs of a node with three log directories on a simulated disk, and what a broker does for
-/// their moves.
-@SuppressWarnings("NullAway.Init") // open() sets what belongs to one life of the node
+/// The logs of a node with three log directories on a simulated disk, with a stand-in for the
+/// broker's part in replica moves.
+@SuppressWarnings("NullAway.Init") // open() sets the fields at each startup
 final class MovingNode {
     static final Path A = Path.of("/a");
     static final Path B = Path.of("/b");
@@ -46,16 +46,16 @@ final class MovingNode {
     Disk mount;
     LogDirectories directories;
 
-    /// What the cluster was told, in order.
+    /// The directory assignments reported to the controller, in order.
     final List<Uuid> told = new ArrayList<>();
 
-    /// Where the cluster has the replica.
+    /// The directory that the cluster metadata assigns to the replica.
     Uuid assigned = id(A);
 
-    /// Whether the cluster answers.
+    /// Whether the controller acknowledges assignments.
     boolean answers = true;
 
-    /// What happens while appends wait for a swap.
+    /// Runs just before a swap, while appends are blocked.
     Runnable beforeSwap = () -> {};
 
     MovingNode(long seed) {
@@ -111,7 +111,7 @@ final class MovingNode {
                         });
     }
 
-    /// As a broker that has read what the cluster knows.
+    /// Opens the directories and creates the log, as a broker does after it loads the metadata.
     PartitionLog start() {
         open();
         return host();

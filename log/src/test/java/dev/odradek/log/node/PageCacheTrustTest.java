@@ -27,9 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// After a crash of the process alone the kernel still has what was written: only tails are
-/// checked. What is damaged here on purpose is what a full check would find, so that it shows which
-/// one was made.
+/// After a process-only crash, the page cache still holds all written data, so recovery checks only
+/// the tail of each log. These tests corrupt data that only a full check would find, to reveal
+/// which check ran.
 @SuppressWarnings("NullAway.Init") // JUnit calls start()
 final class PageCacheTrustTest {
     private static final int BATCHES = 10;
@@ -105,7 +105,8 @@ final class PageCacheTrustTest {
         assertThat(killAndBoot().logEndOffset()).isLessThan(BATCHES);
     }
 
-    /// The device that refuses records may refuse the word of it, too.
+    /// A device that fails to write records may also fail to write the mark that records the
+    /// failure.
     @ParameterizedTest
     @ValueSource(strings = {"writes failed", "", "\0\0\0\0", "bo"})
     void aMarkThatIsNoneSaysThatWritesFailed(String mark) throws IOException {
@@ -121,7 +122,7 @@ final class PageCacheTrustTest {
         assertThat(PageCacheMark.isValid(node.disk.mount(), SimulatedNode.DIRECTORY)).isTrue();
     }
 
-    /// It could die between two writes of it.
+    /// The process could crash between two writes of the mark.
     @Test
     void aMarkThatIsTrueIsNotWrittenAgain() throws IOException {
         damageFirstSegment();

@@ -4,10 +4,10 @@ import dev.odradek.sim.planted.PlantedBugSuite;
 import dev.odradek.sim.planted.Simulation;
 import java.util.List;
 
-/// The random schedules of logs find planted bugs.
+/// Checks that the random log schedules find planted bugs.
 class PlantedLogBugsTest extends PlantedBugSuite {
     private static final int SEEDS_MAX = 6_000;
-    // These run schedules, or replay what the schedules have found.
+    // These tests run schedules, or reproduce bugs that the schedules found.
     private static final List<Class<?>> DERIVED_FROM_SCHEDULES =
             List.of(
                     FailedWriteBackTest.class,

@@ -29,8 +29,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What must hold whatever a power cut leaves of what was not synced; what the random schedules
-/// found is here step by step.
+/// Tests what must hold regardless of which unsynced data survives a power loss. Includes
+/// step-by-step reproductions of the bugs that the random schedules found.
 final class PowerCutTest {
     private static final Uuid ID = new Uuid(1, 2);
 
@@ -79,7 +79,8 @@ final class PowerCutTest {
         log.maintenance().flush();
         append(log, 0, 3);
         log.maintenance().flush();
-        // What is flushed already is not flushed again by the stop: its indexes and snapshot are.
+        // The shutdown does not flush the records again, but it does flush their indexes and the
+        // producer snapshot.
         node.directories.close(3);
 
         log = afterPowerCut(node);
@@ -92,7 +93,7 @@ final class PowerCutTest {
                 .isEqualTo(7);
         for (int offset = 0; offset < 8; offset++) {
             assertThat(log.offsetForTimestamp(SimClock.WALL_START_MS + offset))
-                    .as("time of offset %d", offset)
+                    .as("timestamp of offset %d", offset)
                     .extracting(found -> found.offset())
                     .isEqualTo((long) offset);
         }
@@ -157,7 +158,7 @@ final class PowerCutTest {
         }
     }
 
-    /// The second one before anybody could set the log aside that does not know its topic.
+    /// The second power loss occurs before a log without a topic ID could be marked as stray.
     @ParameterizedTest
     @EnumSource
     void norDoesASecondPowerCut(MetadataOrder order) {
@@ -217,7 +218,7 @@ final class PowerCutTest {
         append(log, 0, 12);
         log.roll();
         append(log, 0, 1);
-        // The rolls' flushes have had no turn yet.
+        // The flushes scheduled by the rolls have not run yet.
         log.truncateTo(12);
 
         log = afterPowerCut(node);
@@ -226,8 +227,8 @@ final class PowerCutTest {
         assertThat(TestNode.values(log)).hasSize(12);
     }
 
-    /// Nothing is left of the first segment; that its topic compacts is not known yet when its log
-    /// is opened, and where it had been flushed to was never noted.
+    /// Cleaning empties the first segment. When the log is opened, its topic is not yet known to be
+    /// compacted, and its recovery point was never checkpointed.
     @Test
     void whatCleaningLeftOutIsNotTakenForAHole() throws IOException {
         SimulatedNode node = node(1);
@@ -259,7 +260,7 @@ final class PowerCutTest {
         SimulatedNode node = node(1);
         PartitionLog log = create(node);
         append(log, 0, 12);
-        // Rolls have ordered flushes that wait for a worker.
+        // The rolls have scheduled flushes that are waiting for a worker.
         log.truncateTo(2);
         append(log, 1, 1);
         node.tasks.runDue();
@@ -277,12 +278,12 @@ final class PowerCutTest {
                 1,
                 DiskError.INPUT_OUTPUT);
         assertThatThrownBy(log.maintenance()::flush).isInstanceOf(LogFailureException.class);
-        // The disk would say that all is well now, and would not speak the truth.
+        // A second fsync would succeed, although the data was not written.
         assertThatThrownBy(log.maintenance()::flush).isInstanceOf(LogFailureException.class);
         assertThat(log.recoveryPoint()).isZero();
     }
 
-    /// A log of twelve committed records, flushed, with checkpoints that say so.
+    /// Creates a log with twelve committed, flushed records, and writes its checkpoints.
     private static PartitionLog flushedAndNoted(SimulatedNode node) {
         PartitionLog log = create(node);
         append(log, 0, 12);
@@ -358,7 +359,7 @@ final class PowerCutTest {
                 .containsEntry(SimulatedNode.ORDERS, 2L);
     }
 
-    /// A follower truncates, goes on from there, and dies before anything is flushed or noted.
+    /// A follower truncates, appends, and crashes before any flush or checkpoint.
     @Test
     void whatIsWrittenInPlaceOfFlushedRecordsDoesNotCountAsFlushed() {
         SimulatedNode node = node(1);
@@ -374,7 +375,8 @@ final class PowerCutTest {
         assertThat(log.highWatermark()).isLessThanOrEqualTo(2);
     }
 
-    /// Without them a follower could not tell where its log and its leader's have parted.
+    /// Without its leader epochs, a follower could not find where its log diverges from the
+    /// leader's.
     @Test
     void theLatestEpochIsReadFromTheRecordsWhereItsFileIsLost() throws IOException {
         SimulatedNode node = node(1);

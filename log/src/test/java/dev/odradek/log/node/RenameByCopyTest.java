@@ -19,7 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Directories that the file system does not rename, as overlayfs has it for those of an image.
+/// Tests directories that the file system cannot rename, such as those of a container image on
+/// overlayfs.
 @SuppressWarnings("NullAway.Init") // fill() sets them
 class RenameByCopyTest {
     private static final String COPY = "orders-0.00000000000000000000000000000001-delete";
@@ -43,7 +44,7 @@ class RenameByCopyTest {
         Files.writeString(partition.resolve("partition.metadata"), "version: 0");
     }
 
-    /// Sizes of the files by their names.
+    /// Returns the file sizes by file name.
     private static Map<String, Long> content(Path partition) throws IOException {
         var sizes = new TreeMap<String, Long>();
         try (var files = Files.newDirectoryStream(partition)) {
@@ -69,7 +70,7 @@ class RenameByCopyTest {
                 assertThat(dying.isDead()).as(e.toString()).isTrue();
                 deaths++;
             }
-            // As the next start does.
+            // Recover as the next startup does.
             if (Files.exists(directory.resolve(RenameByCopy.INTENT_FILE))) {
                 new RenameByCopy(disk).finish(directory);
             }
@@ -94,22 +95,22 @@ class RenameByCopyTest {
         Files.writeString(directory.resolve(RenameByCopy.INTENT_FILE), note);
 
         assertThatThrownBy(() -> new RenameByCopy(disk).finish(directory))
-                .hasMessageContaining("is damaged")
-                .hasMessageContaining("delete it");
+                .hasMessageContaining("is corrupt")
+                .hasMessageContaining("delete the file");
 
         assertThat(content(from)).hasSize(3);
     }
 
     @Test
     void aRenameByHalfIsSaidToBeOne() {
-        // Everything up to the note works.
+        // Everything up to the write of the intent file succeeds.
         var failing = new HaltingDisk();
         failing.failAfter(1);
 
         assertThatThrownBy(() -> new RenameByCopy(failing).remove(from))
                 .isInstanceOf(RenameByCopy.UnfinishedException.class)
                 .hasMessageContaining("orders-0")
-                .hasMessageContaining("the next start");
+                .hasMessageContaining("the next startup");
     }
 
     @Test

@@ -17,14 +17,15 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/// The logs of a node on a simulated disk, in virtual time, all on the caller's thread.
-@SuppressWarnings("NullAway.Init") // boot() sets what belongs to one life of the node
+/// The logs of a node on a simulated disk, in virtual time, run entirely on the calling thread.
+@SuppressWarnings("NullAway.Init") // boot() sets the fields at each startup
 public final class SimulatedNode {
     public static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     public static final Path DIRECTORY = Path.of("/data");
     public static final Path PARTITION = DIRECTORY.resolve("orders-0");
 
-    // More than there are files: which one the cache would let go of is not up to the seed.
+    // Larger than the number of files, because the order of cache evictions does not depend on the
+    // seed.
     private static final int HANDLES = 10_000;
 
     public final SimClock clock = new SimClock();
@@ -43,7 +44,7 @@ public final class SimulatedNode {
         this.config = config;
     }
 
-    /// Makes the log directory, as it is long before a broker starts.
+    /// Creates the log directory durably, as if it had existed long before the broker starts.
     public void makeDirectory() {
         try {
             Disk mount = disk.mount();
@@ -56,12 +57,12 @@ public final class SimulatedNode {
 
     /// Starts the node.
     ///
-    /// @return the log of [#ORDERS]; null when there is none
+    /// @return the log of [#ORDERS], or null if it does not exist
     public @Nullable PartitionLog boot() {
         return boot(clock);
     }
 
-    /// Starts the node with another clock than the one that its timers follow.
+    /// Starts the node with a different clock from the one that drives its timers.
     @Nullable PartitionLog boot(Clock nodeClock) {
         tasks = new SimTasks(clock, random.split());
         mount = disk.mount();

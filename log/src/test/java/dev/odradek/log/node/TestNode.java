@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The logs of a node in a temporary directory, opened and left as often as a test likes.
+/// The logs of a node in a temporary directory, which a test can open and close repeatedly.
 @SuppressWarnings("NullAway.Init") // open() sets what start() needs
 public final class TestNode implements AutoCloseable {
     public static final TopicPartition ORDERS = new TopicPartition("orders", 0);
@@ -62,7 +62,7 @@ public final class TestNode implements AutoCloseable {
                 }
             };
 
-    /// Lets time pass.
+    /// Advances both clocks.
     public void pass(long ms) {
         monotonicAheadMs.addAndGet(ms);
         wallMs.addAndGet(ms);
@@ -112,7 +112,7 @@ public final class TestNode implements AutoCloseable {
         handles.close();
     }
 
-    /// As after kill -9: what was written is there, nothing was finished.
+    /// Simulates `kill -9`: written data remains, but no shutdown step runs.
     public void kill() {
         directories.abandon();
         handles.close();
@@ -137,7 +137,7 @@ public final class TestNode implements AutoCloseable {
         kill();
     }
 
-    /// Reads everything from `offset` to the bound, slice by slice.
+    /// Reads everything from `offset` up to `bound`, one slice at a time.
     public static ByteBuf readAll(PartitionLog log, long offset, ReadBound bound)
             throws IOException {
         ByteBuf all = Unpooled.buffer();
@@ -160,11 +160,11 @@ public final class TestNode implements AutoCloseable {
                         }
                     }
                     if (next == before) {
-                        throw new AssertionError("no whole batch at offset " + next);
+                        throw new AssertionError("no complete batch at offset " + next);
                     }
                 }
                 case LogRead.OutOfRange range ->
-                        throw new AssertionError("offset " + next + " out of " + range);
+                        throw new AssertionError("offset " + next + " is out of range: " + range);
             }
         }
     }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// An append forces nothing, and recovery is correct although it does not.
+/// Checks that an append never forces data to disk, and that recovery is still correct.
 @SuppressWarnings("NullAway.Init") // each test calls start()
 final class UnforcedAppendTest {
     private static final Set<DiskCall> FORCES =

@@ -20,9 +20,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// One life of some logs, drawn from a seed: the system fails to write back what they hold, and
-/// another process may hear of it before the node does. Whatever the logs count as flushed must be
-/// there after a power cut.
+/// A random schedule of operations on several logs, generated from a seed. Kernel writebacks fail,
+/// and another process may consume the error before the node sees it. Everything that the logs
+/// report as flushed must survive a power loss.
 final class WriteBackSchedule {
     private static final int STEPS = 40;
     private final SplittableRandom random;
@@ -34,7 +34,8 @@ final class WriteBackSchedule {
 
     WriteBackSchedule(long seed) {
         random = new SplittableRandom(seed);
-        // One in three: a start flushes what it finds then, while it still loads the logs.
+        // In one run in three, `flush.messages` makes startup flush recovered data while logs are
+        // still loading.
         config =
                 LogConfig.defaults()
                         .with(
@@ -49,7 +50,7 @@ final class WriteBackSchedule {
         node.makeDirectory();
     }
 
-    /// @return how often the directory has failed
+    /// @return the number of directory failures
     int run() throws IOException {
         boot();
         for (int i = 0; i < flushed.length; i++) {
@@ -84,7 +85,7 @@ final class WriteBackSchedule {
         }
     }
 
-    /// The device refuses records, and the process dies before it can leave word of that.
+    /// Fails a writeback, and crashes the process before it can record the failure.
     private void dieOfAFailure() throws IOException {
         node.disk.failWriteBack();
         node.disk.fail(
@@ -108,7 +109,7 @@ final class WriteBackSchedule {
         }
     }
 
-    /// What a recovery point says is a promise.
+    /// Records the recovery points. All records below them must survive.
     private void note() {
         for (int i = 0; i < flushed.length; i++) {
             PartitionLog log = node.directories.get(partition(i));
@@ -134,7 +135,8 @@ final class WriteBackSchedule {
         }
         boot();
         while (node.directories.offlineCount() > 0) {
-            // It was told only now of what failed before; the next start writes that again.
+            // The node learned of an earlier failure only now. The next startup rewrites the
+            // affected data.
             failures++;
             node.disk.kill();
             boot();

@@ -19,7 +19,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What nothing asks to flush is flushed in the background.
+/// Tests the background flush of data that no caller waits for.
 @SuppressWarnings("NullAway.Init") // JUnit calls start()
 final class WriteBackTest {
     private static final LogConfig CONFIG = LogConfig.defaults();
@@ -130,7 +130,7 @@ final class WriteBackTest {
         node.writeBack().round();
 
         assertThat(logs).extracting(PartitionLog::recoveryPoint).containsOnly(1L);
-        // The records, then the leader epochs that take the place of others.
+        // One sync for the records, and one for the renamed leader epoch checkpoints.
         assertThat(calls("SYNC_FILE_SYSTEM")).isEqualTo(2);
         assertThat(forcedSegments()).isZero();
 

@@ -18,7 +18,7 @@ import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@SuppressWarnings("NullAway") // JUnit sets the fields, and what is missing fails the test anyway
+@SuppressWarnings("NullAway") // JUnit sets the fields; a null value fails the test
 final class ProducerStatesTest {
     @TempDir Path path;
 
@@ -106,7 +106,7 @@ final class ProducerStatesTest {
         assertRefused(take(states, first, new VerificationGuard()), ErrorCode.INVALID_TXN_STATE);
         assertThat(take(states, first, guard)).isInstanceOf(ProducerDecision.Accepted.class);
 
-        // The transaction is known now, and the guard is used up.
+        // The transaction is now open, and the guard has been consumed.
         assertThat(take(states, batch().offset(1).producer(1, 0, 1).transactional().of("b")))
                 .isInstanceOf(ProducerDecision.Accepted.class);
         states.apply(
@@ -189,7 +189,7 @@ final class ProducerStatesTest {
                 .isInstanceOf(ProducerDecision.Duplicate.class);
     }
 
-    /// Kafka's, in the same directory.
+    /// Returns Kafka's producer state manager on the same directory.
     private ProducerStateManager kafka() throws IOException {
         return new ProducerStateManager(
                 new TopicPartition("orders", 0),

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 class MessageWriterTest {
 
-    /// Stands for records in a file.
+    /// A stand-in for records in a file.
     private record Elsewhere(int sizeBytes) implements RecordBytes {}
 
     private static FetchResponse.PartitionData partition(int index, RecordBytes records) {
@@ -117,7 +117,7 @@ class MessageWriterTest {
         buffer.release();
     }
 
-    /// At version 1, the record knows tags up to 5, and 8.
+    /// At version 1, the record defines tags 0 to 5, and 8.
     @Test
     void unknownTagsBetweenKnownOnesKeepTheirPlace() {
         PartitionChangeRecord record =

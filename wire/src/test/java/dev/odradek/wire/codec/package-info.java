@@ -1,6 +1,6 @@
-/// Tests of the primitives.
+/// Tests of the primitive encodings.
 ///
-/// Threads: one per test.
+/// Each test runs on a single thread.
 @NullMarked
 package dev.odradek.wire.codec;
 

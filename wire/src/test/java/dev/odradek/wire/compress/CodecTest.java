@@ -103,8 +103,8 @@ class CodecTest {
                 .isEqualTo(data);
     }
 
-    /// A field that Kafka's reader does not look at may hold anything: some writer will have put it
-    /// there.
+    /// A field that Kafka's reader ignores may hold any value, and some writer is likely to rely on
+    /// that.
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     void whatKafkaReadsInSpiteOfAnotherBitWeReadToo(Compression compression) throws IOException {
@@ -312,7 +312,7 @@ class CodecTest {
         return bytes;
     }
 
-    // Three bytes of something else lie before the data.
+    // These buffers have three bytes of padding before the data.
 
     private static ByteBuf heap(byte[] data) {
         return Unpooled.buffer().writeZero(3).writeBytes(data);

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Whatever the bytes: one of two exceptions or some output within the bound, and no memory for
-/// what is only announced.
+/// Checks that any input yields either output within the limit or one of the two declared
+/// exceptions, and that no memory is allocated for sizes that are only declared.
 class HostileCompressionTest {
     private static final long LIMIT = 1 << 20;
     private static final long GIB = 1L << 30;
@@ -35,9 +35,10 @@ class HostileCompressionTest {
         int size = whole.writerIndex();
         for (int length = 0; length < size; length++) {
             long got = readAll(compression, whole.copy(0, length), LIMIT);
-            // zstd and snappy may end between frames or chunks: before the first, that is.
+            // zstd and snappy streams may end at a frame or chunk boundary, which here is only
+            // before the first.
             boolean nothing = got == 0 && length < 20;
-            assertThat(got < 0 || nothing).as(compression + " cut at " + length).isTrue();
+            assertThat(got < 0 || nothing).as(compression + " truncated to " + length).isTrue();
         }
     }
 
@@ -121,7 +122,7 @@ class HostileCompressionTest {
     @Test
     void snappyAnnouncingMoreThanItsBytesCanHoldIsMalformed() {
         ByteBuf lie = Unpooled.buffer();
-        // A block without framing, whose size varint says 2^31 - 1.
+        // An unframed block whose size varint declares 2^31 - 1 bytes.
         lie.writeInt(0xFFFFFFFF).writeByte(7).writeZero(40);
         long before = allocatedBytes();
 
@@ -163,16 +164,17 @@ class HostileCompressionTest {
     }
 
     private void assertRefusedAtTheBound(Compression compression, ByteBuf bomb) {
-        readAll(compression, compressed(compression, text(10)), LIMIT); // loads what is to load
+        readAll(compression, compressed(compression, text(10)), LIMIT); // warms up the codec
         long before = allocatedBytes();
 
         long got = readAll(compression, bomb, 16 << 20);
 
-        assertThat(got).as("refused by the bound").isEqualTo(-2);
+        assertThat(got).as("rejected at the limit").isEqualTo(-2);
         assertThat(allocatedBytes() - before).isLessThan(2 << 20);
     }
 
-    /// @return bytes that came out; -1 when malformed, -2 when too much
+    /// @return the number of decompressed bytes, -1 if the stream is malformed, or -2 if it exceeds
+    ///   the limit
     private static long readAll(Compression compression, ByteBuf source, long limit) {
         byte[] chunk = new byte[16 * 1024];
         try (BoundedDecompressor stream =

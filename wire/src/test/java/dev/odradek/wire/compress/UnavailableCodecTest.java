@@ -11,15 +11,15 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Codecs in a process that has nowhere to unpack their native libraries to.
+/// Tests codecs in a process that cannot unpack their native libraries.
 class UnavailableCodecTest {
     @TempDir Path root;
 
-    /// Prints what each codec throws when it is asked a first and a second time.
+    /// Prints the exception that each codec throws on its first and second use.
     static final class Asks {
         private Asks() {}
 
-        @SuppressWarnings("SystemOut") // the test reads it
+        @SuppressWarnings("SystemOut") // the test reads the output
         public static void main(String[] args) {
             ByteBuf source = Unpooled.wrappedBuffer(new byte[100]);
             for (Compression compression : List.of(Compression.SNAPPY, Compression.ZSTD)) {
@@ -40,7 +40,7 @@ class UnavailableCodecTest {
     @Test
     void aCodecWithoutItsLibrarySaysWhatToDo() throws Exception {
         Path output = root.resolve("output");
-        // Below a file nobody can make a folder.
+        // No user, not even root, can create a directory below a regular file.
         Path temporary = output.resolve("missing");
         Process process =
                 new ProcessBuilder(
@@ -55,16 +55,16 @@ class UnavailableCodecTest {
                         .redirectOutput(output.toFile())
                         .start();
         try {
-            assertThat(process.waitFor(60, TimeUnit.SECONDS)).as("it ends").isTrue();
+            assertThat(process.waitFor(60, TimeUnit.SECONDS)).as("the process exits").isTrue();
         } finally {
             process.destroyForcibly();
         }
 
         assertThat(Files.readString(output))
-                .contains("writing: snappy cannot be used on this node")
-                .contains("reading: snappy cannot be used on this node")
-                .contains("writing: zstd cannot be used on this node")
-                .contains("reading: zstd cannot be used on this node")
-                .contains("let programs run in " + temporary);
+                .contains("writing: snappy is unavailable on this node")
+                .contains("reading: snappy is unavailable on this node")
+                .contains("writing: zstd is unavailable on this node")
+                .contains("reading: zstd is unavailable on this node")
+                .contains("allow execution of files in " + temporary);
     }
 }

@@ -1,4 +1,4 @@
-/// Codecs against Apache Kafka's streams, and against hostile input.
+/// Tests of the codecs against Apache Kafka's streams and against hostile input.
 @NullMarked
 package dev.odradek.wire.compress;
 

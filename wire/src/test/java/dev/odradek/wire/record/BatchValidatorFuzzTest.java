@@ -21,9 +21,9 @@ import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.junit.jupiter.api.Test;
 
-/// Broken batches at random, each beside Kafka's own answer. What Kafka refuses with a code is
-/// refused with that code; what is accepted can be read by Kafka, with offsets that count up by
-/// one; nothing is answered with -1.
+/// Validates randomly corrupted batches and compares each result with Kafka's. A batch that Kafka
+/// rejects with an error code is rejected with the same code. An accepted batch is readable by
+/// Kafka and has consecutive offsets. No batch gets UNKNOWN_SERVER_ERROR (-1).
 class BatchValidatorFuzzTest {
     private static final int BATCHES = Boolean.getBoolean("thorough") ? 40_000 : 5_000;
 
@@ -56,9 +56,9 @@ class BatchValidatorFuzzTest {
                 }
                 case Rejected rejected -> {
                     assertThat(rejected.error()).as(context).isNotEqualTo(ErrorCode.NONE);
-                    // Of two faults Kafka may see the other: it drops junk after the batch, and
-                    // with a timestamp
-                    // out of range it overlooks offsets.
+                    // In a batch with two faults, Kafka may report the other one: it drops trailing
+                    // bytes after the batch, and skips the offset checks if a timestamp is out of
+                    // range.
                     boolean otherFault =
                             rejected.error() == ErrorCode.INVALID_RECORD
                                     && (kafka == ErrorCode.INVALID_TIMESTAMP.code()

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// What a producer may send and what it may not: one case beside Apache Kafka's own answer each.
+/// Tests which batches a producer may send, and compares each result with Apache Kafka's.
 class BatchValidatorTest {
     private static final ValidationRules RULES = ValidationRules.standard(1_048_588);
     private static final int SAME = Integer.MIN_VALUE;
@@ -90,7 +90,7 @@ class BatchValidatorTest {
     @Test
     void aLengthBeyondTheBytesIsInvalid() {
         expect(ErrorCode.INVALID_RECORD, raw(b -> b.setInt(BatchLayout.LENGTH_AT, 100_000)), SAME);
-        // Here Kafka's own arithmetic overflows.
+        // Kafka's size arithmetic overflows for these lengths.
         for (int length : new int[] {Integer.MAX_VALUE, Integer.MAX_VALUE - 11}) {
             expect(ErrorCode.INVALID_RECORD, raw(b -> b.setInt(BatchLayout.LENGTH_AT, length)), -1);
         }
@@ -311,8 +311,8 @@ class BatchValidatorTest {
                 ByteBuf record = Unpooled.buffer();
                 record(record, delta, 1, 1, 0);
                 ByteBuf batch = around(compression, record, 1);
-                // Kafka fails to write a compressed batch anew, and takes an uncompressed one as
-                // it is.
+                // Kafka fails to recompress such a batch, and accepts an uncompressed one
+                // unchanged.
                 boolean kafkaFails = compression != Compression.NONE;
                 expect(ErrorCode.INVALID_RECORD, batch, kafkaFails ? -1 : 0);
             }
@@ -396,7 +396,7 @@ class BatchValidatorTest {
 
     @Test
     void rejectsCompressedRecordAboveTheRecordLimit() {
-        // The largest record has a value of 100 bytes, a key of 1 byte, and 7 bytes around them.
+        // The largest record has a 100-byte value, a 1-byte key and 7 bytes of overhead.
         for (Compression compression : Compression.values()) {
             for (boolean checked : new boolean[] {true, false}) {
                 ValidationRules rules = RULES.withRecordsChecked(checked);
@@ -411,7 +411,7 @@ class BatchValidatorTest {
         }
     }
 
-    // Compression of the topic
+    // Topic compression
 
     @Test
     void aBatchIsCompressedAnewForATopicWithItsOwnCompression() {
@@ -454,7 +454,7 @@ class BatchValidatorTest {
         }
     }
 
-    // By the header alone
+    // Header-only validation
 
     @Test
     void withoutALookAtTheRecordsABrokenPayloadIsTakenOnTrust() {
@@ -514,13 +514,15 @@ class BatchValidatorTest {
         assertThat((int) kafkaSays).isEqualTo(kafka == SAME ? ours.code() : kafka);
     }
 
-    /// A batch around one record that is broken: INVALID_RECORD here, mostly that or -1 from Kafka.
+    /// Expects INVALID_RECORD for a batch with one malformed record. Kafka usually returns the same
+    /// code or -1.
     private void expect(Compression compression, Consumer<ByteBuf> recordWriter) {
         ByteBuf record = Unpooled.buffer();
         recordWriter.accept(record);
         ByteBuf batch = around(compression, record, 1);
         short kafka = KafkaProduceOracle.answer(batch.copy().nioBuffer(), RULES);
-        // Where Kafka skips over keys and values, some lengths escape it.
+        // Kafka skips over keys and values in compressed batches, and so misses some invalid
+        // lengths.
         assertThat(kafka)
                 .isIn((short) 87, (short) -1, (short) (compression == Compression.NONE ? 87 : 0));
         assertThat(rejected(batch, RULES)).isEqualTo(ErrorCode.INVALID_RECORD);
@@ -568,7 +570,7 @@ class BatchValidatorTest {
         new RecordBatchView().set(batch, 0).updateCrc();
     }
 
-    /// A valid header around any bytes.
+    /// Wraps arbitrary record bytes in a valid batch header.
     private ByteBuf around(Compression compression, ByteBuf records, int count) {
         ByteBuf batch = Unpooled.buffer();
         RecordBatchBuilder builder = new RecordBatchBuilder(batch, Codec.NONE);
@@ -589,8 +591,8 @@ class BatchValidatorTest {
         record(target, offsetDelta, keySize, valueSize, headers, 0);
     }
 
-    /// A record that says what it is told to say, with one byte for key and value where they have a
-    /// size above 0.
+    /// Writes a record with the given field values, valid or not. A key or value with a positive
+    /// declared size gets one byte.
     private static void record(
             ByteBuf target,
             int offsetDelta,

@@ -9,10 +9,10 @@ import org.apache.kafka.common.compress.GzipCompression;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
-/// Random records, and Kafka's words for ours.
+/// Generates random records, and converts Odradek types to Kafka's.
 final class KafkaBatches {
-    /// One record as both sides should see it.
-    @SuppressWarnings("ArrayRecordComponent") // compared by the tests, array by array
+    /// A record as both implementations should read it.
+    @SuppressWarnings("ArrayRecordComponent") // the tests compare the arrays individually
     record Sample(
             long offset,
             long timestampMs,
@@ -82,7 +82,7 @@ final class KafkaBatches {
         return samples;
     }
 
-    /// Null, empty, noise or text that compresses.
+    /// Returns null, an empty array, random bytes or compressible text.
     static byte @Nullable [] bytes(RandomGenerator random, int sizeMax) {
         if (random.nextInt(8) == 0) {
             return null;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Batches cross between Kafka's classes and ours, both ways, in every codec.
+/// Checks that Kafka's classes read Odradek's batches, and vice versa, with every codec.
 class KafkaInteropTest {
     private static final long LIMIT = 64 << 20;
     private static final boolean THOROUGH = Boolean.getBoolean("thorough");

@@ -19,8 +19,8 @@ import org.apache.kafka.storage.internals.log.LogValidator;
 import org.apache.kafka.storage.internals.log.RecordValidationException;
 import org.xerial.snappy.SnappyError;
 
-/// What Apache Kafka answers to the records of one partition in a Produce request: its own classes,
-/// in the order in which its broker calls them.
+/// Computes Apache Kafka's result for the records of one partition in a Produce request, by calling
+/// Kafka's classes in the same order as its broker.
 final class KafkaProduceOracle {
     private static final LogValidator.MetricsRecorder NO_METRICS =
             new LogValidator.MetricsRecorder() {
@@ -42,7 +42,8 @@ final class KafkaProduceOracle {
 
     private KafkaProduceOracle() {}
 
-    /// The error code; on success the buffer holds the batch as Kafka's log would, in place.
+    /// Returns the error code. On success, the buffer is modified in place to hold the batch as
+    /// Kafka's log would.
     static short answer(ByteBuffer bytes, ValidationRules rules) {
         try {
             append(MemoryRecords.readableRecords(bytes), rules);

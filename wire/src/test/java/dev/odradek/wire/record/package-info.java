@@ -1,4 +1,4 @@
-/// Record batches against Apache Kafka's own reader and writer.
+/// Tests of record batches against Apache Kafka's own reader and writer.
 @NullMarked
 package dev.odradek.wire.record;
 

@@ -9,8 +9,8 @@ import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What small schemas become, word for word. After a wanted change, run with `-Drewrite=true` and
-/// read the difference.
+/// Compares the source generated from small schemas with golden files. After an intended change,
+/// run with `-Drewrite=true` and review the diff.
 class MessageSourceTest {
 
     private static final Path RESOURCES = Path.of("src/test/resources/dev/odradek/wire/generator");

@@ -54,7 +54,7 @@ class SchemaReaderTest {
     void aFieldThatHidesAMethodOfEveryMessageIsRefused() {
         refused(
                 "{\"name\": \"ApiKey\", \"type\": \"int16\", \"versions\": \"0+\"}",
-                "Box has a field named apiKey");
+                "Box has a field with the reserved name apiKey");
     }
 
     @Test

@@ -1,6 +1,7 @@
-/// Tests of the generator: schemas of our own against the text that they become.
+/// Tests of the generator, which compare the source generated from sample schemas with golden
+/// files.
 ///
-/// Threads: one per test.
+/// Each test runs on a single thread.
 @NullMarked
 package dev.odradek.wire.generator;
 
