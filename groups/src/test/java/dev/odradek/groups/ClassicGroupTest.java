@@ -22,7 +22,8 @@ class ClassicGroupTest {
         return ErrorCode.of(response.errorCode());
     }
 
-    /// Two dynamic members in generation 1, the first leads, both synced.
+    /// Creates a stable group of two dynamic members in generation 1. The first member is the
+    /// leader.
     private List<String> stablePair() {
         Reply<JoinGroupResponse> a = scenario.joinNew();
         Reply<JoinGroupResponse> b = scenario.joinNew();
@@ -120,7 +121,7 @@ class ClassicGroupTest {
         assertThat(scenario.news())
                 .singleElement()
                 .asString()
-                .contains("lost member " + members.get(1), "did not join again within");
+                .contains("Member " + members.get(1) + " in group g has failed and was removed", "did not rejoin within the rebalance timeout");
     }
 
     @Test
@@ -137,7 +138,7 @@ class ClassicGroupTest {
         assertThat(scenario.news())
                 .singleElement()
                 .asString()
-                .contains("lost member " + members.get(1), "nothing was heard of it for");
+                .contains("Member " + members.get(1) + " in group g has failed and was removed", "no heartbeat within the session timeout of");
     }
 
     @Test
@@ -147,7 +148,7 @@ class ClassicGroupTest {
 
         scenario.leave(members.get(1), null);
 
-        assertThat(scenario.news()).as("who leaves is not lost").isEmpty();
+        assertThat(scenario.news()).as("a member that leaves is not reported as failed").isEmpty();
         assertThat(scenario.describe().groupState()).isEqualTo("Empty");
         assertThat(scenario.failover().describe().groupState()).isEqualTo("Empty");
     }
@@ -170,7 +171,7 @@ class ClassicGroupTest {
         assertThat(scenario.news())
                 .singleElement()
                 .asString()
-                .contains("lost member " + b.get().memberId(), "did not ask for its assignment");
+                .contains("Member " + b.get().memberId() + " in group g has failed and was removed", "did not send SyncGroup");
     }
 
     @Test

@@ -61,7 +61,7 @@ class CommittedOffsetsTest {
         assertThat(scenario.log().getLast().valueVersion()).isEqualTo((short) 3);
     }
 
-    /// A consumer in generation 1 that reads `topics`, stable.
+    /// Creates a stable group in generation 1 with one consumer that subscribes to `topics`.
     private String consumer(String... topics) {
         var request = joinRequest("", null);
         request.protocols().getFirst().metadata(subscription(topics));
@@ -270,7 +270,7 @@ class CommittedOffsetsTest {
                         entry(GroupEvent.OFFSET_EXPIRED, 1));
     }
 
-    // KIP-211; KAFKA-8069: offsets of a group that is in use are not to expire early.
+    // KIP-211, KAFKA-8069: the offsets of an active group must not expire early.
 
     @Test
     void offsetsOfAStandaloneConsumerExpireFromTheirCommit() {
@@ -328,7 +328,7 @@ class CommittedOffsetsTest {
         assertThat(scenario.committedOffset()).isEqualTo(-1);
     }
 
-    // Transactional commits, as they lie in logs.
+    // Transactional commits that are loaded from the log.
 
     private record Loaded(ShardCore<GroupCoordinatorShard> shard) {
         static Loaded empty() {

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Offsets end with their topic even if the coordinator is not notified of the deletion.
+/// Verifies that a deleted topic's offsets are discarded even if the coordinator is not notified of
+/// the deletion.
 class DeletedTopicOffsetsTest {
     private static final long PRODUCER = 7;
     private static final long EXPIRY_CHECK_MS = 600_000;

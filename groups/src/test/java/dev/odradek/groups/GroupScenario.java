@@ -57,9 +57,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One shard over a log in memory, and a clock that moves by hand.
+/// One group coordinator shard with an in-memory log and a manual clock.
 public final class GroupScenario {
-    /// Where an answer shows up.
+    /// Captures the response or error of a request.
     public static final class Reply<R> implements ResponseFuture<R> {
         private @Nullable R response;
         private @Nullable ErrorCode refusal;
@@ -91,14 +91,14 @@ public final class GroupScenario {
 
         public R get() {
             if (response == null || count != 1) {
-                throw new AssertionError("answered " + count + " times, refused with " + refusal);
+                throw new AssertionError("Expected one response, but completed " + count + " times, error " + refusal);
             }
             return response;
         }
 
         public ErrorCode refusal() {
             if (refusal == null || count != 1) {
-                throw new AssertionError("answered " + count + " times with " + response);
+                throw new AssertionError("Expected one error, but completed " + count + " times, response " + response);
             }
             return refusal;
         }
@@ -112,10 +112,10 @@ public final class GroupScenario {
     public static final int SHARE_SIZE_MAX = 5;
     public static final int SHARE_RETRY_MS = 30_000;
 
-    /// Of consumer groups and share groups.
+    /// The heartbeat settings of consumer groups and share groups.
     public static final HeartbeatTimes CONSUMER_TIMES = new HeartbeatTimes(45_000, 5_000, 0);
 
-    /// Of streams groups.
+    /// The default settings of streams groups.
     public static final StreamsSettings.PerGroup STREAMS =
             new StreamsSettings.PerGroup(45_000, 5_000, 1_000, 3_000, 0);
 
@@ -143,7 +143,7 @@ public final class GroupScenario {
         this(maxSize, MigrationPolicy.BIDIRECTIONAL, initialLog, new ScenarioTopics());
     }
 
-    /// @param maxSize of groups of either protocol
+    /// @param maxSize the maximum size of classic, consumer and streams groups
     public GroupScenario(
             int maxSize,
             MigrationPolicy migrationPolicy,
@@ -197,26 +197,26 @@ public final class GroupScenario {
         flush();
     }
 
-    /// A scenario with the topic t, which [#commitRequest] commits for.
+    /// Returns a scenario with topic `t`, which [#commitRequest] uses.
     public static GroupScenario withTopic() {
         var scenario = new GroupScenario();
         scenario.topics().put("t", 4);
         return scenario;
     }
 
-    /// From now on this holds for streams groups.
+    /// Replaces the settings of streams groups.
     public void streams(StreamsSettings.PerGroup value) {
         streams = value;
     }
 
-    /// What streams groups wanted to have created since somebody asked last.
+    /// Returns and clears the topics that a streams group last requested to create.
     public List<CreatableTopic> takeMissingTopics() {
         List<CreatableTopic> missing = missingTopics;
         missingTopics = List.of();
         return missing;
     }
 
-    /// How often what happened.
+    /// Returns the number of occurrences of each event.
     public Map<GroupEvent, Integer> counts() {
         return counts;
     }
@@ -250,7 +250,7 @@ public final class GroupScenario {
         return log;
     }
 
-    /// What operators were told.
+    /// Returns the log messages that timers have produced.
     public List<String> news() {
         return news;
     }
@@ -259,7 +259,7 @@ public final class GroupScenario {
         return BEGINNING_MS + timers.nowMs();
     }
 
-    /// Whether what is appended is committed at once.
+    /// Sets whether appended records are committed immediately.
     public void commits(boolean value) {
         commits = value;
         if (commits) {
@@ -268,12 +268,12 @@ public final class GroupScenario {
         }
     }
 
-    /// From now on appends fail; null for not any more.
+    /// Makes all further appends fail with `error`, or succeed again if it is null.
     public void failAppends(@Nullable ErrorCode error) {
         appendError = error;
     }
 
-    /// Moves the clock; timers run out in their order.
+    /// Advances the clock and fires expired timers in order.
     public void advance(long ms) {
         timers.advance(
                 ms,
@@ -288,7 +288,7 @@ public final class GroupScenario {
         flush();
     }
 
-    /// Asks as a client would, whose request passes the checks.
+    /// Sends a client request that is assumed to have passed validation.
     public <Q extends Message, R extends Message> Reply<R> ask(
             Api<Q, R> api, int version, Q request) {
         var reply = new Reply<R>();
@@ -303,7 +303,7 @@ public final class GroupScenario {
         return reply;
     }
 
-    /// As [#ask], where what is written is a part of a producer's transaction.
+    /// Like [#ask], but the resulting records are part of a producer's transaction.
     public <Q extends Message, R extends Message> Reply<R> askInTransaction(
             Api<Q, R> api, int version, long producerId, Q request) {
         var reply = new Reply<R>();
@@ -317,7 +317,7 @@ public final class GroupScenario {
         return reply;
     }
 
-    /// The marker of a producer's transaction comes.
+    /// Applies the marker that ends a producer's transaction.
     public Reply<ErrorCode> endTransaction(long producerId, boolean committed) {
         var reply = new Reply<ErrorCode>();
         shard.endTransaction(producerId, committed, reply);
@@ -375,7 +375,7 @@ public final class GroupScenario {
         return request;
     }
 
-    /// Both steps of a dynamic member's first join.
+    /// Performs both steps of a dynamic member's first join.
     public Reply<JoinGroupResponse> joinNew(String... protocols) {
         return join(join("", protocols).get().memberId(), protocols);
     }
@@ -466,7 +466,7 @@ public final class GroupScenario {
         return request;
     }
 
-    /// @param partition of t; null for all that is committed
+    /// @param partition a partition of `t`, or null for all committed offsets
     public Reply<OffsetFetchResponse> askForOffsets(
             @Nullable Integer partition, boolean requireStable) {
         var group = new OffsetFetchRequestGroup().groupId("g").memberId(null).memberEpoch(-1);
@@ -488,7 +488,7 @@ public final class GroupScenario {
         return askForOffsets(partition, requireStable).get().groups().getFirst();
     }
 
-    /// The committed offset of partition 0 of t, or -1.
+    /// Returns the committed offset of partition `t-0`, or -1 if it has none.
     public long committedOffset() {
         return fetch(0, false).topics().getFirst().partitions().getFirst().committedOffset();
     }
@@ -502,12 +502,12 @@ public final class GroupScenario {
         return ask(Apis.OFFSET_DELETE, 0, request).get();
     }
 
-    /// What another node would make of the log.
+    /// Returns a new coordinator that has loaded this scenario's log.
     public GroupScenario failover() {
         return failover(Integer.MAX_VALUE, MigrationPolicy.BIDIRECTIONAL);
     }
 
-    /// Like [#failover()], to a node with these settings.
+    /// Like [#failover()], but the new coordinator has the given settings.
     public GroupScenario failover(int maxSize, MigrationPolicy migrationPolicy) {
         var next = new GroupScenario(maxSize, migrationPolicy, log, topics, timers.nowMs());
         next.membersMade = membersMade;
@@ -525,7 +525,7 @@ public final class GroupScenario {
                         Unpooled.wrappedBuffer(record.key()),
                         value == null ? null : Unpooled.wrappedBuffer(value));
         if (decoded == null) {
-            throw new AssertionError("wrote a record of unknown type");
+            throw new AssertionError("The shard wrote a record of unknown type");
         }
         return decoded;
     }

@@ -21,11 +21,11 @@ import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Six members that join, sync, heartbeat, leave, die and come back in a random order.
+/// Runs six members that join, sync, heartbeat, leave, crash and restart in random order.
 final class GroupSchedule {
     private static final int PARTITIONS = 12;
 
-    /// A client of a group, dynamic or static.
+    /// A dynamic or static group member.
     private static final class Member {
         final @Nullable String instanceId;
         String memberId = "";
@@ -51,7 +51,7 @@ final class GroupSchedule {
     private final List<Member> members = new ArrayList<>();
     private final List<Reply<?>> replies = new ArrayList<>();
 
-    /// What was given to whom, by the shard's life and generation.
+    /// The partitions assigned to each member, by shard incarnation and generation.
     private final Map<String, Map<String, Set<String>>> owned = new HashMap<>();
 
     private int life;

@@ -4,10 +4,10 @@ import dev.odradek.sim.Seeds;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/// Members come and go in any order, over a log that is slow, fails, and moves to another node.
-/// Whatever happens: every request is answered once, in a generation every partition has one owner,
-/// a generation's number never goes back while the shard lives, and what is stable is what the log
-/// says.
+/// Runs members that join and leave in random order while the log is slow, fails, or moves to
+/// another node. Every request must complete exactly once, each partition has one owner per
+/// generation, the generation never decreases while the shard is loaded, and a stable group matches
+/// its log.
 class GroupScheduleFuzzTest {
     @Test
     void invariantsHoldWhateverMembersDo() {

@@ -32,7 +32,8 @@ import org.apache.kafka.coordinator.group.generated.ConsumerGroupMemberMetadataV
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.junit.jupiter.api.Test;
 
-/// What is written has the bytes that Kafka's own group coordinator writes for the same state.
+/// Verifies that records have the same bytes as those that Kafka's group coordinator writes for the
+/// same state.
 class KafkaRecordsTest {
     private final GroupScenario scenario = new GroupScenario();
 
@@ -135,7 +136,7 @@ class KafkaRecordsTest {
                         group, Map.of(memberId, bytes("A"))));
     }
 
-    /// A consumer group that Kafka left goes on: its member is still expected.
+    /// A consumer group written by Kafka keeps its member until the session expires.
     @Test
     void consumerGroupsGoOn() {
         var serde = new GroupCoordinatorRecordSerde();
@@ -202,7 +203,7 @@ class KafkaRecordsTest {
                         Unpooled.wrappedBuffer(ByteBuffer.wrap(serde.serializeKey(record))),
                         Unpooled.wrappedBuffer(ByteBuffer.wrap(serde.serializeValue(record))));
         if (read == null) {
-            throw new AssertionError("type unknown");
+            throw new AssertionError("Unknown record type");
         }
         return read;
     }

@@ -22,18 +22,19 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// The share coordinators of a cluster, which answer when they are told to.
+/// Fake share coordinators that respond only when the test says so.
 public final class ScenarioShareStates implements ShareStates {
-    /// A question that waits.
+    /// A pending initialize or delete request.
     ///
-    /// @param partitions by group and topic, with the start offset where there is one
-    /// @param stateEpoch the highest of an initialization
+    /// @param partitions the start offset of each partition, or -1 if it has none, by group and
+    ///   topic
+    /// @param stateEpoch the highest state epoch in an initialize request
     public record Question(
             boolean deletes,
             Map<String, Map<Integer, Long>> partitions,
             int stateEpoch,
             Consumer<ErrorCode> then) {
-        /// @param error of all partitions
+        /// @param error the error to return for every partition
         public void answer(ErrorCode error) {
             then.accept(error);
         }
@@ -46,7 +47,8 @@ public final class ScenarioShareStates implements ShareStates {
     private final List<Question> questions = new ArrayList<>();
     private final List<Summary> summaries = new ArrayList<>();
 
-    /// Responds to the waiting ReadShareGroupStateSummary requests, alike for all partitions.
+    /// Responds to all pending ReadShareGroupStateSummary requests with the same values for every
+    /// partition.
     ///
     /// @return the number of requests
     public int summarizeAll(int stateEpoch, long startOffset) {
@@ -64,12 +66,12 @@ public final class ScenarioShareStates implements ShareStates {
         return waiting.size();
     }
 
-    /// Those that wait, oldest first; the caller takes them out.
+    /// Returns the pending requests, oldest first. The caller removes the requests that it handles.
     public List<Question> questions() {
         return questions;
     }
 
-    /// Answers all that wait, and what is asked meanwhile.
+    /// Responds to all pending requests, including any that the responses trigger.
     public void answerAll(ErrorCode error) {
         while (!questions.isEmpty()) {
             questions.removeFirst().answer(error);
@@ -129,13 +131,13 @@ public final class ScenarioShareStates implements ShareStates {
     @Override
     public void read(
             ReadShareGroupStateRequest request, Consumer<ReadShareGroupStateResponse> then) {
-        throw new AssertionError("a group coordinator reads no state");
+        throw new AssertionError("A group coordinator must not read share state");
     }
 
     @Override
     public void write(
             WriteShareGroupStateRequest request, Consumer<WriteShareGroupStateResponse> then) {
-        throw new AssertionError("a group coordinator writes no state");
+        throw new AssertionError("A group coordinator must not write share state");
     }
 
     @Override

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// The timers of a shard under test, by a clock that only moves when it is told to.
+/// The timers of a shard under test, on a manual clock.
 public final class ScenarioTimers implements CoordinatorTimer {
     private final Map<TimerKey, Long> deadlines = new LinkedHashMap<>();
     private long nowMs;
@@ -15,12 +15,12 @@ public final class ScenarioTimers implements CoordinatorTimer {
         this(0);
     }
 
-    /// @param nowMs what the clock says at first
+    /// @param nowMs the initial time
     ScenarioTimers(long nowMs) {
         this.nowMs = nowMs;
     }
 
-    /// Since the first scenario began.
+    /// Returns the time since the first scenario started.
     public long nowMs() {
         return nowMs;
     }
@@ -45,9 +45,10 @@ public final class ScenarioTimers implements CoordinatorTimer {
         deadlines.remove(key);
     }
 
-    /// Lets time pass; timers run out in their order, those too that are set meanwhile.
+    /// Advances the clock and fires expired timers in order, including timers that are scheduled
+    /// along the way.
     ///
-    /// @param onTimer is told of each at its time
+    /// @param onTimer called for each timer at its deadline
     public void advance(long ms, Consumer<TimerKey> onTimer) {
         long until = nowMs + ms;
         while (true) {

@@ -16,8 +16,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The topics of a cluster that changes by hand, and who looks for those that a regular expression
-/// matches.
+/// Topic metadata that the test changes directly, and a regular expression resolver for it.
 public final class ScenarioTopics implements RegexResolver {
     private record Topic(Uuid id, int partitions) {}
 
@@ -60,7 +59,7 @@ public final class ScenarioTopics implements RegexResolver {
                     return topic.partitions();
                 }
             }
-            throw new AssertionError("no topic " + topicId);
+            throw new AssertionError("Unknown topic ID " + topicId);
         }
 
         @Override
@@ -79,8 +78,8 @@ public final class ScenarioTopics implements RegexResolver {
         return view;
     }
 
-    /// The id of a topic that was created once. Later ones of its name share its place in small
-    /// hash tables.
+    /// Returns the ID of the first topic with this name. IDs of recreated topics fall into the same
+    /// bucket in small hash tables.
     public static Uuid id(String name) {
         return id(name, 0);
     }
@@ -89,7 +88,7 @@ public final class ScenarioTopics implements RegexResolver {
         return new Uuid(name.hashCode(), 1 + (deletions << 4));
     }
 
-    /// Creates a topic, or gives it more partitions.
+    /// Creates a topic or changes its partition count.
     public void put(String name, int partitions) {
         var topics = new TreeMap<>(view.topics());
         Uuid id = id(name, deletions.getOrDefault(name, 0));
@@ -115,17 +114,17 @@ public final class ScenarioTopics implements RegexResolver {
                         view.offsetsCarryTopicIds());
     }
 
-    /// As while the cluster may have brokers of Kafka 3.3.
+    /// Simulates a cluster that may still have Kafka 3.3 brokers.
     public void withOldBrokers() {
         view = new View(view.version(), view.newestTopicVersion(), view.topics(), false);
     }
 
-    /// Whether searches find anything out.
+    /// Sets whether regular expression lookups succeed.
     public void answers(boolean value) {
         answers = value;
     }
 
-    /// Members may not describe this one.
+    /// Denies members permission to describe the topic.
     public void hide(String name) {
         hidden.add(name);
     }
@@ -141,7 +140,7 @@ public final class ScenarioTopics implements RegexResolver {
         });
     }
 
-    /// Answers those who wait for the topics of regular expressions.
+    /// Completes all pending regular expression lookups.
     public void answerLookups() {
         while (!lookups.isEmpty()) {
             lookups.remove().run();

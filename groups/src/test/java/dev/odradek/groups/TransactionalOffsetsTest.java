@@ -14,7 +14,7 @@ import dev.odradek.wire.message.TxnOffsetCommitResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Offsets that are committed as a part of a transaction, and the marker that decides on them.
+/// Tests transactional offset commits and the markers that commit or abort them.
 class TransactionalOffsetsTest {
     private static final long PRODUCER = 7;
 
@@ -44,7 +44,7 @@ class TransactionalOffsetsTest {
         return ErrorCode.of(reply.get().topics().getFirst().partitions().getFirst().errorCode());
     }
 
-    /// What a consumer is told that waits for the ends of transactions.
+    /// Returns the offset that a fetch with `requireStable` gets, or the negated error code.
     private long stableOffset() {
         var partition = scenario.fetch(0, true).topics().getFirst().partitions().getFirst();
         return partition.errorCode() == 0 ? partition.committedOffset() : -partition.errorCode();
@@ -109,7 +109,7 @@ class TransactionalOffsetsTest {
                 .isEqualTo(ErrorCode.ILLEGAL_GENERATION);
         assertThat(commit(request(memberId, 1, 1).groupInstanceId("other")).refusal())
                 .isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
-        // Neither a rebalance nor the lack of a claim keeps a producer from it.
+        // A commit is accepted during a rebalance, and also without a member ID.
         assertThat(error(commit(request(memberId, 1, 1)))).isEqualTo(ErrorCode.NONE);
         assertThat(error(commit(request("", -1, 1)))).isEqualTo(ErrorCode.NONE);
     }

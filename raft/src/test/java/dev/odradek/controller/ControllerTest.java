@@ -111,7 +111,7 @@ class ControllerTest {
                 ControllerContext.local((short) 7),
                 request,
                 _ -> {
-                    throw new IllegalStateException("he is gone");
+                    throw new IllegalStateException("callback failed");
                 });
         cluster.settle();
         var answer = cluster.begin(Apis.DELETE_TOPICS, 6, new DeleteTopicsRequest());
@@ -210,7 +210,7 @@ class ControllerTest {
         assertThat(second.shouldShutDown()).isTrue();
         var topic = Objects.requireNonNull(cluster.image().topics().topic("t"));
         assertThat(topic.partitions().values()).allMatch(p -> p.leader() == 2);
-        // Its successor need not wait for the session to end.
+        // A new incarnation can register without waiting for the session to expire.
         assertThat(
                         cluster.ask(
                                         Apis.BROKER_REGISTRATION,
@@ -329,7 +329,7 @@ class ControllerTest {
         assertThat(cluster.log.records).hasSize(before);
 
         cluster.log.voters = Set.of(TestCluster.CONTROLLER, 10);
-        // It looks less often than it writes for others.
+        // A single node checks for other nodes less often than the no-op interval.
         cluster.advance(5_000);
         int noticed = cluster.log.records.size();
         cluster.advance(2_000);
@@ -383,7 +383,7 @@ class ControllerTest {
 
     @Test
     void snapshotsAreWrittenAfterSoManyBytesOfRecords() {
-        // The bootstrap records are the first of the batches.
+        // The bootstrap records count as the first batch.
         var cluster = TestCluster.withSnapshotAfter(3 * TestCluster.BATCH_BYTES);
         cluster.register(1);
         assertThat(cluster.log.snapshots).isEmpty();

@@ -6,8 +6,8 @@ import dev.odradek.wire.message.BrokerHeartbeatRequest;
 import java.lang.management.ManagementFactory;
 import java.util.Locale;
 
-/// Prints what the active controller takes for what happens to brokers in a cluster of many
-/// partitions: `java ... FailoverMeasurement [partitions per topic] [topics] [brokers]`.
+/// Prints the CPU time that the active controller spends on broker events in a cluster with many
+/// partitions. Usage: `java ... FailoverMeasurement [partitions per topic] [topics] [brokers]`.
 final class FailoverMeasurement {
     private FailoverMeasurement() {}
 
@@ -21,7 +21,7 @@ final class FailoverMeasurement {
             cluster.brokers(id);
         }
         time(
-                "create " + topics + " topics of " + perTopic,
+                "create " + topics + " topics of " + perTopic + " partitions",
                 () -> {
                     for (int i = 0; i < topics; i++) {
                         cluster.create("topic-" + i, perTopic, Math.min(3, brokers));
@@ -32,13 +32,13 @@ final class FailoverMeasurement {
             time("fence one broker", () -> cluster.beat(1, q -> q.wantFence(true)));
             System.out.println("  records " + cluster.log.records.size());
             cluster.log.records.clear();
-            time("unfence it", () -> cluster.beat(1, _ -> {}));
+            time("unfence one broker", () -> cluster.beat(1, _ -> {}));
             System.out.println("  records " + cluster.log.records.size());
             join(cluster);
             int epoch = 2 * round + 2;
             cluster.loseLeadership(epoch);
             time(
-                    "claim, then decide",
+                    "activate, then create a topic",
                     () -> {
                         cluster.lead(epoch + 1);
                         cluster.create("after-" + epoch, 1, 1);
@@ -51,7 +51,7 @@ final class FailoverMeasurement {
                         }
                     });
             time(
-                    "10 heartbeats of one that leaves",
+                    "10 controlled shutdown heartbeats",
                     () -> {
                         for (int i = 0; i < 10; i++) {
                             cluster.begin(
@@ -69,7 +69,7 @@ final class FailoverMeasurement {
         }
     }
 
-    /// Puts every replica back into its ISR.
+    /// Adds every replica back to its partition's ISR.
     private static void join(TestCluster cluster) {
         for (var topic : cluster.image().topics().byId().values()) {
             topic.partitions().forEach((id, p) -> rejoin(cluster, topic.id(), id, p));

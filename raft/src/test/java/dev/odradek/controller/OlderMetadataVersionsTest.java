@@ -22,8 +22,9 @@ import org.apache.kafka.common.metadata.MetadataRecordType;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// At each `metadata.version` the controller writes only records that every node of that level can
-/// read, even when brokers and clients ask for newer things. Kafka's class states the limits.
+/// Verifies that at each `metadata.version` the controller writes only records that every node at
+/// that level can read, even when brokers and clients request newer features. The expected limits
+/// come from Kafka's `MetadataVersion`.
 class OlderMetadataVersionsTest {
     private static final int NOT_ALLOWED = -1;
     private static final Uuid SECOND_DIRECTORY = new Uuid(2000, 2000);

@@ -19,7 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// When the user's own rules are asked, what they are told, and what follows.
+/// Tests when the topic and config policies are called, which arguments they receive, and how their
+/// results are applied.
 class PolicyTest {
     private static final ApiError NO = new ApiError(ErrorCode.POLICY_VIOLATION, "no");
     private static final byte TOPIC = ConfigResource.Type.TOPIC.code();

@@ -56,7 +56,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A controller over a log that commits when the test says so, under virtual time.
+/// A controller on virtual time, with a metadata log whose commits the test controls.
 public final class TestCluster {
     public static final int CONTROLLER = 9;
     static final String CLUSTER_ID = "test-cluster";
@@ -66,7 +66,7 @@ public final class TestCluster {
     public static final TokenSettings TOKENS =
             new TokenSettings(TokenSecret.of("secret"), 7_000, 1_000, 10_000);
 
-    /// What each batch of the log is said to take.
+    /// The size reported for every batch in the log.
     static final int BATCH_BYTES = 100;
 
     private static final long SNAPSHOT_AFTER_BYTES = 20 << 20;
@@ -82,7 +82,7 @@ public final class TestCluster {
     TopicPolicy topicPolicy = TopicPolicy.NONE;
     ConfigPolicy configPolicy = ConfigPolicy.NONE;
 
-    /// @param leaderImbalanceCheckMs 0 for no preferred leaders without asking
+    /// @param leaderImbalanceCheckMs 0 to disable automatic preferred leader election
     private TestCluster(
             List<VersionedRecord> bootstrap, long leaderImbalanceCheckMs, long snapshotAfterBytes) {
         this(bootstrap, leaderImbalanceCheckMs, snapshotAfterBytes, MutationQuotas.NONE);
@@ -122,7 +122,8 @@ public final class TestCluster {
         lead(1);
     }
 
-    /// A fresh cluster at the newest version with all its features, led in epoch 1.
+    /// Returns a new cluster at the latest metadata version with its default features. The
+    /// controller is active in epoch 1.
     public static TestCluster fresh() {
         return at(MetadataVersion.LATEST_PRODUCTION);
     }
@@ -131,7 +132,7 @@ public final class TestCluster {
         return new TestCluster(bootstrap(version), LEADER_IMBALANCE_CHECK_MS, SNAPSHOT_AFTER_BYTES);
     }
 
-    /// As with `auto.leader.rebalance.enable=false`.
+    /// Returns a new cluster with `auto.leader.rebalance.enable=false`.
     public static TestCluster withoutLeaderRebalance() {
         return new TestCluster(
                 bootstrap(MetadataVersion.LATEST_PRODUCTION), 0, SNAPSHOT_AFTER_BYTES);
@@ -194,7 +195,7 @@ public final class TestCluster {
         }
     }
 
-    /// Time passes in which only these brokers are heard of.
+    /// Advances time while only the given brokers send heartbeats.
     public void advanceWith(long ms, int... alive) {
         for (long left = ms; left > 0; left -= 1_000) {
             advance(Math.min(left, 1_000));
@@ -224,12 +225,12 @@ public final class TestCluster {
     public <Q extends Message, R extends Message> R ask(Api<Q, R> api, Q request) {
         R answer = begin(api, api.highestStableVersion(), request).get();
         if (answer == null) {
-            throw new AssertionError(api + " was not answered");
+            throw new AssertionError("No response to " + api);
         }
         return answer;
     }
 
-    /// Asks from within the controller's own process.
+    /// Sends a request from the controller's own process.
     public <Q extends Message, R extends Message> R askLocally(Api<Q, R> api, Q request) {
         var answer = new AtomicReference<@Nullable R>();
         controller.submit(
@@ -246,14 +247,14 @@ public final class TestCluster {
         return Objects.requireNonNull(image().broker(id));
     }
 
-    /// The broker's process died, and a new one has read its registration.
+    /// Simulates a broker crash, then registers and unfences a new incarnation.
     ///
-    /// @param previousEpoch what it knows of its last life; -1 when it may have lost something
+    /// @param previousEpoch the broker epoch before the restart, or -1 after an unclean shutdown
     public void restart(int id, long previousEpoch) {
         restart(id, previousEpoch, directory(id));
     }
 
-    /// As [#restart(int, long)], with another log directory than before.
+    /// Like [#restart(int, long)], but with a different log directory.
     public void restart(int id, long previousEpoch, Uuid directory) {
         controller.onBrokerUnreachable(id, broker(id).epoch(), clock.monotonicMs());
         var response =
@@ -312,7 +313,7 @@ public final class TestCluster {
         return ask(Apis.BROKER_HEARTBEAT, request);
     }
 
-    /// Registers the brokers and has them unfenced.
+    /// Registers and unfences the brokers.
     public TestCluster brokers(int... ids) {
         for (int id : ids) {
             register(id);
@@ -342,14 +343,14 @@ public final class TestCluster {
                 .brokerIds(new ArrayList<>(List.of(brokers)));
     }
 
-    /// A topic whose replicas are where the test wants them.
+    /// Returns a topic with a manual replica assignment.
     public static CreatableTopic assigned(String name, CreatableReplicaAssignment... all) {
         var topic = new CreatableTopic().name(name).numPartitions(-1).replicationFactor((short) -1);
         topic.assignments().addAll(List.of(all));
         return topic;
     }
 
-    /// Begins a reassignment of the first partition, or cancels it.
+    /// Starts or cancels a reassignment of partition 0.
     ///
     /// @param replicas null to cancel
     /// @return the partition's error code
@@ -406,7 +407,7 @@ public final class TestCluster {
         return ask(Apis.INCREMENTAL_ALTER_CONFIGS, request).responses().getFirst().errorCode();
     }
 
-    /// The leader of the partition takes all replicas into the ISR.
+    /// Sends an AlterPartition request from the leader that adds all replicas to the ISR.
     public AlterPartitionResponse expand(Uuid topicId, int id, PartitionRegistration partition) {
         var asked =
                 new AlterPartitionRequest.PartitionData()
@@ -431,7 +432,7 @@ public final class TestCluster {
         return ask(Apis.ALTER_PARTITION, request);
     }
 
-    /// Keeps what is appended, commits on demand.
+    /// An in-memory log that commits on demand.
     public static final class TestLog implements Quorum {
         public final List<VersionedRecord> records = new ArrayList<>();
         final List<CommittedBatch> uncommitted = new ArrayList<>();
@@ -440,10 +441,10 @@ public final class TestCluster {
         public short kraftVersion = 1;
         public ApiError kraftUpgrade = ApiError.NONE;
         int epoch = -1;
-        // Thrown by each append, which is counted all the same.
+        // If set, every append throws this error. Failed appends are still counted.
         public @Nullable Error broken;
         public int appends;
-        // The leader change record that begins an epoch has taken offset 0.
+        // Offset 0 holds the epoch's leader change record.
         public long end = 1;
 
         @Override
@@ -509,7 +510,7 @@ public final class TestCluster {
         }
     }
 
-    /// Knows three settings; a value of `bad` is never valid.
+    /// Config rules for three settings. The value `bad` is always invalid.
     static final class TestConfigs implements ConfigRules {
         int minIsr = 1;
 

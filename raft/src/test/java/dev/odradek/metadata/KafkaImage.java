@@ -16,7 +16,7 @@ import org.apache.kafka.image.writer.RecordListWriter;
 import org.apache.kafka.metadata.MetadataRecordSerde;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 
-/// Apache Kafka's own image, fed with our bytes: what ours is measured against.
+/// Apache Kafka's `MetadataImage`, built from records serialized by Odradek. Used as a test oracle.
 public final class KafkaImage {
     private MetadataImage image = MetadataImage.EMPTY;
 
@@ -56,7 +56,7 @@ public final class KafkaImage {
         return image;
     }
 
-    /// What Kafka would put into a snapshot.
+    /// Returns the records that Kafka would write to a snapshot.
     List<VersionedRecord> records() {
         var writer = new RecordListWriter();
         image.write(writer, new ImageWriterOptions.Builder(image).build());

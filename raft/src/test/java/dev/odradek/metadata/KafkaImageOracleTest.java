@@ -61,7 +61,7 @@ class KafkaImageOracleTest {
         }
     }
 
-    /// Kafka forgets what state a migration from ZooKeeper was in; we keep it.
+    /// Clears the ZooKeeper migration state, which Odradek keeps and Kafka discards.
     private static ClusterImage withoutMigration(ClusterImage image) {
         var delta = new ImageDelta(image);
         delta.replay(

@@ -32,7 +32,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
-/// Makes records that could stand next in a log whose image is known, of every type.
+/// Generates random metadata records of every type, each valid as the next record after a given
+/// image.
 public final class RandomMetadata {
     private static final int KINDS = 24;
 
@@ -43,7 +44,8 @@ public final class RandomMetadata {
         random = new SplittableRandom(seed);
     }
 
-    /// What a log begins with: the metadata version, and perhaps other features.
+    /// Returns the first records of a log: the metadata version and a random subset of the other
+    /// features.
     public List<VersionedRecord> first() {
         var versions = MetadataVersion.values();
         var version = versions[random.nextInt(versions.length - 1)];
@@ -62,7 +64,7 @@ public final class RandomMetadata {
         return VersionedRecord.of(new FeatureLevelRecord().name(name).featureLevel(level), 0);
     }
 
-    /// One record that fits `image`.
+    /// Returns a record that is valid for `image`.
     public VersionedRecord next(ClusterImage image) {
         while (true) {
             var record = tryNext(image, random.nextInt(KINDS));

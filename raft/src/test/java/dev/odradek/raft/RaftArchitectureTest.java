@@ -8,7 +8,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/// What the packages of the quorum may know of each other and of the world.
+/// Checks the allowed dependencies of the raft packages.
 class RaftArchitectureTest {
     private static final JavaClasses CLASSES =
             new ClassFileImporter()
@@ -34,7 +34,7 @@ class RaftArchitectureTest {
                         "dev.odradek.log..",
                         "dev.odradek.raft.store..",
                         "dev.odradek.raft.driver..")
-                .because("a core is given events and the time, and gives back effects")
+                .because("the core takes events and the current time and returns effects")
                 .check(CLASSES);
     }
 
@@ -46,7 +46,7 @@ class RaftArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("dev.odradek.log..")
-                .because("the quorum's log is a MetadataLog to everyone else")
+                .because("other packages access the log through MetadataLog")
                 .check(CLASSES);
     }
 
@@ -62,7 +62,7 @@ class RaftArchitectureTest {
                 .orShould()
                 .dependOnClassesThat()
                 .belongToAnyOf(Thread.class, java.util.Random.class)
-                .because("Clock, Tasks and RandomGenerator are handed in")
+                .because("Clock, Tasks and RandomGenerator are injected")
                 .check(CLASSES);
     }
 

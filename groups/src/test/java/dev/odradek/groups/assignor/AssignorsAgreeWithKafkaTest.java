@@ -25,8 +25,8 @@ import org.apache.kafka.coordinator.group.modern.MemberSubscriptionAndAssignment
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Random groups that change step by step, each assigned by Kafka's classes as well. [Seeds]
-/// describes the options.
+/// Changes random groups step by step and compares each assignment with that of Kafka's assignor.
+/// [Seeds] describes the options.
 class AssignorsAgreeWithKafkaTest {
     private static final int STEPS = 4;
 
@@ -101,7 +101,8 @@ class AssignorsAgreeWithKafkaTest {
                 id.mostSignificantBits(), id.leastSignificantBits());
     }
 
-    /// Members come, go and change their minds; topics grow.
+    /// A group in which members join, leave and change subscriptions, and whose topics gain
+    /// partitions.
     private static final class RandomGroup {
         private record Member(
                 @Nullable String instanceId, @Nullable String rackId, Set<Uuid> topicIds) {}
@@ -151,7 +152,7 @@ class AssignorsAgreeWithKafkaTest {
                                     : random.nextInt(6) == 0 ? someTopics() : member.topicIds()));
         }
 
-        /// Share groups have not all partitions at once.
+        /// In a share group, partitions become assignable gradually.
         private void changeAssignable() {
             topics.forEach((topicId, count) -> {
                 Set<Integer> partitions = assignable.computeIfAbsent(topicId, _ -> new HashSet<>());

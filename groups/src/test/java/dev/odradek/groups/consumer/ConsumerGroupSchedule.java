@@ -21,23 +21,24 @@ import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Members of the new protocol that join, read, commit, pause, die and leave in a random order,
-/// over a log that is slow, fails, and moves to another node, while topics grow. Each works with
-/// what it was told last, however late that is.
+/// Runs consumer protocol members that join, consume, commit, pause, crash and leave in random
+/// order. Meanwhile topics gain partitions, and the log is slow, fails, or moves to another node.
+/// Each member acts on the last response it received, however stale.
 final class ConsumerGroupSchedule {
-    /// What must hold, whatever members do.
+    /// The invariants that must hold under any schedule.
     enum Law {
-        /// No partition has two owners in the members' own view, of those that the group still
-        /// hears in time.
+        /// No two members consider themselves the owner of a partition, among the members that
+        /// cannot have timed out.
         ONE_OWNER,
-        /// What somebody has to give up is given to another only afterwards. It is the
-        /// coordinator's side of `ONE_OWNER`: in its records no partition is with two members.
+        /// A partition is assigned to a new member only after it has been revoked. This is the
+        /// coordinator's side of `ONE_OWNER`: its records never list a partition for two members.
         REVOKED_BEFORE_ASSIGNED,
-        /// A committed offset never goes back by itself.
+        /// A committed offset never decreases.
         OFFSETS_GO_ON,
-        /// Each request is answered once.
+        /// Every request completes exactly once.
         ANSWERED_ONCE,
-        /// Once faults end, the group is stable and reads everything within [#SETTLE_MS].
+        /// Within [#SETTLE_MS] after the last fault, the group is stable and consumes all
+        /// partitions.
         SETTLES
     }
 
@@ -52,36 +53,35 @@ final class ConsumerGroupSchedule {
         String memberId = "";
         int epoch;
 
-        /// Reads these, with the offset that it has come to.
+        /// The partitions that the member consumes, with their positions.
         final Map<TopicPartitionId, Long> owned = new HashMap<>();
 
-        /// What the coordinator said last; null when it has been acted upon.
+        /// The last assignment received, or null once the member has applied it.
         @Nullable Set<TopicPartitionId> assigned;
 
-        /// The same, until it says something else.
+        /// The last assignment received, kept until the next one arrives.
         Set<TopicPartitionId> wanted = Set.of();
 
         @Nullable Reply<ConsumerGroupHeartbeatResponse> heartbeat;
 
-        /// What [#heartbeat] says that it has.
+        /// The owned partitions when [#heartbeat] was sent.
         Set<TopicPartitionId> told = Set.of();
 
-        /// Tells everything in the next heartbeat, and wants to hear everything: an answer was
-        /// lost.
+        /// Whether a response was lost, so that the next heartbeat must be a full one.
         boolean missedAnswer;
 
-        /// It has not said yet what it has since it was told what to have: until then it says that
-        /// in each heartbeat, and after that nothing.
+        /// Whether the member has yet to acknowledge its assignment. It reports its owned
+        /// partitions in every heartbeat until then, and omits them afterwards.
         boolean owesNews;
 
-        /// When it asked first since the last answer: its time counts from there, however late the
-        /// next answer is.
+        /// The send time of the first heartbeat since the last response. Timeouts count from this
+        /// time, however late the next response arrives.
         long askedAtMs = Long.MAX_VALUE;
 
-        /// As [#askedAtMs], of the last answer.
+        /// The value of [#askedAtMs] for the last response.
         long heardAtMs;
 
-        /// Since when it has had something to give up.
+        /// The time since which the member has had partitions to revoke.
         long revokesSinceMs = Long.MAX_VALUE;
 
         Member(int number, @Nullable String instanceId) {
@@ -125,7 +125,7 @@ final class ConsumerGroupSchedule {
         settle();
         scenario.shard().unload(scenario.nowMs());
         for (Reply<?> reply : replies) {
-            demand(Law.ANSWERED_ONCE, reply.count() == 1, "answered " + reply.count() + " times");
+            demand(Law.ANSWERED_ONCE, reply.count() == 1, "request completed " + reply.count() + " times");
         }
     }
 
@@ -239,14 +239,14 @@ final class ConsumerGroupSchedule {
                         : Math.min(member.revokesSinceMs, member.heardAtMs);
     }
 
-    /// Does what the coordinator said: gives up first, then takes.
+    /// Applies the last assignment: first revokes partitions, then acquires new ones.
     private void act(Member member) {
         Set<TopicPartitionId> assigned = member.assigned;
         if (assigned == null || member.epoch == 0) {
             return;
         }
         if (!assigned.containsAll(member.owned.keySet())) {
-            // Too late, it may be out; it hears of that with its next heartbeat.
+            // If this is too late, the next heartbeat shows that the member was removed.
             member.owned.keySet().retainAll(assigned);
             return;
         }
@@ -263,7 +263,7 @@ final class ConsumerGroupSchedule {
         }
     }
 
-    /// @return -1 when the member is not told
+    /// Returns the offset to start from, or -1 if the fetch fails or is still pending.
     private long fetch(Member member, TopicPartitionId partition) {
         String topic = scenario.topics().view().nameOf(partition.topicId());
         var group =
@@ -342,7 +342,7 @@ final class ConsumerGroupSchedule {
         }
     }
 
-    // What must hold.
+    // Invariant checks.
 
     private void check() {
         var owners = new HashMap<TopicPartitionId, Member>();
@@ -353,7 +353,7 @@ final class ConsumerGroupSchedule {
                     demand(
                             Law.ONE_OWNER,
                             other == null,
-                            partition + " is with " + member.memberId + " and another");
+                            partition + " is owned by " + member.memberId + " and another member");
                 }
             }
         }
@@ -368,17 +368,17 @@ final class ConsumerGroupSchedule {
                     demand(
                             Law.REVOKED_BEFORE_ASSIGNED,
                             other == null,
-                            partition + " is with " + member.memberId() + " and " + other);
+                            partition + " is assigned to " + member.memberId() + " and " + other);
                 }
             }
         }
         checkOffsets();
     }
 
-    /// Whether the coordinator cannot have taken it for dead, be it for its silence or for its
-    /// slowness.
+    /// Whether neither the session timeout nor the rebalance timeout of the member can have
+    /// expired.
     private boolean isHeardInTime(Member member) {
-        // An answer that has not come may have told it to give something up.
+        // A response that has not arrived may have requested a revocation.
         long revokesSinceMs = Math.min(member.revokesSinceMs, member.askedAtMs);
         return nowMs() - member.heardAtMs < SESSION_MS
                 && (revokesSinceMs == Long.MAX_VALUE || nowMs() - revokesSinceMs < REBALANCE_MS);
@@ -399,7 +399,7 @@ final class ConsumerGroupSchedule {
                 demand(
                         Law.OFFSETS_GO_ON,
                         before == null || before <= partition.committedOffset(),
-                        topic.name() + " went from " + before + " to " + partition);
+                        "offset of " + topic.name() + " decreased from " + before + " to " + partition);
             }
         }
     }
@@ -428,7 +428,7 @@ final class ConsumerGroupSchedule {
         demand(
                 Law.SETTLES,
                 state.equals("Stable") && owned.size() == partitions,
-                state + ", " + owned.size() + " of " + partitions + " partitions are read");
+                state + ", " + owned.size() + " of " + partitions + " partitions are consumed");
     }
 
     private static void demand(Law law, boolean holds, String how) {

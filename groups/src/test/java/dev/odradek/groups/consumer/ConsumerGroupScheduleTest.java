@@ -3,7 +3,7 @@ package dev.odradek.groups.consumer;
 import dev.odradek.sim.Seeds;
 import org.junit.jupiter.api.Test;
 
-/// The laws of [ConsumerGroupSchedule] hold. [Seeds] describes the options.
+/// Checks the invariants of [ConsumerGroupSchedule]. [Seeds] describes the options.
 class ConsumerGroupScheduleTest {
     @Test
     void lawsHoldWhateverMembersDo() {

@@ -31,8 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What the comparisons with Kafka's coordinator leave out: failures of the log, offsets, and how
-/// the classic protocol begins.
+/// Tests what the comparisons with Kafka's coordinator do not cover: log failures, offsets, and
+/// classic members joining.
 class ConsumerGroupTest {
     private final GroupScenario scenario = new GroupScenario();
 
@@ -88,8 +88,7 @@ class ConsumerGroupTest {
         assertThat(state()).isEqualTo("Empty");
         assertThat(scenario.news().getLast())
                 .isEqualTo(
-                        "Group g lost member m at /127.0.0.1: nothing was heard of it in its session"
-                                + " timeout");
+                        "Member m in group g has failed and was removed (host /127.0.0.1): no" + " heartbeat within the session timeout");
     }
 
     @Test
@@ -167,7 +166,7 @@ class ConsumerGroupTest {
         assertThat(partitions(ask(heartbeat).get())).isEqualTo(4);
     }
 
-    /// Two owners in the log would keep Apache Kafka from loading it.
+    /// Apache Kafka cannot load a log in which a partition has two owners.
     @Test
     void aClassicGroupWhoseMembersSharePartitionsStaysOne() {
         var value =
@@ -253,8 +252,8 @@ class ConsumerGroupTest {
                 .containsExactly(joined.memberId());
     }
 
-    /// Who had a part of the partitions is to get those of the member that left, whoever
-    /// coordinates.
+    /// The remaining member must get the partitions of the member that left, even if the
+    /// coordinator changes.
     @Test
     void whoStaysInAClassicGroupJoinsAgainUnderTheNextCoordinatorToo() {
         ask(joining("m")).get();

@@ -20,9 +20,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Members of the new protocol do what members do, and what they should not, to a coordinator here
-/// and to Kafka's own: both answer the same, and their logs say the same. [Seeds] describes the
-/// options.
+/// Sends valid and invalid consumer protocol heartbeats to both Odradek's and Kafka's coordinator,
+/// and checks that the responses and the logged state match. [Seeds] describes the options.
 class ConsumerGroupsAgreeWithKafkaTest {
     private static final int STEPS = 250;
     private static final int VERSION = 1;
@@ -42,7 +41,7 @@ class ConsumerGroupsAgreeWithKafkaTest {
                 });
     }
 
-    /// What a client knows of itself.
+    /// The client-side state of a member.
     private static final class Client {
         private final String memberId;
         private final @Nullable String instanceId;
@@ -65,7 +64,7 @@ class ConsumerGroupsAgreeWithKafkaTest {
         private final List<Client> clients = new ArrayList<>();
         private final List<String> story = new ArrayList<>();
 
-        /// One for all: Kafka decides a draw by the order of a hash table.
+        /// All members use the same assignor, because Kafka breaks ties by hash table order.
         private final String assignor;
 
         Run(Random random) {

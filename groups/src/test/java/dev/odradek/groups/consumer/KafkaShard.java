@@ -58,22 +58,22 @@ import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
 import org.apache.kafka.timeline.SnapshotRegistry;
 import org.jspecify.annotations.Nullable;
 
-/// One shard of Kafka's group coordinator, with the clock and the topics of a scenario.
+/// One shard of Kafka's group coordinator, with the clock and topics of a scenario.
 public final class KafkaShard implements AutoCloseable {
     private static final TopicPartition PARTITION = new TopicPartition("__consumer_offsets", 0);
 
     private static final InetAddress ADDRESS = InetAddress.ofLiteral("127.0.0.1");
 
-    /// Held, since the settings of loggers nobody holds are lost.
+    /// A strong reference, because the level of an unreferenced logger is lost.
     private static final Logger LOG = Logger.getLogger("org.apache.kafka");
 
     static {
         LOG.setLevel(Level.SEVERE);
     }
 
-    /// What Kafka's coordinator said.
+    /// The result of a call to Kafka's coordinator.
     ///
-    /// @param error NONE when there is a response
+    /// @param error NONE if there is a response
     public record Answer<R>(@Nullable R response, Errors error, @Nullable String message) {}
 
     private record Timeout(
@@ -97,7 +97,7 @@ public final class KafkaShard implements AutoCloseable {
         this(scenario, settings, scenario.log());
     }
 
-    /// @param initialLog what the shard is loaded from
+    /// @param initialLog the records to load into the shard
     public KafkaShard(
             GroupScenario scenario,
             Map<String, String> settings,
@@ -138,14 +138,14 @@ public final class KafkaShard implements AutoCloseable {
         return shard;
     }
 
-    /// Settings of the group g.
+    /// Sets the configuration of group `g`.
     public void configure(Map<String, String> settings) {
         var properties = new Properties();
         properties.putAll(settings);
         groupConfigs.updateGroupConfig("g", properties);
     }
 
-    /// Follows the scenario's clock and topics.
+    /// Catches up with the scenario's clock and topics.
     public void follow() {
         TopicsView view = scenario.topics().view();
         if (view.version() != known.version()) {
@@ -168,12 +168,12 @@ public final class KafkaShard implements AutoCloseable {
                 .orElse(null);
     }
 
-    /// Does what the coordinator has done beside itself.
+    /// Runs the coordinator's pending background tasks.
     public void runTasks() {
         List.copyOf(tasks.values()).forEach(Runnable::run);
     }
 
-    /// @param decision on the shard, which throws what a client is told as an error
+    /// @param decision an operation on the shard, which reports client errors as exceptions
     public <R> Answer<R> ask(
             Supplier<
                             CoordinatorResult<
@@ -201,19 +201,19 @@ public final class KafkaShard implements AutoCloseable {
                 false);
     }
 
-    /// Topics as Kafka's coordinator sees them.
+    /// Returns the topics as a metadata image for Kafka's coordinator.
     public static CoordinatorMetadataImage image(TopicsView topics) {
         return new Image(topics);
     }
 
-    /// A message of ours as Kafka's class.
+    /// Converts an Odradek message to Kafka's class.
     public static <M> M kafkas(Message message, int version, Function<Readable, M> read) {
         var writer = new MessageWriter(Unpooled.buffer());
         message.write(writer, (short) version);
         return read.apply(new ByteBufferAccessor(writer.buffer().nioBuffer()));
     }
 
-    /// A message of Kafka's as our class.
+    /// Converts a Kafka message to Odradek's class.
     public static <M> M ours(
             org.apache.kafka.common.protocol.Message message,
             int version,
@@ -268,12 +268,12 @@ public final class KafkaShard implements AutoCloseable {
 
         @Override
         public void sleep(long ms) {
-            throw new AssertionError("the coordinator sleeps");
+            throw new AssertionError("The coordinator must not sleep");
         }
 
         @Override
         public void waitObject(Object object, Supplier<Boolean> condition, long deadlineMs) {
-            throw new AssertionError("the coordinator waits");
+            throw new AssertionError("The coordinator must not wait");
         }
     }
 
@@ -447,7 +447,7 @@ public final class KafkaShard implements AutoCloseable {
             return deleted;
         }
 
-        /// Of the topics that are deleted too: Kafka's delta still knows them.
+        /// Returns the previous image, which still has the deleted topics, as in Kafka's delta.
         @Override
         public CoordinatorMetadataImage image() {
             return new Image(before);

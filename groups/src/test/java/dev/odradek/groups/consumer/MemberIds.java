@@ -3,9 +3,9 @@ package dev.odradek.groups.consumer;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Member ids of which each has a place of its own in a small hash table. Assignments depend on the
-/// order of members in such a table, and within a place that is the order in which they came into
-/// it, which is of no meaning and differs.
+/// Member IDs that fall into distinct buckets of a small hash table. Assignments depend on the
+/// iteration order of members. Within a bucket that is the insertion order, which is arbitrary and
+/// differs between the two coordinators.
 public final class MemberIds {
     public static final List<String> ALL = all();
 

@@ -40,9 +40,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// A classic group becomes a consumer group while it has members, serves members of both protocols,
-/// and becomes a classic group again: here and at Kafka's own coordinator, with the same answers
-/// and the same records. [Seeds] describes the options.
+/// Upgrades a classic group with members to a consumer group, runs members of both protocols, and
+/// downgrades it again. Odradek's and Kafka's coordinators must return the same responses and write
+/// the same records. [Seeds] describes the options.
 class MixedGroupsAgreeWithKafkaTest {
     private static final int STEPS = 200;
     private static final int JOIN_VERSION = 9;
@@ -67,10 +67,10 @@ class MixedGroupsAgreeWithKafkaTest {
                         }
                     }
                 });
-        assertThat(downgrades.get()).as("groups that became classic again").isPositive();
+        assertThat(downgrades.get()).as("downgraded groups").isPositive();
     }
 
-    /// What a client knows of itself.
+    /// The client-side state of a member.
     private static final class Client {
         private final String memberId;
         private final boolean isClassic;
@@ -218,7 +218,7 @@ class MixedGroupsAgreeWithKafkaTest {
                     .isEqualTo(classicGroup(kafka.log()));
         }
 
-        /// The classic group that was written last, without the order of its members.
+        /// Returns the last classic group in the log, in a form that ignores member order.
         private static @Nullable Object classicGroup(List<CoordinatorRecord> log) {
             for (CoordinatorRecord record : log.reversed()) {
                 if (record.value() instanceof GroupMetadataValue value) {
@@ -301,7 +301,7 @@ class MixedGroupsAgreeWithKafkaTest {
 
         private void join(Client client) {
             if (!scenario.list(List.of("empty"), List.of()).isEmpty()) {
-                // Kafka forgets an empty group when somebody wants to come back to it.
+                // Kafka replaces an empty consumer group when a classic member joins it.
                 return;
             }
             if (random.nextBoolean()) {

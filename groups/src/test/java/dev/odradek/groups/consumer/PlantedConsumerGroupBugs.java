@@ -10,7 +10,7 @@ import dev.odradek.groups.consumer.ConsumerGroupSchedule.Law;
 import dev.odradek.sim.planted.PlantedBug;
 import java.util.List;
 
-/// Bugs in the coordinator of consumer groups.
+/// Planted bugs in the consumer group coordinator.
 final class PlantedConsumerGroupBugs {
     /// For [ConsumerGroupSchedule].
     static final List<PlantedBug> IN_MEMBERSHIP =

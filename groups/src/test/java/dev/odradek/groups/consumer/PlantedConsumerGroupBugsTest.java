@@ -4,7 +4,7 @@ import dev.odradek.sim.planted.PlantedBugSuite;
 import dev.odradek.sim.planted.Simulation;
 import java.util.List;
 
-/// The random schedules of consumer groups find planted bugs.
+/// Verifies that the random consumer group schedules find the planted bugs.
 class PlantedConsumerGroupBugsTest extends PlantedBugSuite {
     private static final int SEEDS_MAX = 500;
 

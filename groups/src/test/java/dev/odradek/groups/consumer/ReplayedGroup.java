@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/// What a log says of the consumer group g, whatever the order in which it says it.
+/// The state of consumer group `g` after replaying a log, independent of record order.
 public final class ReplayedGroup {
     private final GroupDirectory directory = new GroupDirectory(new UndoLog());
     private final ConsumerGroupStore store =
@@ -32,8 +32,8 @@ public final class ReplayedGroup {
                             new ScenarioTopics()::view));
     private int end;
 
-    /// @param log the same as before, with more at its end
-    /// @return empty when there is no consumer group
+    /// @param log the log of the previous call, possibly with more records appended
+    /// @return an empty map if there is no consumer group
     Map<String, Object> state(List<CoordinatorRecord> log) {
         for (; end < log.size(); end++) {
             store.replay(log.get(end));
@@ -53,7 +53,7 @@ public final class ReplayedGroup {
         return state;
     }
 
-    /// Shows only what differs.
+    /// Asserts that the states are equal, and reports only the entries that differ.
     public static void assertSame(
             Map<String, Object> ours, Map<String, Object> theirs, Supplier<String> story) {
         var same = new HashSet<>(ours.keySet());

@@ -224,7 +224,7 @@ final class SubscriptionSchedule {
                         .toList();
         if (!owned.equals(List.copyOf(subscribed))) {
             throw new ViolationException(
-                    Law.SETTLES.name(), "%s are owned of %s", owned, subscribed);
+                    Law.SETTLES.name(), "owned partitions %s differ from subscribed partitions %s", owned, subscribed);
         }
     }
 }

@@ -12,10 +12,10 @@ class HeartbeatTimesTest {
     @CsvSource(
             textBlock =
                     """
-                    there was none,          0,    50, true
-                    a moment ago,         1000,  1099, false
-                    long ago,             1000,  1100, true
-                    the clock went back,  1000,   999, true
+                    no previous one,         0,    50, true
+                    within the interval,  1000,  1099, false
+                    after the interval,   1000,  1100, true
+                    clock moved back,     1000,   999, true
                     """)
     void anAssignmentFollowsAnother(String when, long assignedAtMs, long nowMs, boolean isTime) {
         assertThat(HeartbeatTimes.mayAssign(assignedAtMs, INTERVAL_MS, nowMs))

@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What a log says of the share group g, whatever the order in which it says it.
+/// The state of share group `g` after replaying a log, independent of record order.
 final class ReplayedShareGroup {
     private final ShareGroupStore store =
             new ShareGroupStore(new GroupDirectory(new UndoLog()), new UndoLog());
     private int end;
 
-    /// @param log the same as before, with more at its end
-    /// @return empty when there is no share group
+    /// @param log the log of the previous call, possibly with more records appended
+    /// @return an empty map if there is no share group
     Map<String, Object> state(List<CoordinatorRecord> log) {
         for (; end < log.size(); end++) {
             store.replay(log.get(end), 0);

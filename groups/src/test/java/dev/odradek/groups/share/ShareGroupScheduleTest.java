@@ -22,13 +22,13 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Members of a share group join, pause, die and leave in a random order, over a log that is slow,
-/// fails, and moves to another node, while topics grow and share coordinators refuse, are late or
-/// never answer. [Seeds] describes the options.
+/// Runs share group members that join, pause, crash and leave in random order. Meanwhile topics
+/// gain partitions, the log is slow, fails, or moves to another node, and share coordinators fail,
+/// respond late, or never respond. [Seeds] describes the options.
 ///
-/// - Nobody is given a partition before a share coordinator keeps its state.
-/// - Each request is answered once.
-/// - Once faults end, all partitions are read within [#SETTLE_MS].
+/// - No partition is assigned before a share coordinator has initialized its state.
+/// - Every request completes exactly once.
+/// - Within [#SETTLE_MS] after the last fault, all partitions are assigned.
 class ShareGroupScheduleTest {
     private static final int SESSION_MS = GroupScenario.CONSUMER_TIMES.sessionTimeoutMs();
     private static final int HEARTBEAT_MS = GroupScenario.CONSUMER_TIMES.heartbeatIntervalMs();
@@ -43,7 +43,7 @@ class ShareGroupScheduleTest {
         final String memberId;
         int epoch;
 
-        /// Tells everything in the next heartbeat: an answer was lost.
+        /// Whether a response was lost, so that the next heartbeat must be a full one.
         boolean missedAnswer;
 
         Set<String> assigned = Set.of();
@@ -66,7 +66,7 @@ class ShareGroupScheduleTest {
         private final List<Member> members = new ArrayList<>();
         private final List<Reply<?>> replies = new ArrayList<>();
 
-        /// What share coordinators keep, by topic.
+        /// The partitions whose state the share coordinators have initialized, by topic.
         private final Map<String, Set<Integer>> kept = new HashMap<>();
 
         Schedule(Random random) {
@@ -85,7 +85,7 @@ class ShareGroupScheduleTest {
             }
             settle();
             scenario.shard().unload(scenario.nowMs());
-            assertThat(replies).allMatch(reply -> reply.count() == 1, "answered once");
+            assertThat(replies).allMatch(reply -> reply.count() == 1, "completed exactly once");
         }
 
         private void step() {
@@ -120,7 +120,7 @@ class ShareGroupScheduleTest {
             scenario.topics().put(topic, view.partitionCount(view.idOf(topic)) + 1);
         }
 
-        /// A share coordinator does what it is asked, or not, and says so, or not.
+        /// Applies or rejects a random pending share state request. The response may be lost.
         private void answerOne() {
             List<ScenarioShareStates.Question> questions = scenario.shareStates().questions();
             if (questions.isEmpty()) {
@@ -208,7 +208,7 @@ class ShareGroupScheduleTest {
             member.startOver();
         }
 
-        /// What the old coordinator asked may still be done.
+        /// Moves the shard. Pending requests of the old coordinator may still be applied.
         private void failover() {
             scenario.shard().unload(scenario.nowMs());
             for (var question : scenario.shareStates().questions()) {

@@ -25,7 +25,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// One share group `g`, whose share coordinators answer when the test lets them.
+/// Tests a single share group `g`, with share coordinators that the test controls.
 class ShareGroupTest {
     private static final int SESSION_MS = GroupScenario.CONSUMER_TIMES.sessionTimeoutMs();
 
@@ -52,7 +52,7 @@ class ShareGroupTest {
         return beat(scenario, request(memberId, 0, "t"));
     }
 
-    /// A member that has all partitions.
+    /// Joins a single member, waits until it has all partitions, and returns its epoch.
     private int joinAlone(String memberId) {
         int epoch = join(memberId).memberEpoch();
         scenario.shareStates().answerAll(ErrorCode.NONE);
@@ -75,7 +75,7 @@ class ShareGroupTest {
         return partitions;
     }
 
-    // Members.
+    // Membership.
 
     @Test
     void membersGetPartitionsOnceShareCoordinatorsKeepState() {
@@ -140,7 +140,7 @@ class ShareGroupTest {
 
         scenario.advance(SESSION_MS);
 
-        assertThat(scenario.news()).singleElement().asString().contains("Group g lost member a");
+        assertThat(scenario.news()).singleElement().asString().contains("Member a in group g has failed and was removed");
         assertThat(beat(scenario, request("a", 2, null)).errorCode())
                 .isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID.code());
     }
@@ -204,7 +204,7 @@ class ShareGroupTest {
         return refusal == null ? null : refusal.errorMessage();
     }
 
-    // Operators.
+    // Admin operations.
 
     private GroupScenario.Reply<DeleteGroupsResponse> deleteGroup() {
         return scenario.ask(

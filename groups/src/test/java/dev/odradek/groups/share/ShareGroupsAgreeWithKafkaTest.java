@@ -45,9 +45,9 @@ import org.apache.kafka.server.share.persister.DeleteShareGroupStateParameters;
 import org.apache.kafka.server.share.persister.InitializeShareGroupStateParameters;
 import org.junit.jupiter.api.Test;
 
-/// Members of a share group do what members do, and what they should not, to a coordinator here and
-/// to Kafka's own, and operators set its offsets: both answer the same, ask the same of the share
-/// coordinators, and their logs say the same. [Seeds] describes the options.
+/// Sends valid and invalid share group heartbeats and admin requests to both Odradek's and Kafka's
+/// coordinator. Checks that the responses, the requests to the share coordinators and the logged
+/// state match. [Seeds] describes the options.
 class ShareGroupsAgreeWithKafkaTest {
     private static final int STEPS = 250;
     private static final short VERSION = 1;
@@ -66,7 +66,7 @@ class ShareGroupsAgreeWithKafkaTest {
                 });
     }
 
-    /// What a client knows of itself.
+    /// The client-side state of a member.
     private static final class Client {
         private final String memberId;
         private int epoch;
@@ -134,7 +134,7 @@ class ShareGroupsAgreeWithKafkaTest {
             describe();
         }
 
-        /// Each coordinator goes on from the log of the other.
+        /// Reloads each coordinator from the other's log.
         private void changePlaces() {
             answer(false);
             List<CoordinatorRecord> ourLog = scenario.log();
@@ -148,7 +148,7 @@ class ShareGroupsAgreeWithKafkaTest {
             kafka = new KafkaShard(scenario, SETTINGS, ourLog);
             ours = new ReplayedShareGroup();
             theirs = new ReplayedShareGroup();
-            story.add("changed places");
+            story.add("swapped logs");
             compareLogs();
         }
 
@@ -156,7 +156,8 @@ class ShareGroupsAgreeWithKafkaTest {
             return String.join("\n", story.subList(Math.max(0, story.size() - 12), story.size()));
         }
 
-        /// Share coordinators have answered before a topic goes: theirs is a race that Kafka loses.
+        /// Completes pending initializations before deleting a topic, because Kafka mishandles that
+        /// race.
         private void changeTopics() {
             String topic = TOPICS[random.nextInt(TOPICS.length)];
             Uuid id = scenario.topics().view().idOf(topic);
@@ -178,14 +179,14 @@ class ShareGroupsAgreeWithKafkaTest {
             compareLogs();
         }
 
-        /// The share coordinators answer what both asked.
+        /// Completes the pending initialize requests of both coordinators.
         private void answer(boolean isRefused) {
             List<ScenarioShareStates.Question> questions = scenario.shareStates().questions();
             assertThat(questions).as(() -> told()).hasSameSizeAs(asked);
             for (int i = 0; i < asked.size(); i++) {
                 compareOffsets(questions.get(i).partitions(), partitions(asked.get(i)));
             }
-            story.add((isRefused ? "refused " : "initialized ") + questions);
+            story.add((isRefused ? "rejected " : "initialized ") + questions);
             scenario.shareStates().answerAll(error(isRefused));
             for (InitializeShareGroupStateParameters each : asked) {
                 var topics = new HashMap<org.apache.kafka.common.Uuid, Set<Integer>>();
@@ -367,7 +368,7 @@ class ShareGroupsAgreeWithKafkaTest {
                                             r -> ShareGroupDescribeResponse.read(r, VERSION))));
         }
 
-        /// What a description says, whatever its order.
+        /// Returns the group description in a form that ignores order.
         private static Map<String, Object> members(ShareGroupDescribeResponse answer) {
             var group = answer.groups().getFirst();
             var described = new TreeMap<String, Object>();
@@ -393,7 +394,7 @@ class ShareGroupsAgreeWithKafkaTest {
             if (what <= 2) {
                 answer(false);
                 boolean isRefused = random.nextInt(4) == 0;
-                story.add(scenario.nowMs() + " delete " + what + ", refused " + isRefused);
+                story.add(scenario.nowMs() + " delete " + what + ", rejected " + isRefused);
                 if (what == 0) {
                     deleteGroup(isRefused);
                 } else {

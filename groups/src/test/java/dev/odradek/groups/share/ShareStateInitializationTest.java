@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// The offsets and epochs with which a group initializes its partitions, when requests to the share
-/// coordinators fail, are late, or meet the state of a deleted group.
+/// Tests the offsets and epochs with which a group initializes its partitions when requests to the
+/// share coordinators fail, are late, or find the state of a deleted group.
 class ShareStateInitializationTest {
     private GroupScenario scenario = new GroupScenario();
 
@@ -39,7 +39,7 @@ class ShareStateInitializationTest {
         return scenario.ask(Apis.SHARE_GROUP_HEARTBEAT, 1, request).get();
     }
 
-    /// Joins, or joins again, and returns the member's partitions.
+    /// Joins or rejoins, and returns the member's partitions.
     private List<Integer> join() {
         var assignment = heartbeat("a", 0).assignment();
         return assignment == null
@@ -53,7 +53,7 @@ class ShareStateInitializationTest {
         heartbeat("a", -1);
     }
 
-    /// Takes the only request that was sent.
+    /// Removes and returns the only pending request.
     private Question request() {
         assertThat(scenario.shareStates().questions()).hasSize(1);
         return scenario.shareStates().questions().removeFirst();

@@ -36,11 +36,11 @@ import org.apache.kafka.coordinator.share.ShareCoordinatorShard;
 import org.apache.kafka.coordinator.share.metrics.ShareCoordinatorMetrics;
 import org.apache.kafka.timeline.SnapshotRegistry;
 
-/// One shard of Kafka's share coordinator, with the clock and the topics of a scenario.
+/// One shard of Kafka's share coordinator, with the clock and topics of a scenario.
 final class KafkaShareShard {
     private static final TopicPartition PARTITION = new TopicPartition("__share_group_state", 0);
 
-    /// Held, since the settings of loggers nobody holds are lost.
+    /// A strong reference, because the level of an unreferenced logger is lost.
     private static final Logger LOG = Logger.getLogger("org.apache.kafka");
 
     static {
@@ -68,9 +68,9 @@ final class KafkaShareShard {
         shard.onLoaded(new Image(scenario.topics().view()));
     }
 
-    /// Has the shard decide with the topics of the scenario.
+    /// Runs an operation on the shard with the scenario's current topics.
     ///
-    /// @return the records that it wants to write
+    /// @return the records that the operation produced
     <R> List<EncodedRecord> decide(
             Function<ShareCoordinatorShard, CoordinatorResult<R, CoordinatorRecord>> decision,
             Consumer<R> onResponse) {
@@ -83,7 +83,7 @@ final class KafkaShareShard {
                 .toList();
     }
 
-    /// The log has more records, from an offset on.
+    /// Replays the log from the given offset.
     void replay(List<EncodedRecord> log, int from) {
         for (int offset = from; offset < log.size(); offset++) {
             byte[] value = log.get(offset).value();
@@ -97,20 +97,20 @@ final class KafkaShareShard {
         }
     }
 
-    /// The offset below which nothing is needed.
+    /// Returns the offset below which all records are redundant.
     OptionalLong lastRedundantOffset() {
         Optional<Long> offset = shard.lastRedundantOffset().response();
         return offset.isPresent() ? OptionalLong.of(offset.get()) : OptionalLong.empty();
     }
 
-    /// A message of ours as Kafka's class.
+    /// Converts an Odradek message to Kafka's class.
     static <M> M kafkas(Message message, Function<Readable, M> read) {
         var writer = new MessageWriter(Unpooled.buffer());
         message.write(writer, message.highestVersion());
         return read.apply(new ByteBufferAccessor(writer.buffer().nioBuffer()));
     }
 
-    /// A message of Kafka's as our class.
+    /// Converts a Kafka message to Odradek's class.
     static <M> M ours(
             org.apache.kafka.common.protocol.Message message, Function<MessageReader, M> read) {
         return read.apply(
@@ -139,12 +139,12 @@ final class KafkaShareShard {
 
         @Override
         public void sleep(long ms) {
-            throw new AssertionError("the coordinator sleeps");
+            throw new AssertionError("The coordinator must not sleep");
         }
 
         @Override
         public void waitObject(Object object, Supplier<Boolean> condition, long deadlineMs) {
-            throw new AssertionError("the coordinator waits");
+            throw new AssertionError("The coordinator must not wait");
         }
     }
 
@@ -156,7 +156,7 @@ final class KafkaShareShard {
         }
     }
 
-    /// Share coordinators look for topics by their ids only.
+    /// Share coordinators look up topics only by ID.
     private record Image(TopicsView view) implements CoordinatorMetadataImage {
         @Override
         public Set<org.apache.kafka.common.Uuid> topicIds() {

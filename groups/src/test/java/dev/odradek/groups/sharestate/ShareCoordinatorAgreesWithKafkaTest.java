@@ -38,9 +38,8 @@ import org.apache.kafka.coordinator.share.ShareCoordinatorShard;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Group coordinators and leaders ask a share coordinator here and Kafka's own the same things, and
-/// some that they should not: both answer the same, and write the same bytes. [Seeds] describes the
-/// options.
+/// Sends the same valid and invalid requests to Odradek's and Kafka's share coordinator, and checks
+/// that they return the same responses and write the same bytes. [Seeds] describes the options.
 class ShareCoordinatorAgreesWithKafkaTest {
     private static final int STEPS = 400;
     private static final int COLD_MS = 10_000;
@@ -109,7 +108,7 @@ class ShareCoordinatorAgreesWithKafkaTest {
             }
         }
 
-        /// Both begin again with what is left of the log.
+        /// Reloads both coordinators from the pruned log.
         private void load() {
             story.add("load");
             scenario.load();
@@ -123,7 +122,7 @@ class ShareCoordinatorAgreesWithKafkaTest {
                     ms,
                     timer -> {
                         story.add(scenario.nowMs() + " " + timer);
-                        if (timer.toString().startsWith("ColdSnapshots")) {
+                        if (timer.toString().startsWith("ColdSnapshotTimer")) {
                             follow(
                                     followed[0],
                                     kafka.decide(
@@ -219,7 +218,7 @@ class ShareCoordinatorAgreesWithKafkaTest {
                     r -> ReadShareGroupStateSummaryResponse.read(r, NEWER_VERSION));
         }
 
-        /// Leaves out late writes, which set Kafka's state back: see [ShareCoordinatorShardTest].
+        /// Omits late writes, which revert Kafka's state. See [ShareCoordinatorShardTest].
         private void write(Uuid topicId, int partition) {
             ShareState state = scenario.state(topicId, partition);
             int stateEpoch = state == null ? 0 : state.stateEpoch();
@@ -305,12 +304,13 @@ class ShareCoordinatorAgreesWithKafkaTest {
             follow(before, expected);
         }
 
-        /// Kafka's words are its own.
+        /// Strips the error message, whose wording differs from Kafka's.
         private static String withoutMessage(Object answer) {
             return answer.toString().replaceAll("errorMessage=.*?(?=, [a-z]+[a-zA-Z]*=|\\)$)", "");
         }
 
-        /// What Kafka wants to write is what was written here, in whatever order.
+        /// Checks that the new records match Kafka's in any order, then replays them in Kafka's
+        /// shard.
         private void follow(int before, List<EncodedRecord> expected) {
             List<EncodedRecord> log = scenario.log();
             assertThat(sorted(log.subList(before, log.size()))).isEqualTo(sorted(expected));

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What is beyond the comparison with Kafka's own coordinator: logs that fail, and what that one
-/// should not do.
+/// Tests what the comparison with Kafka's coordinator does not cover: log failures, and cases where
+/// the behavior deliberately differs.
 class ShareCoordinatorShardTest {
     private static final Uuid TOPIC = ScenarioTopics.id("t");
     private static final int PRUNE_MS = 1_000;
@@ -116,7 +116,7 @@ class ShareCoordinatorShardTest {
         var answer = write(9, 3);
 
         assertThat(ErrorCode.of(answer.errorCode())).isEqualTo(ErrorCode.INVALID_REQUEST);
-        assertThat(answer.errorMessage()).isEqualTo("A state batch goes from offset 9 to 3.");
+        assertThat(answer.errorMessage()).isEqualTo("Invalid state batch: first offset 9 is greater than last offset 3.");
         assertThat(scenario.log()).hasSize(records);
     }
 
@@ -146,7 +146,7 @@ class ShareCoordinatorShardTest {
         assertThat(read()).isEqualTo(before);
     }
 
-    /// The number of writes decides whether the last record is an update or a snapshot.
+    /// The number of writes determines whether the last record is an update or a snapshot.
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5})
     void ignoresDuplicateResetAfterProgress(int writes) {
@@ -166,7 +166,7 @@ class ShareCoordinatorShardTest {
         assertThat(read().stateBatches()).isEmpty();
     }
 
-    /// The number of writes decides whether a snapshot alone survives the pruning.
+    /// The number of writes determines whether only a snapshot survives pruning.
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5})
     void keepsStoredStartOffsetWhenInitializationIsRepeated(int writes) {
@@ -182,7 +182,7 @@ class ShareCoordinatorShardTest {
         assertThat(read().startOffset()).isEqualTo(40);
     }
 
-    /// Kafka's group coordinator does not raise the epoch between two resets.
+    /// Kafka's group coordinator does not bump the epoch between two resets.
     @Test
     void appliesSecondResetOfSameEpochWithoutProgress() {
         initialize(0, 1, 5);
@@ -246,7 +246,7 @@ class ShareCoordinatorShardTest {
         assertThat(read().startOffset()).isZero();
     }
 
-    /// Deletions are told to those who lead at the moment.
+    /// Only the shard that is loaded at the time is notified of a topic deletion.
     @Test
     void topicsThatWentWhileNobodyLedAreForgottenLater() {
         scenario.topics().delete("t");

@@ -14,7 +14,8 @@ class SharePartitionKeyTest {
         "", "g", " ", ":", ":", TOPIC_ID, TOPIC_ID, "0", "7", "-1", "x", "99999999999"
     };
 
-    /// Kafka's own reading of the same text, as text again; null when it is refused.
+    /// Parses the text with Kafka's class and formats it again. Returns null if Kafka rejects the
+    /// text.
     private static @Nullable String kafkas(String text) {
         try {
             return org.apache.kafka.server.share.SharePartitionKey.getInstance(text)

@@ -23,7 +23,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One shard over a log in memory, and a clock that moves by hand.
+/// One share coordinator shard with an in-memory log and a manual clock.
 final class ShareScenario {
     static final String GROUP = "g";
     private static final long BEGINNING_MS = 1_000_000;
@@ -43,7 +43,7 @@ final class ShareScenario {
         load();
     }
 
-    /// The shard comes to another node, which knows what the log says.
+    /// Replaces the shard with a new one that is loaded from the log, as after a failover.
     void load() {
         beginningMs = nowMs();
         timers = new ScenarioTimers();
@@ -74,7 +74,7 @@ final class ShareScenario {
                         Unpooled.wrappedBuffer(record.key()),
                         value == null ? null : Unpooled.wrappedBuffer(value));
         if (decoded == null) {
-            throw new AssertionError("an unknown record");
+            throw new AssertionError("Unknown record type");
         }
         return decoded;
     }
@@ -91,12 +91,12 @@ final class ShareScenario {
         return beginningMs + timers.nowMs();
     }
 
-    /// What the shard has had deleted of its log.
+    /// Returns the offset up to which the shard has pruned its log.
     long discardedBefore() {
         return discardedBefore;
     }
 
-    /// The group's state of a partition; null if it has none.
+    /// Returns the group's state for a partition, or null if there is no state.
     @Nullable ShareState state(Uuid topicId, int partition) {
         return shares.state(new SharePartitionKey(GROUP, topicId, partition));
     }
@@ -105,14 +105,14 @@ final class ShareScenario {
         return shares.hasProgress(new SharePartitionKey(GROUP, topicId, partition));
     }
 
-    /// From now on appends fail; null for not any more.
+    /// Makes all further appends fail with `error`, or succeed again if it is null.
     void failAppends(@Nullable ErrorCode error) {
         appendError = error;
     }
 
-    /// Moves the clock.
+    /// Advances the clock.
     ///
-    /// @param after told of each timer when it has run out
+    /// @param after called after each timer has fired
     void advance(long ms, Consumer<TimerKey> after) {
         timers.advance(
                 ms,
@@ -129,7 +129,7 @@ final class ShareScenario {
         decide((shares, result) -> shares.onTopicsDeleted(Map.of(name, id), result));
     }
 
-    /// Asks about one partition.
+    /// Sends a request for one partition and returns its result.
     <Q extends Message, R extends Message, P, A> A ask(
             ShareStateApi<Q, R, P, A> api, Uuid topicId, P asked) {
         return api.results(reply(api, topicId, asked).get()).getFirst().content();

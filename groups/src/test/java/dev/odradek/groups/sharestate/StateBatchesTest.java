@@ -32,7 +32,7 @@ class StateBatchesTest {
                 .containsExactly(batch(7, 9, 0, 1));
     }
 
-    /// Which Kafka may try to combine for ever.
+    /// Kafka's combiner may loop forever on such batches.
     @Test
     void batchesWithoutAnOffsetAreLeftOut() {
         assertThat(StateBatches.combine(List.of(batch(4, 9, 0, 1)), List.of(batch(9, 3, 2, 1)), -1))

@@ -20,8 +20,8 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorService;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Requests that are right but for a few things, judged by the checks that Kafka's coordinator has
-/// before it looks for the group. `-Dseed=<n>` begins with others.
+/// Compares request validation with Kafka's, using requests that have a few random errors. Covers
+/// the checks that run before the group is looked up. `-Dseed=<n>` selects other requests.
 class HeartbeatChecksAgreeWithKafkaTest {
     private static final int REQUESTS = 20_000;
     private static final String KAFKAS = "throwIfStreamsGroupHeartbeatRequestIs";
@@ -46,7 +46,7 @@ class HeartbeatChecksAgreeWithKafkaTest {
         }
     }
 
-    /// In the order in which Kafka's coordinator calls them.
+    /// Runs Kafka's checks in the order in which its coordinator calls them.
     private static ApiError kafkas(StreamsGroupHeartbeatRequest request)
             throws ReflectiveOperationException {
         var theirs =

@@ -21,12 +21,13 @@ import org.apache.kafka.coordinator.group.streams.assignor.MemberAssignment;
 import org.apache.kafka.coordinator.group.streams.assignor.TopologyDescriber;
 import org.junit.jupiter.api.Test;
 
-/// Random applications that change step by step, each assigned by Kafka's class as well. [Seeds]
-/// describes the options.
+/// Changes random applications step by step and compares each assignment with that of Kafka's
+/// assignor. [Seeds] describes the options.
 class StickyTaskAssignorAgreesWithKafkaTest {
     private static final int STEPS = 4;
 
-    /// Held, since the settings of loggers nobody holds are lost. It tells of each missing standby.
+    /// A strong reference, because the level of an unreferenced logger is lost. Kafka's assignor
+    /// logs every standby that it cannot place.
     private static final Logger LOG = Logger.getLogger("org.apache.kafka");
 
     static {
@@ -78,7 +79,8 @@ class StickyTaskAssignorAgreesWithKafkaTest {
         return all;
     }
 
-    /// Threads and processes come and go; topics grow, and the wish for standbys changes.
+    /// A group in which threads and processes join and leave, topics gain partitions, and the
+    /// number of standby replicas changes.
     private static final class RandomGroup implements TopologyDescriber {
         private final Random random;
         private final Map<String, SubtopologyTasks> subtopologies = new TreeMap<>();

@@ -19,20 +19,21 @@ import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Threads of an application that join, work, pause, die and leave in a random order, over a log
-/// that is slow, fails, and moves to another node. Each works with what it was told last, however
-/// late that is.
+/// Runs stream threads that join, process, pause, crash and leave in random order, while the log is
+/// slow, fails, or moves to another node. Each thread acts on the last response it received,
+/// however stale.
 final class StreamsGroupSchedule {
-    /// What must hold, whatever members do.
+    /// The invariants that must hold under any schedule.
     enum Law {
-        /// No two members work on a task, of those that the group still hears in time.
+        /// No two members have the same active task, among the members that cannot have timed out.
         ONE_WORKER,
-        /// No process has a task twice, be it as a standby: its threads share a folder.
+        /// No process has a task twice, even as a standby, because its threads share a state
+        /// directory.
         ONCE_IN_A_PROCESS,
-        /// Each request is answered once.
+        /// Every request completes exactly once.
         ANSWERED_ONCE,
-        /// Once faults end, the group is stable within [#SETTLE_MS], somebody works on each task,
-        /// and another process has a standby.
+        /// Within [#SETTLE_MS] after the last fault, the group is stable and each task has an
+        /// active owner and a standby in another process.
         SETTLES
     }
 
@@ -50,26 +51,27 @@ final class StreamsGroupSchedule {
         int epoch;
         TaskSet owned = TaskSet.NONE;
 
-        /// What the coordinator said last.
+        /// The last assignment received.
         TaskSet assigned = TaskSet.NONE;
 
-        /// What it has said that it has; null when it has to say so again.
+        /// The tasks last reported as owned, or null if they must be reported again.
         @Nullable TaskSet told;
 
         @Nullable Reply<StreamsGroupHeartbeatResponse> heartbeat;
 
-        /// Whether [#heartbeat] says what it has. It does so after a change only, as Kafka's
-        /// client.
+        /// Whether [#heartbeat] reports the owned tasks. Like Kafka's client, the member reports
+        /// them only after a change.
         boolean isTelling;
 
-        /// When it asked first since the last answer: its time counts from there, however late the
-        /// next answer is.
+        /// The send time of the first heartbeat since the last response. Timeouts count from this
+        /// time, however late the next response arrives.
         long askedAtMs = Long.MAX_VALUE;
 
-        /// As [#askedAtMs], of the last answer.
+        /// The value of [#askedAtMs] for the last response.
         long heardAtMs;
 
-        /// Since when the coordinator may wait for its word that it has what it is to have.
+        /// The time since which the coordinator may have been waiting for the member to acknowledge
+        /// its assignment.
         long isAwaitedSinceMs = Long.MAX_VALUE;
 
         Member(int number) {
@@ -117,7 +119,7 @@ final class StreamsGroupSchedule {
         settle();
         scenario.shard().unload(scenario.nowMs());
         for (Reply<?> reply : replies) {
-            demand(Law.ANSWERED_ONCE, reply.count() == 1, "answered " + reply.count() + " times");
+            demand(Law.ANSWERED_ONCE, reply.count() == 1, "request completed " + reply.count() + " times");
         }
     }
 
@@ -227,7 +229,7 @@ final class StreamsGroupSchedule {
         return tasks;
     }
 
-    /// Does what the coordinator said.
+    /// Applies the last assignment.
     private static void act(Member member) {
         if (member.epoch > 0) {
             member.owned = member.assigned;
@@ -260,7 +262,7 @@ final class StreamsGroupSchedule {
         }
     }
 
-    // What must hold.
+    // Invariant checks.
 
     private void check() {
         var workers = new HashMap<TaskId, Member>();
@@ -274,7 +276,7 @@ final class StreamsGroupSchedule {
                 demand(
                         Law.ONE_WORKER,
                         other == null,
-                        task + " is with " + member.memberId + " and another");
+                        task + " is active on " + member.memberId + " and another member");
             }
             var all = new ArrayList<>(member.owned.active());
             all.addAll(member.owned.standby());
@@ -287,10 +289,10 @@ final class StreamsGroupSchedule {
         }
     }
 
-    /// Whether the coordinator cannot have taken it for dead, be it for its silence or for its
-    /// slowness.
+    /// Whether neither the session timeout nor the rebalance timeout of the member can have
+    /// expired.
     private boolean isHeardInTime(Member member) {
-        // An answer that has not come may have told it to give something up.
+        // A response that has not arrived may have requested a revocation.
         long awaitedSinceMs = Math.min(member.isAwaitedSinceMs, member.askedAtMs);
         return nowMs() - member.heardAtMs < SESSION_MS
                 && (awaitedSinceMs == Long.MAX_VALUE || nowMs() - awaitedSinceMs < REBALANCE_MS);

@@ -3,7 +3,7 @@ package dev.odradek.groups.streams;
 import dev.odradek.sim.Seeds;
 import org.junit.jupiter.api.Test;
 
-/// The laws of [StreamsGroupSchedule] hold. [Seeds] describes the options.
+/// Checks the invariants of [StreamsGroupSchedule]. [Seeds] describes the options.
 class StreamsGroupScheduleTest {
     @Test
     void lawsHoldWhateverMembersDo() {

@@ -21,8 +21,8 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What members of a streams group live to see. That all of it is as in Kafka is for
-/// [StreamsGroupsAgreeWithKafkaTest].
+/// Tests streams groups from the members' point of view. [StreamsGroupsAgreeWithKafkaTest] compares
+/// the behavior with Kafka's.
 class StreamsGroupTest {
     private static final String CHANGELOG = "g-counts-changelog";
 
@@ -63,10 +63,11 @@ class StreamsGroupTest {
         return scenario.ask(Apis.STREAMS_GROUP_HEARTBEAT, 0, request).get();
     }
 
-    /// @return "subtopology-partition" of each task; null when the member is told nothing
+    /// @return "subtopology-partition" for each active task, or "unchanged" if the response has no
+    ///   assignment
     private static List<String> tasks(StreamsGroupHeartbeatResponse response) {
         return response.activeTasks() == null
-                ? List.of("as before")
+                ? List.of("unchanged")
                 : response.activeTasks().stream()
                         .flatMap(each ->
                                 each.partitions().stream().map(p -> each.subtopologyId() + "-" + p))
@@ -149,7 +150,7 @@ class StreamsGroupTest {
                                 .standbyTasks(List.of())
                                 .warmupTasks(List.of()));
         assertThat(tasks(told)).containsExactly("0-0");
-        assertThat(tasks(ask(heartbeat("b", second.memberEpoch())))).containsExactly("as before");
+        assertThat(tasks(ask(heartbeat("b", second.memberEpoch())))).containsExactly("unchanged");
         ask(
                 heartbeat("a", told.memberEpoch())
                         .activeTasks(List.of(owned(0)))
@@ -186,8 +187,7 @@ class StreamsGroupTest {
         next.advance(45_000);
         assertThat(next.news())
                 .containsExactly(
-                        "Group g lost member a at /127.0.0.1: nothing was heard of it in its session"
-                                + " timeout");
+                        "Member a in group g has failed and was removed (host /127.0.0.1): no" + " heartbeat within the session timeout");
         assertThat(next.list(List.of("empty"), List.of("streams"))).hasSize(1);
     }
 
@@ -203,12 +203,12 @@ class StreamsGroupTest {
         assertThat(stays.refusal()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         scenario.failAppends(null);
 
-        assertThat(tasks(ask(heartbeat("a", epoch)))).containsExactly("as before");
+        assertThat(tasks(ask(heartbeat("a", epoch)))).containsExactly("unchanged");
         scenario.advance(45_000);
         assertThat(scenario.news()).hasSize(1);
     }
 
-    /// Only while it has no members, and with the offsets.
+    /// Only an empty group can change its protocol, and it keeps its offsets.
     @Test
     void aGroupChangesItsProtocol() {
         scenario.topics().put(CHANGELOG, 2);
@@ -229,7 +229,7 @@ class StreamsGroupTest {
                 .isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
     }
 
-    /// Kafka's coordinator takes it, and may be busy with it for long.
+    /// Kafka's coordinator accepts such a topology and may take a long time to process it.
     @Test
     void aTopologyOfVeryManyPartsIsRefused() {
         var topology = new Topology().subtopologies(Collections.nCopies(2_001, new Subtopology()));
@@ -243,7 +243,7 @@ class StreamsGroupTest {
                         "The topology has 2001 subtopologies, and must not have more than 2000.");
     }
 
-    /// Kafka's coordinator fails there.
+    /// Kafka's coordinator fails on such a topology.
     @Test
     void aTopologyThatRefersToNothingIsRefused() {
         Topology topology = counting();

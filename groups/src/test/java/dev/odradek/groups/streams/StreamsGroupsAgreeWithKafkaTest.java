@@ -34,9 +34,8 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
-/// Threads of Streams applications do what they do, and what they should not, to a coordinator here
-/// and to Kafka's own: both answer the same, and write the same records. [Seeds] describes the
-/// options.
+/// Sends valid and invalid streams group requests to both Odradek's and Kafka's coordinator, and
+/// checks that the responses and records match. [Seeds] describes the options.
 class StreamsGroupsAgreeWithKafkaTest {
     private static final int STEPS = 250;
     private static final String[] SOURCES = {"a", "b"};
@@ -54,7 +53,7 @@ class StreamsGroupsAgreeWithKafkaTest {
                 });
     }
 
-    /// What a client knows of itself.
+    /// The client-side state of a member.
     private static final class Client {
         private final String memberId;
         private final String processId;
@@ -77,8 +76,8 @@ class StreamsGroupsAgreeWithKafkaTest {
         private final List<String> story = new ArrayList<>();
         private final Topology topology;
 
-        /// Kafka's coordinator fails where members have endpoints and topics do not fit, so those
-        /// topics stay as they are.
+        /// Whether members have user endpoints. If so, the topics never change, because Kafka's
+        /// coordinator fails when they do not match the topology.
         private final boolean hasEndpoints;
 
         private int standbys;
@@ -285,7 +284,8 @@ class StreamsGroupsAgreeWithKafkaTest {
                                 r -> StreamsGroupHeartbeatResponse.read(r, (short) 0));
                 boolean isToldAgain = answer.activeTasks() != null && kafkas.activeTasks() == null;
                 if (isToldAgain) {
-                    // Only here, and only who says that it has something else.
+                    // Unlike Kafka, Odradek resends the assignment to a member that reports
+                    // different tasks.
                     assertThat(request.activeTasks()).as(this::told).isNotNull();
                     kafkas.activeTasks(answer.activeTasks())
                             .standbyTasks(answer.standbyTasks())
@@ -304,7 +304,7 @@ class StreamsGroupsAgreeWithKafkaTest {
             return answer;
         }
 
-        /// Both logs have got the same records, whatever their order.
+        /// Checks that both logs received the same new records, in any order.
         private void assertSameRecords() {
             List<CoordinatorRecord> ours = scenario.log();
             List<CoordinatorRecord> kafkas = kafka.log();
@@ -337,9 +337,9 @@ class StreamsGroupsAgreeWithKafkaTest {
             return sorted;
         }
 
-        /// Other nodes coordinate the group, each with the log that was written here.
+        /// Reloads both coordinators from Odradek's log.
         private void failOver() {
-            story.add("another coordinator");
+            story.add("failover");
             kafka.close();
             scenario = scenario.failover();
             kafka = new KafkaShard(scenario, Map.of());
@@ -368,7 +368,7 @@ class StreamsGroupsAgreeWithKafkaTest {
                     .isEqualTo(results == null ? -1 : results.iterator().next().errorCode());
         }
 
-        /// @param memberId empty for somebody who is no member
+        /// @param memberId empty for a commit from outside the group
         private void commit(String memberId, int epoch) {
             String topic = SOURCES[random.nextInt(SOURCES.length)];
             int partition = random.nextInt(4);

@@ -24,10 +24,12 @@ import org.apache.kafka.coordinator.group.streams.StreamsTopology;
 import org.apache.kafka.coordinator.group.streams.topics.InternalTopicManager;
 import org.junit.jupiter.api.Test;
 
-/// Random topologies over random topics: Kafka's class finds the same faults, the same missing
-/// topics with as many partitions, and as many tasks. [Seeds] describes the options.
+/// Configures random topologies against random topics, and checks that Kafka's
+/// `InternalTopicManager` finds the same errors, missing topics, partition counts and task counts.
+/// [Seeds] describes the options.
 class TopologySetupAgreesWithKafkaTest {
-    /// Held, since the settings of loggers nobody holds are lost. It tells of each fault.
+    /// A strong reference, because the level of an unreferenced logger is lost. Kafka logs every
+    /// topology error.
     private static final Logger LOG = Logger.getLogger("org.apache.kafka");
 
     static {
@@ -68,7 +70,8 @@ class TopologySetupAgreesWithKafkaTest {
                 + missing;
     }
 
-    /// Which internal topic is named is up to a hash table.
+    /// Drops the details that name an internal topic, because the choice depends on hash table
+    /// order.
     private static String text(String detail) {
         return detail.matches("(Internal topics|Existing topic|Number of partitions) .*")
                 ? ""
@@ -111,7 +114,8 @@ class TopologySetupAgreesWithKafkaTest {
         }
     }
 
-    /// Up to four subtopologies, between which up to three topics lead.
+    /// Returns a request with up to four subtopologies, connected by up to three repartition
+    /// topics.
     private static StreamsGroupHeartbeatRequest request(Random random) {
         var all = new ArrayList<Subtopology>();
         int count = 1 + random.nextInt(4);

@@ -112,7 +112,7 @@ class TransactionCoordinatorShardTest {
         assertThat(old.init()).isEqualTo(new Producer(next.id(), 1));
     }
 
-    /// A producer at an epoch that takes days to get to.
+    /// Returns a producer whose epoch has been bumped to `epoch`.
     private static Producer exhausted(TransactionScenario scenario, short epoch) {
         Producer producer = scenario.init();
         while (producer.epoch() < epoch) {
@@ -349,7 +349,8 @@ class TransactionCoordinatorShardTest {
         assertThat(old.endError(4, producer, true)).isEqualTo(ErrorCode.INVALID_TXN_STATE);
     }
 
-    /// Kafka's table in TransactionCoordinator. A retry comes with the epoch before.
+    /// The cases follow the table in Kafka's `TransactionCoordinator`. A retry carries the previous
+    /// epoch.
     @ParameterizedTest
     @CsvSource({
         "Empty, false, true, PRODUCER_FENCED, 0",
@@ -518,7 +519,7 @@ class TransactionCoordinatorShardTest {
         assertThat(after.add(next, P)).isEqualTo(ErrorCode.NONE);
     }
 
-    /// Another coordinator may not have that record, and would end the transaction differently.
+    /// Another coordinator may not have the record and could end the transaction differently.
     @Test
     void anEndThatIsNotReplicatedYetHasNoMarkersAfterAFailover() {
         Producer producer = scenario.init();
@@ -568,7 +569,7 @@ class TransactionCoordinatorShardTest {
         assertThat(complete.markers()).isEmpty();
     }
 
-    // Time.
+    // Timeouts and expiration.
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
@@ -588,7 +589,7 @@ class TransactionCoordinatorShardTest {
                 .containsExactly(EMPTY, ONGOING, PREPARE_ABORT, COMPLETE_ABORT);
     }
 
-    /// At the last epoch the abort also replaces the producer id.
+    /// At the last epoch, the abort also replaces the producer ID.
     @ParameterizedTest
     @CsvSource({"1, 0", "2, 0", "1, 32766", "2, 32766"})
     void fencesEveryRequestAfterATimeout(int transactionVersion, short epoch) {
@@ -718,7 +719,7 @@ class TransactionCoordinatorShardTest {
         assertThat(list(new ListTransactionsRequest()).transactionStates()).isEmpty();
     }
 
-    // Tools.
+    // ListTransactions and DescribeTransactions.
 
     private ListTransactionsResponse list(ListTransactionsRequest request) {
         return scenario.ask(Apis.LIST_TRANSACTIONS, 2, request).get();

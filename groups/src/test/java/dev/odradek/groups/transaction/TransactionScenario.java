@@ -36,8 +36,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One shard over a log in memory, in a cluster whose partitions answer as they are told, with a
-/// clock that moves by hand.
+/// One transaction coordinator shard with an in-memory log and a manual clock, in a fake cluster
+/// whose marker responses the test controls.
 final class TransactionScenario implements TransactionCluster {
     static final TopicPartition P = new TopicPartition("t", 0);
     static final TopicPartition Q = new TopicPartition("u", 3);
@@ -47,7 +47,7 @@ final class TransactionScenario implements TransactionCluster {
     static final int EXPIRATION_MS = 604_800_000;
     static final int BROKER_WAIT_MS = 100;
 
-    /// A producer as a client knows it.
+    /// A producer ID and epoch, as held by a client.
     record Producer(long id, short epoch) {
         Producer(long id, int epoch) {
             this(id, (short) epoch);
@@ -80,7 +80,7 @@ final class TransactionScenario implements TransactionCluster {
     private final ShardCore<TransactionCoordinatorShard> shard;
     private final int coordinatorEpoch;
 
-    /// What the wall clock would have said at the beginning.
+    /// The wall clock time at timer time zero.
     private long beginningMs;
 
     private long producerIds = 1_000;
@@ -96,7 +96,7 @@ final class TransactionScenario implements TransactionCluster {
         this(transactionVersion, 0, List.of(), 0, 1_000_000_000_000L);
     }
 
-    /// @param uncommitted how many of the last records of the log are not committed yet
+    /// @param uncommitted the number of uncommitted records at the end of the log
     private TransactionScenario(
             int transactionVersion,
             int coordinatorEpoch,
@@ -124,7 +124,7 @@ final class TransactionScenario implements TransactionCluster {
         settle();
     }
 
-    /// What the next coordinator makes of the log.
+    /// Returns a new coordinator that has loaded this scenario's log.
     TransactionScenario failover() {
         return failover(0);
     }
@@ -141,7 +141,8 @@ final class TransactionScenario implements TransactionCluster {
         reentries.add(() -> shard.execute(wallMs(), (_, result) -> decision.accept(result)));
     }
 
-    /// As the owner of a shard does it: records are written after the decisions that wait.
+    /// Runs pending operations and then appends their records, in the same order as the shard's
+    /// real driver.
     private void settle() {
         while (true) {
             Runnable next = reentries.poll();
@@ -169,12 +170,12 @@ final class TransactionScenario implements TransactionCluster {
                         Unpooled.wrappedBuffer(record.key()),
                         value == null ? null : Unpooled.wrappedBuffer(value));
         if (decoded == null) {
-            throw new AssertionError("wrote a record of unknown type");
+            throw new AssertionError("The shard wrote a record of unknown type");
         }
         return decoded;
     }
 
-    // The cluster.
+    // TransactionCluster implementation.
 
     @Override
     public short transactionVersion() {
@@ -215,7 +216,7 @@ final class TransactionScenario implements TransactionCluster {
         }
     }
 
-    // What a test does to it.
+    // Test controls.
 
     void commits(boolean value) {
         commits = value;
@@ -229,7 +230,7 @@ final class TransactionScenario implements TransactionCluster {
         settle();
     }
 
-    /// While false, what is decided waits to be written.
+    /// Sets whether records are appended. While false, they stay pending.
     void appends(boolean value) {
         appends = value;
         settle();
@@ -243,7 +244,7 @@ final class TransactionScenario implements TransactionCluster {
         producerIdError = error;
     }
 
-    /// From now on markers for the partition are answered so; NONE for written.
+    /// Sets the error that marker writes to the partition return, or NONE for success.
     void refuse(TopicPartition partition, ErrorCode error) {
         refusing.put(partition, error);
     }
@@ -258,7 +259,7 @@ final class TransactionScenario implements TransactionCluster {
         }
     }
 
-    /// All that is unanswered is answered, and once more: as after a lost connection.
+    /// Responds twice to every pending marker request, as may happen after a lost connection.
     void answerMarkersTwice() {
         unanswered.addAll(List.copyOf(unanswered));
         answerMarkers(true);
@@ -272,7 +273,7 @@ final class TransactionScenario implements TransactionCluster {
         shard.unload(wallMs());
     }
 
-    /// Timers run out in their order.
+    /// Advances the clock and fires expired timers in order.
     void advance(long ms) {
         timers.advance(
                 ms,
@@ -282,7 +283,7 @@ final class TransactionScenario implements TransactionCluster {
                 });
     }
 
-    // What it shows.
+    // State for assertions.
 
     List<CoordinatorRecord> log() {
         return log;
@@ -292,12 +293,12 @@ final class TransactionScenario implements TransactionCluster {
         return beginningMs + timers.nowMs();
     }
 
-    /// How often was written.
+    /// Returns the number of appended batches.
     int batches() {
         return batches;
     }
 
-    /// Each try to write markers, in order.
+    /// Returns every attempt to write markers, in order.
     List<TransactionMarkers> markers() {
         return markers;
     }
@@ -305,12 +306,12 @@ final class TransactionScenario implements TransactionCluster {
     TransactionLogValue lastValue() {
         var value = (TransactionLogValue) log.getLast().value();
         if (value == null) {
-            throw new AssertionError("the last record is a tombstone");
+            throw new AssertionError("The last record is a tombstone");
         }
         return value;
     }
 
-    /// The states that were written.
+    /// Returns the transaction states in the log, in order.
     List<TransactionState> states() {
         return log.stream()
                 .map(record -> (TransactionLogValue) record.value())
@@ -319,7 +320,7 @@ final class TransactionScenario implements TransactionCluster {
                 .toList();
     }
 
-    // What clients ask.
+    // Client requests.
 
     <Q extends Message, R extends Message> Reply<R> ask(Api<Q, R> api, int version, Q request) {
         return ask(api, new Client(version, false), request);
@@ -400,13 +401,13 @@ final class TransactionScenario implements TransactionCluster {
                         .v3AndBelowTopics(topics(partition)));
     }
 
-    /// As this broker does it for a producer that writes.
+    /// Sends AddPartitionsToTxn as the local broker does on behalf of a producer.
     Reply<AddPartitionsToTxnResponse> askToAddFor(
             Producer producer, boolean verifyOnly, TopicPartition partition) {
         return askToAddFor(new Client(5, true), producer, verifyOnly, partition);
     }
 
-    /// As another broker does it.
+    /// Sends AddPartitionsToTxn as another broker.
     Reply<AddPartitionsToTxnResponse> askToAddFromElsewhere(
             Producer producer, TopicPartition partition) {
         return askToAddFor(new Client(5, false), producer, false, partition);
@@ -455,7 +456,7 @@ final class TransactionScenario implements TransactionCluster {
                         .committed(committed));
     }
 
-    /// @return what the producer goes on with
+    /// @return the producer ID and epoch for the next transaction
     Producer end(Producer producer, boolean committed) {
         EndTxnResponse response =
                 askToEnd(transactionVersion >= 2 ? 5 : 4, producer, committed).get();

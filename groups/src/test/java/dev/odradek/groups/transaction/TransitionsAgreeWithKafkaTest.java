@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Random lives of a transactional id, here and in Kafka's own class: after each transition the
-/// records are the same, byte for byte.
+/// Applies random transitions to a transactional ID in both Odradek's and Kafka's
+/// `TransactionMetadata`, and checks that the records are identical after each one.
 class TransitionsAgreeWithKafkaTest {
     private static final int STEPS = 2_000;
     private static final TopicPartition PARTITION = new TopicPartition("t", 4);
@@ -117,7 +117,7 @@ class TransitionsAgreeWithKafkaTest {
         assertThat(producerIds).isGreaterThan(100);
     }
 
-    /// As if the producer had gone on for days.
+    /// Bumps the producer epoch until it is exhausted.
     private void approachTheLastEpoch(TransactionVersion version) {
         while (ours.state() != TransactionState.EMPTY) {
             step(version);

@@ -75,7 +75,7 @@ class BrokerLifeTest {
 
         cluster.advance(60_000);
 
-        // Two of the controller's tasks have something to append.
+        // Two of the controller's periodic tasks have records to append.
         assertThat(cluster.log.appends - before).isBetween(2, 50);
         assertThat(cluster.broker(1).fenced()).isFalse();
         cluster.log.broken = null;
@@ -196,7 +196,7 @@ class BrokerLifeTest {
         assertThat(cluster.beat(4, q -> q.offlineLogDirs(lost)).isFenced()).isFalse();
     }
 
-    /// Another controller has written it.
+    /// Replays a record as if another controller had committed it.
     private void followRecord(Message record) {
         long offset = cluster.log.end++;
         cluster.controller.onCommitted(
@@ -243,7 +243,8 @@ class BrokerLifeTest {
         cluster.beat(broker, q -> q.wantFence(true));
         assertThat(cluster.partition("t", 0).hasLeader()).isFalse();
         cluster.loseLeadership(2);
-        // The other controller let the broker in, and was gone before the rest was committed.
+        // The previous controller unfenced the broker, but failed before the election was
+        // committed.
         followRecord(
                 new BrokerRegistrationChangeRecord()
                         .brokerId(broker)

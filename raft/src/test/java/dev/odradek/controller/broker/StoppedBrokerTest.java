@@ -11,7 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Broker 3 is restarted. After its controlled shutdown it counts like any fenced broker.
+/// Tests replica placement during a restart of broker 3. After its controlled shutdown, the broker
+/// is treated like any other fenced broker.
 class StoppedBrokerTest {
     private final TestCluster cluster = TestCluster.fresh().brokers(1, 2, 3);
 

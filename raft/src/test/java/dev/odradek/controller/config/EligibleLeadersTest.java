@@ -10,17 +10,17 @@ import dev.odradek.wire.message.UpdateFeaturesRequest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Eligible leader replicas (KIP-966): whoever may be elected without asking has all that was
-/// acknowledged.
+/// Tests eligible leader replicas (KIP-966): a replica that can win a clean election has all
+/// acknowledged records.
 class EligibleLeadersTest {
     private final TestCluster cluster = TestCluster.fresh().brokers(1, 2, 3);
 
-    // Of the partition t-0: who leads it, and who follows.
+    // The leader and the two followers of partition t-0.
     private int leader;
     private int first;
     private int second;
 
-    /// One partition on all three brokers, two of which have to be in sync.
+    /// Creates one partition on all three brokers with `min.insync.replicas=2`.
     @BeforeEach
     void createTopic() {
         cluster.create("t", 1, 3);
@@ -60,7 +60,7 @@ class EligibleLeadersTest {
         assertThat(cluster.partition("t", 0).hasLeader()).isFalse();
         cluster.beat(second, _ -> {});
         assertThat(cluster.partition("t", 0).leader()).isEqualTo(second);
-        // It commits alone from now on, so that the other one falls behind.
+        // The new leader can now commit alone, so the other eligible replica may fall behind.
         assertThat(cluster.partition("t", 0).elr()).isEmpty();
     }
 
@@ -90,7 +90,7 @@ class EligibleLeadersTest {
         assertThat(cluster.partition("t", 0).elr()).hasSize(1);
     }
 
-    /// Its disk was replaced: it has the epoch of its last life, and begins with empty logs.
+    /// Simulates a replaced disk: the broker reports its previous epoch but starts with empty logs.
     @Test
     void oneWithoutTheDirectoryOfItsReplicaIsNotEligibleWhileAnotherIs() {
         fenceFollowers();
@@ -103,7 +103,7 @@ class EligibleLeadersTest {
         assertThat(cluster.partition("t", 0).elr()).isEmpty();
     }
 
-    /// Its files may come back in another directory.
+    /// The replica's files may reappear in another directory.
     @Test
     void theLastOneStaysEligibleWithoutTheDirectoryOfItsReplica() {
         fenceFollowers();
@@ -128,7 +128,7 @@ class EligibleLeadersTest {
         assertThat(cluster.partition("t", 0).hasLeader()).isFalse();
         assertThat(cluster.partition("t", 0).elr()).containsExactly(second);
 
-        // Its process alone died: it says so by knowing its epoch.
+        // Only the process crashed, so the broker reports its previous epoch.
         cluster.restart(second, secondEpoch);
         assertThat(cluster.partition("t", 0).leader()).isEqualTo(second);
     }
@@ -147,7 +147,7 @@ class EligibleLeadersTest {
                                 .upgradeType((byte) 2));
         assertThat(cluster.ask(Apis.UPDATE_FEATURES, request).errorCode()).isZero();
 
-        // Who returns first was not in sync.
+        // The first broker to return is not eligible.
         cluster.beat(first, _ -> {});
         assertThat(cluster.partition("t", 0).hasLeader()).isFalse();
         cluster.beat(second, _ -> {});

@@ -18,7 +18,7 @@ class QuotaControlTest {
 
     private final TestCluster cluster = TestCluster.fresh();
 
-    /// What a test asks for one entity.
+    /// Returns a request entry for one entity.
     private static EntryData of(String type, @Nullable String name) {
         return and(new EntryData(), type, name);
     }

@@ -18,7 +18,8 @@ import org.apache.kafka.controller.PartitionChangeBuilder;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Random partitions, random wishes: the record is the one that Kafka's builder makes.
+/// Applies random changes to random partitions and compares the record with the one from Kafka's
+/// `PartitionChangeBuilder`.
 class PartitionChangeOracleTest {
     private static final Uuid TOPIC = new Uuid(5, 6);
 
@@ -156,7 +157,7 @@ class PartitionChangeOracleTest {
                 assertThat(a.removingReplicas()).as(about).isEqualTo(b.removingReplicas());
                 assertThat(a.addingReplicas()).as(about).isEqualTo(b.addingReplicas());
                 assertThat(a.leaderRecoveryState()).as(about).isEqualTo(b.leaderRecoveryState());
-                // Kafka keeps the rest eligible beside one that commits alone from now on.
+                // Kafka keeps the ELR even when the new leader can commit alone.
                 boolean commitsAlone =
                         minIsr == 1 && List.of(a.leader()).equals(orElse(a.isr(), was.isr()));
                 if (!commitsAlone || !orElse(a.eligibleLeaderReplicas(), was.elr()).isEmpty()) {
@@ -172,8 +173,9 @@ class PartitionChangeOracleTest {
         }
     }
 
-    /// Kafka keeps one eligible whose replica a reassignment has taken away, and with it a
-    /// partition without a leader for good; or has one lead who is no replica.
+    /// Whether Kafka's record elects a broker that is not a replica, or keeps a broker in the ELR
+    /// after a reassignment removed its replica. The latter leaves the partition leaderless
+    /// permanently.
     private static boolean keepsWhoIsNoReplica(PartitionRegistration was, ApiMessage message) {
         var change = (org.apache.kafka.common.metadata.PartitionChangeRecord) message;
         var kept = new HashSet<>(orElse(change.eligibleLeaderReplicas(), was.elr()));
@@ -206,7 +208,7 @@ class PartitionChangeOracleTest {
             var removing = some(replicas);
             var adding = new ArrayList<>(replicas);
             adding.removeAll(was.replicas());
-            // Where one is both, Kafka's reassignment never ends.
+            // Kafka never completes a reassignment that both adds and removes a replica.
             adding.removeAll(removing);
             ours.replicas(replicas, removing, adding);
             theirs.setTargetReplicas(replicas).setTargetRemoving(removing).setTargetAdding(adding);

@@ -15,8 +15,8 @@ class PartitionChangeTest {
     private static final Uuid TOPIC = new Uuid(5, 6);
     private static final Uuid DIRECTORY = new Uuid(7, 8);
 
-    /// Broker 1 is in sync, 4 is eligible, and 4 goes: were it still eligible, nobody could lead
-    /// once broker 1 was gone, not even the last known leader.
+    /// Broker 1 is in the ISR, and broker 4 is in the ELR and is being removed. If broker 4 stayed
+    /// eligible, no replica could be elected after broker 1 failed, not even the last known leader.
     @Test
     void whoIsNoReplicaAnyMoreIsNotEligible() {
         var was =
@@ -39,8 +39,8 @@ class PartitionChangeTest {
         assertThat(record.eligibleLeaderReplicas()).isEmpty();
     }
 
-    /// From 1, 2, 3 to 4, 5, 6, and on the way there to 1, 2, 4: as many replicas as before, so
-    /// that it is no matter that 2 is down.
+    /// A reassignment from 1, 2, 3 to 4, 5, 6 is redirected to 1, 2, 4. The replication factor is
+    /// unchanged, so the reassignment completes although broker 2 is down.
     @Test
     void aReassignmentThatWasRedirectedWaitsForWhomItAddsAlone() {
         var was =

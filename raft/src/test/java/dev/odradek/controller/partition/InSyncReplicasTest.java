@@ -11,7 +11,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Who may be in an ISR (KIP-841, KIP-903), and what follows from a change of it.
+/// Tests ISR eligibility (KIP-841, KIP-903) and the effects of ISR changes.
 class InSyncReplicasTest {
     private final TestCluster cluster = TestCluster.fresh().brokers(1, 2, 3, 4);
 
@@ -20,7 +20,7 @@ class InSyncReplicasTest {
         cluster.create(assigned("t", assignment(0, 1, 2, 3)));
     }
 
-    /// The leader wants all replicas in the ISR.
+    /// Requests, as the leader, that all replicas join the ISR.
     private short expand() {
         var topic = Objects.requireNonNull(cluster.image().topics().topic("t"));
         return cluster.expand(topic.id(), 0, cluster.partition("t", 0))

@@ -12,12 +12,12 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Leadership goes back to the first of the replicas: with `auto.leader.rebalance.enable` by
-/// itself, and whenever somebody asks.
+/// Tests preferred leader election, both automatic (`auto.leader.rebalance.enable`) and on request.
 class PreferredLeaderTest {
     private final TestCluster cluster = TestCluster.fresh().brokers(1, 2);
 
-    /// Broker 1, which all partitions prefer, was away, and is in sync again where it is `back`.
+    /// Moves leadership of all partitions to broker 2 by fencing and unfencing the preferred
+    /// replica, broker 1. Broker 1 then rejoins the ISR of the first `back` partitions.
     private static void lead2(TestCluster cluster, int partitions, int back) {
         var assignments =
                 IntStream.range(0, partitions)

@@ -15,14 +15,16 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A broker with several directories tells which of them a replica is in (KIP-858).
+/// Tests AssignReplicasToDirs (KIP-858), by which a broker reports the log directory of each
+/// replica.
 class ReplicaDirectoriesTest {
     private static final Uuid SECOND = new Uuid(3000, 3000);
 
     private final TestCluster cluster = TestCluster.fresh().brokers(1, 2);
     private Uuid topicId = Uuid.ZERO;
 
-    /// One partition on brokers 3, which has two directories and leads, and 1.
+    /// Creates one partition on brokers 3 and 1. Broker 3 is the leader and has two log
+    /// directories.
     @BeforeEach
     void createTopic() {
         var request = cluster.registration(3, new Uuid(50, 3));

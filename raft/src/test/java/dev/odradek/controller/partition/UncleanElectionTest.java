@@ -13,14 +13,15 @@ import dev.odradek.wire.codec.Uuid;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A replica that may lack acknowledged records leads only where somebody allowed it.
+/// Tests that a replica that may lack acknowledged records is elected only if unclean election is
+/// enabled or requested.
 class UncleanElectionTest {
     private static final String ENABLE = "unclean.leader.election.enable";
 
     private final TestCluster cluster = TestCluster.fresh().brokers(1, 2);
     private Uuid topicId = Uuid.ZERO;
 
-    /// Broker 1 was the last one in sync, and both are away.
+    /// Fences both brokers. Broker 1 is the last to leave the ISR.
     @BeforeEach
     void loseTheLeader() {
         topicId = cluster.create(assigned("t", assignment(0, 1, 2))).topicId();

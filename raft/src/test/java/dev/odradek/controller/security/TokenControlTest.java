@@ -56,7 +56,7 @@ class TokenControlTest {
         return ask(who, Apis.CREATE_DELEGATION_TOKEN, 3, request);
     }
 
-    /// A token of Ann's that Ben may renew.
+    /// Creates a token with Ann as the owner and Ben as a renewer.
     private CreateDelegationTokenResponse create(long lifetimeMs) {
         var request = new CreateDelegationTokenRequest().maxLifetimeMs(lifetimeMs);
         request.renewers().add(new CreatableRenewers().principalType("User").principalName("ben"));
@@ -110,7 +110,7 @@ class TokenControlTest {
                                 now + EXPIRY_MS));
     }
 
-    /// Made with `openssl dgst -sha512 -hmac secret`.
+    /// The expected value was computed with `openssl dgst -sha512 -hmac secret`.
     @Test
     void theHmacIsThatOfKafka() {
         assertThat(

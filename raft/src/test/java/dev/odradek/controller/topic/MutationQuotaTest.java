@@ -13,7 +13,7 @@ import dev.odradek.wire.message.DeleteTopicsRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What happens to requests for changes when the quota of their client is used up.
+/// Tests topic requests from a client that has exceeded its controller mutation quota.
 class MutationQuotaTest {
     private static final short EXCEEDED = ErrorCode.THROTTLING_QUOTA_EXCEEDED.code();
 

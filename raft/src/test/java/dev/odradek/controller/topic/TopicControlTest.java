@@ -412,7 +412,8 @@ class TopicControlTest {
         assertThat(cluster.partition("t", 0).leader()).isEqualTo(1);
     }
 
-    /// With lists that only compare the last two assignments it would wait for replicas that go.
+    /// If the adding and removing lists only compared the last two assignments, the reassignment
+    /// would wait for replicas that are being removed.
     @Test
     void aReassignmentThatTakesThePlaceOfAnotherEndsAndLeadsBackToTheFirstReplicas() {
         create(assigned("t", assignment(0, 1)));

@@ -14,9 +14,10 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Some cores, their logs, and a network in the test's hand. After every event the invariants hold:
-/// one leader per epoch, a committed prefix that all agree on and never lose, a high watermark that
-/// does not go back, a vote on disk before its answer leaves.
+/// A cluster of cores with in-memory logs and a network that the test controls. These invariants
+/// are checked after every event: each epoch has at most one leader, all nodes agree on the
+/// committed prefix and never lose it, the high watermark never decreases, and a vote is persisted
+/// before its response is sent.
 final class CoreCluster {
     final TreeMap<Integer, Node> nodes = new TreeMap<>();
     final List<InFlight> network = new ArrayList<>();
@@ -28,7 +29,7 @@ final class CoreCluster {
     private long repliesMade;
     private int valuesMade;
 
-    /// A request or an answer under way.
+    /// A request or response in flight.
     record InFlight(int from, int to, Runnable deliver) {}
 
     CoreCluster(int size, long seed) {
@@ -59,15 +60,15 @@ final class CoreCluster {
         return newest;
     }
 
-    /// Delivers all in order, and all that follows from it, without time passing.
+    /// Delivers all messages in order, including any that they trigger, without advancing time.
     void deliverAll() {
         for (int i = 0; i < 10_000 && !network.isEmpty(); i++) {
             network.removeFirst().deliver().run();
         }
-        assertThat(network).as("the network comes to rest").isEmpty();
+        assertThat(network).as("messages still in flight").isEmpty();
     }
 
-    /// Lets time pass with a network that works.
+    /// Advances time with a reliable network.
     void runForMs(long ms) {
         long end = nowMs + ms;
         while (nowMs < end) {
@@ -190,7 +191,7 @@ final class CoreCluster {
                     case Effect.SendResponse e -> answer(e);
                     case Effect.Send e -> send(e);
                     case Effect.AppendVoters _, Effect.AppendKraftVersion _ ->
-                            throw new AssertionError("nobody changes the voters: " + effect);
+                            throw new AssertionError("Unexpected voter change: " + effect);
                     case Effect.BeginDownload _,
                             Effect.StoreDownload _,
                             Effect.FinishDownload _ -> {}
@@ -219,7 +220,7 @@ final class CoreCluster {
         }
 
         private void send(Effect.Send e) {
-            assertThat(stored).as("a request before its epoch is on disk").isNotNull();
+            assertThat(stored).as("election state is persisted before a request is sent").isNotNull();
             assertThat(java.util.Objects.requireNonNull(stored).epoch()).isEqualTo(core().epoch());
             int sender = incarnation;
             Node to = java.util.Objects.requireNonNull(nodes.get(e.to()));
@@ -281,7 +282,7 @@ final class CoreCluster {
                         Effect.Request.UpdateVoter _,
                         Effect.Request.AddVoter _,
                         Effect.Request.RemoveVoter _ ->
-                        throw new AssertionError("nobody changes the voters: " + request);
+                        throw new AssertionError("Unexpected voter change: " + request);
             };
         }
 

@@ -6,12 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A log of entries in memory, one offset each.
+/// An in-memory log with one entry per offset.
 final class EntryLog implements LogView {
-    /// One record.
     record Entry(int epoch, String value) {}
 
-    /// Entries on the wire.
+    /// The entries in a fetch response.
     record Entries(List<Entry> entries) implements RecordBytes {
         @Override
         public int sizeBytes() {
@@ -31,7 +30,7 @@ final class EntryLog implements LogView {
         return this;
     }
 
-    /// As after a crash: what was not flushed is gone.
+    /// Discards unflushed entries, as a crash would.
     void loseUnflushed() {
         while (entries.size() > flushed) {
             entries.removeLast();

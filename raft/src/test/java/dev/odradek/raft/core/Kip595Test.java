@@ -9,9 +9,10 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// KIP-595 (the quorum's protocol) and KIP-630 (snapshots); each test names its section.
+/// Tests the quorum protocol (KIP-595) and snapshots (KIP-630). Test comments name the relevant
+/// section.
 class Kip595Test {
-    /// KIP-595, "State Machine": a quorum of one needs nobody.
+    /// KIP-595, "State Machine": a single voter needs no other votes.
     @Test
     void theSoleVoterLeadsAtOnceInANewEpoch() {
         var script =
@@ -24,7 +25,7 @@ class Kip595Test {
         assertThat(script.core.nextTickMs()).isEqualTo(Long.MAX_VALUE);
     }
 
-    /// Issue 2: a single voter starts without quorum-state, from the last epoch in its log.
+    /// Without a quorum-state file, a single voter starts from the last epoch in its log.
     @Test
     void theSoleVoterNeedsNoStoredState() {
         var script = Scripted.voter(1, 1, new EntryLog().append(1, 7), null);
@@ -33,8 +34,8 @@ class Kip595Test {
         assertThat(script.core.isLeader()).isTrue();
     }
 
-    /// Issue 2: one of several voters that has lost its state neither votes nor stands until it has
-    /// followed an elected leader.
+    /// In a quorum of several voters, a voter that has lost its election state neither votes nor
+    /// becomes a candidate until it has followed an elected leader.
     @Test
     void aVoterThatLostItsVoteAbstainsUntilItHasFollowedALeader() {
         var script = Scripted.voter(1, 3, new EntryLog().append(1, 7), null);
@@ -50,7 +51,7 @@ class Kip595Test {
         assertThat(script.asksForVote(3, 12, at(9, 8), false)).isTrue();
     }
 
-    /// What it would write is read at the next start as if it had never voted.
+    /// If the voter persisted its state, the next startup would treat it as never having voted.
     @Test
     void aVoterThatLostItsVoteWritesNothingBeforeItHasFollowedALeader() {
         var script = Scripted.voter(1, 3, new EntryLog().append(1, 7), null);
@@ -67,7 +68,7 @@ class Kip595Test {
                 .containsExactly(2, 9);
     }
 
-    /// A voter that was only just formatted has nothing to have forgotten.
+    /// A newly formatted voter has no earlier vote to lose.
     @Test
     void aVoterWithAnEmptyLogVotes() {
         var script = Scripted.voter(1, 3, new EntryLog(), null);
@@ -95,7 +96,7 @@ class Kip595Test {
         return new Effect.Response.Rejected(error);
     }
 
-    /// KIP-595, "Fetch": "the leader ... returns the diverging epoch and its end offset".
+    /// KIP-595, "Fetch": the leader returns the diverging epoch and its end offset.
     @Test
     void aReplicaWithAForeignTailIsToldWhereItParts() {
         var script = Scripted.leaderOfThree(new EntryLog().append(1, 1, 3), 5);
@@ -108,7 +109,8 @@ class Kip595Test {
                 .allMatch(p -> p.endOffset() == -1);
     }
 
-    /// KIP-595, "Fetch": an empty fetch waits in purgatory; a moved high watermark ends the wait.
+    /// KIP-595, "Fetch": an empty fetch waits in purgatory and completes when the high watermark
+    /// advances.
     @Test
     void aFetchWithNothingToSayWaitsForRecordsOrTheHighWatermark() {
         var script = Scripted.leaderOfThree(new EntryLog(), 5);
@@ -150,8 +152,8 @@ class Kip595Test {
                 replyTo, Replicas.key(from), 5, offset, 5, highWatermark, 500, 1_000);
     }
 
-    /// KIP-595, "BeginQuorumEpoch": voters that do not fetch are told of the leader, again and
-    /// again.
+    /// KIP-595, "BeginQuorumEpoch": the leader keeps sending the request to voters that do not
+    /// fetch.
     @Test
     void silentVotersAreToldOfTheirLeader() {
         var script = Scripted.leaderOfThree(new EntryLog(), 5);
@@ -169,7 +171,7 @@ class Kip595Test {
                 .isEqualTo(new Effect.Request.BeginEpoch(Replicas.key(3), 5));
     }
 
-    /// KIP-835 / KIP-595, check quorum: a leader that no majority fetches from steps down.
+    /// KIP-835 / KIP-595, check quorum: a leader resigns if a majority of voters stops fetching.
     @Test
     void aLeaderWithoutFollowersResigns() {
         var script = Scripted.leaderOfThree(new EntryLog(), 5);
@@ -186,7 +188,8 @@ class Kip595Test {
                         new Effect.Request.EndEpoch(5, List.of(Replicas.key(2), Replicas.key(3))));
     }
 
-    /// KIP-595, "EndQuorumEpoch": the preferred successor stands at once, the next ones later.
+    /// KIP-595, "EndQuorumEpoch": the first preferred successor starts an election immediately, and
+    /// the others back off.
     @Test
     void thePreferredSuccessorStandsAtOnce() {
         assertThat(afterEndOfEpoch(List.of(Replicas.key(1), Replicas.key(3))).core.roleName())
@@ -204,7 +207,6 @@ class Kip595Test {
         return script;
     }
 
-    /// Two leaders of one epoch cannot be: the second is not believed.
     @Test
     void aSecondLeaderOfTheEpochIsRefused() {
         var script = Scripted.voter(1, 3, new EntryLog(), null);
@@ -216,7 +218,7 @@ class Kip595Test {
         assertThat(script.core.leaderId()).isEqualTo(2);
     }
 
-    /// A follower's high watermark is the leader's, as far as its own log reaches.
+    /// A follower adopts the leader's high watermark, up to its own log end offset.
     @Test
     void aFollowersHighWatermarkFollowsItsLog() {
         var script = Scripted.voter(1, 3, new EntryLog(), null);
@@ -231,7 +233,8 @@ class Kip595Test {
         assertThat(((Effect.Request.Fetch) script.sendTo(2).request()).offset()).isEqualTo(2);
     }
 
-    /// Issue 5: nobody listens where the leader did, so its time is up.
+    /// A refused connection shows that the leader is down, so the follower does not wait for the
+    /// fetch timeout.
     @Test
     void aRefusedConnectionToTheLeaderEndsTheWait() {
         var script = Scripted.voter(1, 3, new EntryLog(), null);
@@ -246,7 +249,7 @@ class Kip595Test {
         assertThat(script.core.roleName()).isEqualTo("prospective");
     }
 
-    /// KIP-630, "Fetch": below the log's start there is a snapshot instead.
+    /// KIP-630, "Fetch": a fetch below the log start offset returns a snapshot ID.
     @Test
     void aReplicaBelowTheLogsStartIsSentToTheSnapshot() {
         var log = new EntryLog().append(1, 1, 2, 2);
@@ -288,7 +291,7 @@ class Kip595Test {
         return script.reply();
     }
 
-    /// KIP-630: a follower stores the pieces, then the snapshot takes its log's place.
+    /// KIP-630: a follower stores the chunks, then replaces its log with the snapshot.
     @Test
     void aFollowerFetchesASnapshotPieceByPiece() {
         var script = Scripted.voter(1, 3, new EntryLog(), null);

@@ -10,11 +10,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/// KIP-853: voters with directory ids, voter sets in the log.
+/// Tests KIP-853: voters with directory IDs, and voter sets stored in the log.
 class Kip853Test {
     private static final ReplicaKey REFORMATTED = new ReplicaKey(2, new Uuid(99, 99));
 
-    /// "INVALID_VOTER_KEY - when the voter key in the request doesn't match the receiving replica".
+    /// Expects INVALID_VOTER_KEY if the voter key in the request does not match the recipient.
     @Test
     void aVoteMeantForAnotherReplicaIsRefused() {
         var script = Scripted.voter(1, 3, new EntryLog(), null);
@@ -33,7 +33,7 @@ class Kip853Test {
         assertThat(script.core.state.election().voted()).isNull();
     }
 
-    /// KAFKA-14077: a voter that was formatted anew is another replica, and its vote another's.
+    /// KAFKA-14077: a reformatted voter is a different replica and does not inherit a granted vote.
     @Test
     void aReformattedCandidateDoesNotGetTheVoteOfItsPredecessor() {
         var script = Scripted.voter(1, 3, new EntryLog(), null);
@@ -45,7 +45,7 @@ class Kip853Test {
         assertThat(script.reply()).isEqualTo(new Effect.Response.Voted(false));
     }
 
-    /// A replica with a voter's id and another directory is an observer: it does not count.
+    /// A replica with a voter's node ID but a different directory ID is an observer.
     @Test
     void aReformattedVotersFetchesCommitNothing() {
         var script = Scripted.leaderOfThree(new EntryLog(), 5);
@@ -75,7 +75,7 @@ class Kip853Test {
         assertThat(core.roleName()).isEqualTo("observer");
     }
 
-    /// "the voter set is in force as soon as it is in the log, committed or not".
+    /// A voter set takes effect as soon as it is in the log, even before it is committed.
     @Test
     void aVoterSetIsInForceFromTheLogOn() {
         var script = Scripted.leaderOfThree(new EntryLog(), 5);
@@ -96,7 +96,6 @@ class Kip853Test {
         assertThat(script.core.highWatermark()).isEqualTo(3);
     }
 
-    /// "truncation takes an uncommitted voter set back".
     @Test
     void truncationTakesAVoterSetBack() {
         var script = Scripted.voter(1, 3, new EntryLog().append(1, 2, 2), state(2));
@@ -109,8 +108,8 @@ class Kip853Test {
         assertThat(script.core.voters().last().ids()).containsExactly(1, 2, 3);
     }
 
-    /// "kraft.version and voters from the bootstrap checkpoint are written to the log by the first
-    /// leader".
+    /// The first leader copies kraft.version and the voters from the bootstrap checkpoint to the
+    /// log.
     @Test
     void theFirstLeaderWritesTheBootstrapVotersIntoItsLog() {
         var history = new VoterHistory(VoterSet.EMPTY);
@@ -121,7 +120,7 @@ class Kip853Test {
         assertThat(epochStart(Replicas.history(Replicas.voters(1))).voters()).isNull();
     }
 
-    /// A leader that is described otherwise than it is puts that right.
+    /// A leader corrects its own outdated entry in the voter set.
     @Test
     void aLeaderWritesItsNewAddressIntoTheLog() {
         var old =
@@ -136,7 +135,7 @@ class Kip853Test {
         assertThat(written).isEqualTo(Replicas.voters(1));
     }
 
-    /// With kraft.version 0 nothing but the leader is told.
+    /// With kraft.version 0, an epoch starts with only the leader change record.
     @Test
     void withoutKraftVersionNoVotersAreWritten() {
         var history =
@@ -163,15 +162,15 @@ class Kip853Test {
                 return start;
             }
         }
-        throw new AssertionError("no epoch begun");
+        throw new AssertionError("No epoch was started");
     }
 
     private static ElectionState state(int epoch) {
         return new ElectionState(epoch, ElectionState.NO_LEADER, null, Set.of());
     }
 
-    /// Else a voter would have its own description corrected for ever: Kafka's leaders write
-    /// endpoints in the order of a hash map.
+    /// Kafka's leaders write endpoints in hash map order. If the order mattered, a voter would send
+    /// UpdateRaftVoter requests indefinitely.
     @Test
     void aVoterIsTheSameWhateverTheOrderOfItsEndpoints() {
         var old = new QuorumEndpoint("CONTROLLER", "a", 9093);

@@ -7,12 +7,12 @@ import dev.odradek.wire.ErrorCode;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// KIP-996: pre-vote.
+/// Tests pre-vote (KIP-996).
 class Kip996Test {
     private static final ElectionState EPOCH_5 =
             new ElectionState(5, ElectionState.NO_LEADER, null, Set.of());
 
-    /// "a follower ... transitions to Prospective instead of Candidate", with its epoch as it is.
+    /// A voter transitions to Prospective instead of Candidate and keeps its epoch.
     @Test
     void aVoterAsksBeforeItRaisesTheEpoch() {
         var script = Scripted.voter(1, 3, new EntryLog(), EPOCH_5);
@@ -26,7 +26,7 @@ class Kip996Test {
         assertThat(script.all(Effect.PersistElection.class)).isEmpty();
     }
 
-    /// "On a majority of granted pre-votes it becomes Candidate, increments its epoch".
+    /// With a majority of pre-votes, the voter becomes a candidate and increments its epoch.
     @Test
     void aWonPreVoteMakesACandidate() {
         var script = Scripted.voter(1, 3, new EntryLog(), EPOCH_5);
@@ -39,7 +39,7 @@ class Kip996Test {
         assertThat(((Effect.Request.Vote) script.sendTo(3).request()).preVote()).isFalse();
     }
 
-    /// A pre-vote is no vote: it binds nobody.
+    /// A pre-vote is not binding.
     @Test
     void aPreVoteIsGivenToManyAndNotPersisted() {
         var script = Scripted.voter(1, 3, new EntryLog(), EPOCH_5);
@@ -51,7 +51,7 @@ class Kip996Test {
         assertThat(script.core.state.election().voted()).isNull();
     }
 
-    /// "A follower rejects pre-votes if it has successfully fetched from the leader".
+    /// A follower rejects pre-votes once it has successfully fetched from the leader.
     @Test
     void whoHearsFromTheLeaderGivesNoPreVote() {
         var script = Scripted.voter(1, 3, new EntryLog(), EPOCH_5);
@@ -67,8 +67,7 @@ class Kip996Test {
         assertThat(again.asksForVote(3, 6, at(0, 0), false)).isFalse();
     }
 
-    /// Issue 5: whose leader gave no answer no longer keeps others from standing, until it hears
-    /// from it again.
+    /// After a failed fetch, a follower grants pre-votes until the leader responds again.
     @Test
     void whoDoubtsItsLeaderGivesAPreVote() {
         var script = Scripted.voter(1, 3, new EntryLog(), EPOCH_5);
@@ -91,7 +90,7 @@ class Kip996Test {
         assertThat(script.asksForVote(3, 6, at(9, 5), false)).isFalse();
     }
 
-    /// The vote may carry the last epoch that equals the request's only as a pre-vote.
+    /// The candidate's last log epoch may equal the request's epoch only in a pre-vote.
     @Test
     void aVoteWithALogOfItsOwnEpochIsInvalid() {
         var script = Scripted.voter(1, 3, new EntryLog(), EPOCH_5);
@@ -102,7 +101,7 @@ class Kip996Test {
                 .isEqualTo(new Effect.Response.Rejected(ErrorCode.INVALID_REQUEST));
     }
 
-    /// A lost pre-vote sends a follower back to its leader, with nothing disturbed.
+    /// After losing a pre-vote, the voter follows the same leader in the same epoch.
     @Test
     void aLostPreVoteLeadsBackToTheLeader() {
         var script = Scripted.voter(1, 3, new EntryLog(), EPOCH_5);
@@ -126,7 +125,8 @@ class Kip996Test {
                         from, number, ErrorCode.NONE, Scripted.noLeader(6), false));
     }
 
-    /// "If any voter does not support pre-vote, the Prospective becomes Candidate at once".
+    /// If any voter does not support pre-vote, the prospective voter becomes a candidate
+    /// immediately.
     @Test
     void aVoterThatKnowsNoPreVoteIsAskedOutright() {
         var script = Scripted.voter(1, 3, new EntryLog(), EPOCH_5);

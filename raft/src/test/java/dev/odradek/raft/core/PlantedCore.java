@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 public final class PlantedCore {
     private static final long NEVER_MS = Long.MAX_VALUE / 2;
 
-    // By the answer that is being dealt with.
+    // The high watermark in the fetch response that is being handled.
     private static long toldHighWatermark;
 
     private PlantedCore() {}

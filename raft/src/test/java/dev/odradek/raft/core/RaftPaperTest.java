@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", as far as KRaft
-/// keeps to it; each test names its paragraph.
+/// Tests the rules of Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm",
+/// that apply to KRaft. Each test names its section.
 class RaftPaperTest {
     /// §5.1: "If a server receives a request with a stale term number, it rejects the request."
     @Test
@@ -105,7 +105,7 @@ class RaftPaperTest {
                         granted));
     }
 
-    /// §5.2: a candidate that hears of the leader of its term "recognizes the leader as legitimate
+    /// §5.2: a candidate that learns of a leader in its term "recognizes the leader as legitimate
     /// and returns to follower state".
     @Test
     void aCandidateFollowsTheLeaderOfItsEpoch() {
@@ -120,8 +120,8 @@ class RaftPaperTest {
         assertThat(script.core.leaderId()).isEqualTo(3);
     }
 
-    /// §5.3, the consistency check: a follower's log that parts from the leader's is cut back, "the
-    /// latest log entry where the two logs agree".
+    /// §5.3, the consistency check: a follower whose log diverges from the leader's truncates to
+    /// "the latest log entry where the two logs agree".
     @Test
     void aFollowerCutsBackToWhereTheLogsAgree() {
         var script = Scripted.voter(1, 3, new EntryLog().append(1, 1, 2, 2, 3), state(3));
@@ -137,7 +137,7 @@ class RaftPaperTest {
     }
 
     /// §5.4.1: "the voter denies its vote if its own log is more up-to-date than that of the
-    /// candidate": the later last epoch, then the longer log.
+    /// candidate". Logs are compared by last epoch, then by length.
     @Test
     void voteIsRefusedWhenTheCandidateLogIsShorterOrOlder() {
         EntryLog log = new EntryLog().append(1, 2, 2);
@@ -153,7 +153,7 @@ class RaftPaperTest {
     }
 
     /// §5.4.2: "only log entries from the leader's current term are committed by counting
-    /// replicas". Figure 8 is the reason. KAFKA-12460 shipped an off-by-one here.
+    /// replicas". Figure 8 shows why. KAFKA-12460 was an off-by-one error in this rule.
     @Test
     void recordsOfOldEpochsCommitOnlyWithOneOfTheLeadersEpoch() {
         var script = Scripted.leaderOfThree(new EntryLog().append(1, 2), 5);
@@ -166,7 +166,7 @@ class RaftPaperTest {
         assertThat(script.core.highWatermark()).isEqualTo(3);
     }
 
-    /// §5.3 and issue: what the leader itself has not flushed does not count.
+    /// §5.3: the leader's unflushed records do not count toward the majority.
     @Test
     void theLeadersOwnEndCountsOnlyOnceFlushed() {
         var script = Scripted.leaderOfThree(new EntryLog(), 5);

@@ -6,9 +6,9 @@ import dev.odradek.sim.Seeds;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/// Seeded random schedules over three and five cores: loss, reordering, delay, crashes that lose
-/// what was not flushed, slow fsyncs of the leader. [CoreCluster] checks safety after every event;
-/// afterwards the healed cluster must make progress.
+/// Runs seeded random schedules on three and five cores, with message loss, reordering and delay,
+/// crashes that lose unflushed data, and slow flushes on the leader. [CoreCluster] checks safety
+/// after every event. Once the faults stop, the cluster must make progress.
 class RandomScheduleTest {
     private static final int STEPS = 3_000;
 
@@ -36,7 +36,7 @@ class RandomScheduleTest {
             }
         }
         cluster.runForMs(10_000);
-        CoreCluster.Node leader = Objects.requireNonNull(cluster.leader(), "a leader");
+        CoreCluster.Node leader = Objects.requireNonNull(cluster.leader(), "no leader was elected");
         cluster.appendOnLeader();
         leader.flush();
         cluster.runForMs(1_000);

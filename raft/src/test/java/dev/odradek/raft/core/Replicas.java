@@ -32,7 +32,7 @@ final class Replicas {
         return new VoterSet(voters);
     }
 
-    /// A voter set that comes from the log, with `kraft.version` 1.
+    /// Returns a history with `kraft.version` 1 and a voter set that was read from the log.
     static VoterHistory history(VoterSet voters) {
         var history = new VoterHistory(VoterSet.EMPTY);
         history.kraftVersionAt(0, (short) 1);

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One core with a script: events in, effects noted, the effects on the log carried out.
+/// Drives one core from a test: sends it events, records its effects, and applies the log effects.
 final class Scripted {
     final EntryLog log;
     final RaftCore core;
@@ -28,7 +28,8 @@ final class Scripted {
         return new Scripted(id, Replicas.voters(ids), log, stored);
     }
 
-    /// A voter of three that has won the election of `epoch` and flushed its first record.
+    /// Returns the leader of a three-voter quorum that was elected in `epoch` and has flushed its
+    /// first record.
     static Scripted leaderOfThree(EntryLog log, int epoch) {
         var script = voter(1, 3, log, new ElectionState(epoch - 1, -1, null, java.util.Set.of()));
         script.elapse(2_001);
@@ -75,7 +76,7 @@ final class Scripted {
         }
     }
 
-    /// What the core wrote last of its elections; null for nothing.
+    /// Returns the last persisted election state, or null if none was persisted.
     @Nullable ElectionState persisted() {
         return persisted;
     }
@@ -96,14 +97,14 @@ final class Scripted {
                 return send;
             }
         }
-        throw new AssertionError("nothing sent to " + id + " in " + effects);
+        throw new AssertionError("No request to " + id + " in " + effects);
     }
 
     Effect.Response reply() {
         return all(Effect.SendResponse.class).getLast().response();
     }
 
-    /// The vote of another voter on what this core last asked it.
+    /// Delivers another voter's response to the core's last vote request.
     void voteFrom(int id, boolean granted) {
         Effect.Send asked = sendTo(id);
         step(
@@ -130,7 +131,7 @@ final class Scripted {
                         1, Replicas.key(id), core.epoch(), offset, lastEpoch, -1, 0, 1_000));
     }
 
-    /// The leader's answer to the fetch that this core last sent.
+    /// Delivers the leader's response to the given fetch.
     void fetched(Effect.Send fetch, long highWatermark, EntryLog.Entry... entries) {
         step(
                 new RaftEvent.FetchResponded(

@@ -10,11 +10,12 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-/// KIP-853, "Bootstrapping" and "Discovery": who is no voter finds the leader, and finds it again.
+/// KIP-853, "Bootstrapping" and "Discovery": observers discover the leader at startup and after a
+/// leader change.
 class DiscoveryTest {
     private static final long SEED = Long.getLong("seed", 1);
 
-    /// A broker that asked the first voter for the leader, and knows what was committed.
+    /// Adds a broker with voter 1 as its bootstrap server and waits until it has caught up.
     private static QuorumCluster.Node addObserver(QuorumCluster cluster) {
         QuorumCluster.Node broker = cluster.add(9, false);
         broker.bootstrapServers = List.of(QuorumCluster.endpoint(1));
@@ -51,7 +52,7 @@ class DiscoveryTest {
         assertThat(broker.quorum().leaderEndpoints()).containsExactly(leader.endpoint);
     }
 
-    /// KIP-595, "DescribeQuorum": what `kafka-metadata-quorum describe` shows.
+    /// KIP-595, "DescribeQuorum": the data that `kafka-metadata-quorum describe` shows.
     @Test
     void theLeaderDescribesVotersAndObservers() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
@@ -102,7 +103,7 @@ class DiscoveryTest {
                                                                 .PartitionData()))));
     }
 
-    /// A server that does not answer costs its time and no more.
+    /// An unresponsive bootstrap server only delays discovery by a timeout.
     @Test
     void oneBootstrapServerThatAnswersIsEnough() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
@@ -121,7 +122,7 @@ class DiscoveryTest {
         awaitOtherLeader(broker, silent, 12_000);
     }
 
-    /// An observer whose leader is gone looks around instead of waiting for it.
+    /// An observer restarts discovery as soon as its leader is down.
     @Test
     void anObserverFollowsTheNextLeader() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
@@ -138,7 +139,7 @@ class DiscoveryTest {
         cluster.converge(100);
     }
 
-    /// An observer whose leader is silent looks around after the fetch timeout.
+    /// An observer restarts discovery after the fetch timeout if its leader is unreachable.
     @Test
     void anObserverLeavesASilentLeader() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
@@ -149,7 +150,7 @@ class DiscoveryTest {
         awaitOtherLeader(broker, silent, 8_000);
     }
 
-    /// With `controller.quorum.voters` the voters themselves are asked.
+    /// With `controller.quorum.voters`, the observer queries the voters directly.
     @Test
     void aBrokerOfStaticVotersNeedsNoBootstrapServers() {
         var cluster = QuorumCluster.ofStaticVoters(3, SEED);
@@ -162,7 +163,6 @@ class DiscoveryTest {
         cluster.converge(3_000);
     }
 
-    /// While nobody leads, whoever looks for a leader does so at leisure.
     @Test
     void aSearchWithoutAnAnswerIsNoStorm() {
         var cluster = new QuorumCluster(SEED);

@@ -45,12 +45,13 @@ import org.apache.kafka.snapshot.RecordsSnapshotReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Whatever stands in a metadata log of Kafka's, used by us or not, stands in our snapshots.
+/// Verifies that snapshots preserve every record type of a Kafka metadata log, including types that
+/// Odradek does not use.
 class EveryRecordTypeTest {
     private static final int EPOCH = 3;
     private static final int RECORDS = 600;
 
-    /// They leave nothing behind that a snapshot could hold.
+    /// Record types that leave no state in a snapshot.
     private static final Set<MetadataRecordType> WITHOUT_TRACE =
             EnumSet.of(
                     MetadataRecordType.BEGIN_TRANSACTION_RECORD,

@@ -7,12 +7,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// How long a quorum is without a leader. The network takes 2 ms there and back.
+/// Tests how long a quorum is leaderless after a failure. The network round trip takes 2 ms.
 class FailoverTest {
     private static final long SEED = Long.getLong("seed", 1);
 
-    /// KIP-996, "pre-vote", with issue 5: a voter whose connection to the leader resets and whose
-    /// reconnect is refused does not wait for the fetch timeout.
+    /// A voter whose connection to the leader is reset, and whose reconnect is refused, starts a
+    /// pre-vote (KIP-996) without waiting for the fetch timeout.
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void aKilledLeaderHasASuccessorWithinATenthOfASecond(int size) {
@@ -27,7 +27,7 @@ class FailoverTest {
         }
     }
 
-    /// As above, with the voter dead that would stand first.
+    /// Kills the leader together with the voter that would start the election first.
     @Test
     void twoVotersOfFiveThatDieTogetherAreReplacedAtOnce() {
         var cluster = QuorumCluster.ofVoters(5, SEED);
@@ -39,7 +39,7 @@ class FailoverTest {
         cluster.commitOne(250);
     }
 
-    /// KIP-595, "EndQuorumEpoch": the resigning leader tells who stands next.
+    /// KIP-595, "EndQuorumEpoch": the resigning leader names its preferred successors.
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void aLeaderThatShutsDownHasASuccessorAtOnce(int size) {
@@ -54,7 +54,8 @@ class FailoverTest {
         assertThat(cluster.awaitLeader(0).quorum().leader().epoch()).isEqualTo(epoch + 1);
     }
 
-    /// What it commits no more another one can: the others have all that is committed.
+    /// The leader can no longer commit, but the other voters have all committed records and can
+    /// take over.
     @Test
     void aLeaderThatSendsDamagedRecordsIsReplaced() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
@@ -91,7 +92,7 @@ class FailoverTest {
         assertThat(cluster.clock.monotonicMs() - start).isLessThan(1_500);
     }
 
-    /// KIP-595, "Fetch": a leader that is silent is given up after the fetch timeout.
+    /// KIP-595, "Fetch": followers start an election when the fetch timeout expires.
     @Test
     void aLeaderThatIsCutOffIsReplacedAndFollowsAfterwards() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
@@ -108,7 +109,7 @@ class FailoverTest {
         assertThat(old.leads()).isFalse();
     }
 
-    /// Any thread may ask where the leader listens.
+    /// The leader's endpoints can be read from any thread.
     @Test
     void everyNodeKnowsWhereTheLeaderListens() {
         var cluster = QuorumCluster.ofVoters(3, SEED);

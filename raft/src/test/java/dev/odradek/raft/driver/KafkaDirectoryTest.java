@@ -38,7 +38,7 @@ import org.apache.kafka.tools.DumpLogSegments;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Directories of the metadata log go back and forth between Apache Kafka 4.3.1 and us.
+/// Tests that Apache Kafka 4.3.1 and Odradek can open each other's metadata log directories.
 class KafkaDirectoryTest {
     private static final List<String> KAFKAS_FILES =
             List.of(
@@ -54,7 +54,7 @@ class KafkaDirectoryTest {
 
     @TempDir Path dir;
 
-    /// What Kafka left after one run in which a topic was created.
+    /// Returns a node on a directory that Kafka wrote in one run, during which a topic was created.
     private TestQuorum leftByKafka() throws IOException {
         var node = new TestQuorum(dir);
         Files.createDirectories(node.directory());
@@ -194,11 +194,11 @@ class KafkaDirectoryTest {
         assertThatThrownBy(node::start)
                 .isInstanceOf(MetadataFileException.class)
                 .hasMessageContaining(node.directory().toString())
-                .hasMessageContaining("no snapshot reaches that far")
+                .hasMessageContaining("no snapshot covers the earlier records")
                 .hasMessageNotContaining("\n");
     }
 
-    /// Opens the directory with Kafka's class and reads all of the log.
+    /// Opens the directory with `KafkaRaftLog` and reads the whole log.
     private static List<String> kafkaReads(Path directory) throws Exception {
         var lines = new ArrayList<String>();
         var scheduler = new KafkaScheduler(1);

@@ -27,7 +27,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// One voter from formatting to its third start.
+/// Tests a single voter across formatting and restarts.
 class MetadataQuorumTest {
     @TempDir Path dir;
 
@@ -55,8 +55,8 @@ class MetadataQuorumTest {
         node.stop();
     }
 
-    /// Returns what a listener replays after a restart, where formatting wrote `formatted` into the
-    /// snapshot at offset 0 and the log begins with `first`.
+    /// Returns the records that a listener replays after a restart, if the bootstrap checkpoint
+    /// contains `formatted` and the log starts with `first`.
     private List<VersionedRecord> replayed(VersionedRecord formatted, VersionedRecord first)
             throws IOException {
         var node = new TestQuorum(dir);
@@ -116,7 +116,7 @@ class MetadataQuorumTest {
         node.stop();
     }
 
-    /// A leader first refuses the fetches that wait, then writes down that it votes.
+    /// A leader that steps down fails its delayed fetches before it persists its vote.
     @Test
     void anAnswerThatNobodyTakesKeepsNoVoteFromTheDisk() throws IOException {
         var node = formatted().start();
@@ -177,7 +177,7 @@ class MetadataQuorumTest {
                                         .partitions(List.of(partition))));
     }
 
-    /// A snapshot is written in the background; meanwhile the leader may have sent a newer one.
+    /// While a snapshot is being written in the background, a newer one may arrive from the leader.
     @Test
     void aSnapshotThatIsDoneTooLateIsNotKept() throws IOException {
         var node = formatted().start();

@@ -23,7 +23,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The quorum on real threads: appends from several of them share fsyncs and keep their offsets.
+/// Runs the quorum on real threads. Concurrent appends share fsyncs and keep their assigned
+/// offsets.
 class MetadataQuorumThreadsTest {
     private static final int APPENDERS = 4;
     private static final int APPENDS = 500;

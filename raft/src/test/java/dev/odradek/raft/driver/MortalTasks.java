@@ -7,9 +7,9 @@ import dev.odradek.base.task.WorkerPool;
 import dev.odradek.sim.NodeCrashed;
 import java.util.function.BooleanSupplier;
 
-/// The tasks of one process: none runs after its end.
+/// The tasks of one simulated process. No task runs after the process has exited.
 ///
-/// @param onCrash told when the process ends within a call to its disk
+/// @param onCrash called when the process crashes during a disk operation
 record MortalTasks(Tasks tasks, BooleanSupplier lives, Runnable onCrash) implements Tasks {
     private Runnable guarded(Runnable task) {
         return () -> {

@@ -28,7 +28,7 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Several replicas of production classes on simulated disks in virtual time, joined by a
+/// A quorum of production replicas on simulated disks and virtual time, connected by a
 /// [QuorumNetwork].
 final class QuorumCluster {
     static final Path LOG_DIR = Path.of("/metadata");
@@ -49,12 +49,12 @@ final class QuorumCluster {
         this.network = new QuorumNetwork(this);
     }
 
-    /// A cluster of dynamic voters 1 to `size`, formatted and started.
+    /// Formats and starts a cluster of dynamic voters 1 to `size`.
     static QuorumCluster ofVoters(int size, long seed) {
         return ofVoters(size, seed, -1);
     }
 
-    /// As above.
+    /// Like [#ofVoters(int, long)], with a retention limit.
     ///
     /// @param retentionBytes `metadata.max.retention.bytes`, negative for no limit
     static QuorumCluster ofVoters(int size, long seed, long retentionBytes) {
@@ -69,7 +69,7 @@ final class QuorumCluster {
         return cluster;
     }
 
-    /// A cluster of voters 1 to `size` of `controller.quorum.voters`, started.
+    /// Starts a cluster of static voters 1 to `size`, as configured by `controller.quorum.voters`.
     static QuorumCluster ofStaticVoters(int size, long seed) {
         var cluster = new QuorumCluster(seed);
         var voters = new ArrayList<VoterNode>();
@@ -83,7 +83,7 @@ final class QuorumCluster {
         return cluster;
     }
 
-    /// A node that is not formatted and not started.
+    /// Adds a node without formatting or starting it.
     Node add(int id, boolean mayBecomeVoter) {
         var node = new Node(id, mayBecomeVoter);
         nodes.put(id, node);
@@ -109,7 +109,7 @@ final class QuorumCluster {
         return null;
     }
 
-    /// The node that leads and that a majority would follow; null when there is none.
+    /// Returns the leader with the highest epoch, or null if there is none.
     @Nullable Node leader() {
         Node newest = null;
         for (Node node : nodes.values()) {
@@ -149,9 +149,9 @@ final class QuorumCluster {
         return "v" + ++valuesMade;
     }
 
-    /// Waits until all running nodes have been given the same records.
+    /// Waits until the listeners of all running nodes have received the same records.
     void converge(long withinMs) {
-        assertThat(tasks.runUntil(this::haveConverged, withinMs)).as("all know the same").isTrue();
+        assertThat(tasks.runUntil(this::haveConverged, withinMs)).as("all nodes have the same records").isTrue();
     }
 
     private boolean haveConverged() {
@@ -168,7 +168,7 @@ final class QuorumCluster {
         return true;
     }
 
-    /// One node, over its restarts.
+    /// A node that can be restarted.
     final class Node {
         final int id;
         final boolean mayBecomeVoter;
@@ -216,10 +216,10 @@ final class QuorumCluster {
         }
 
         MetadataQuorum quorum() {
-            return java.util.Objects.requireNonNull(quorum, "node is up");
+            return java.util.Objects.requireNonNull(quorum, "node is not running");
         }
 
-        /// The names of the config records it was told of, in order.
+        /// Returns the names of the config records that the listener received, in order.
         List<String> names() {
             var names = new ArrayList<String>();
             for (VersionedRecord record : recorder.records) {
@@ -284,7 +284,7 @@ final class QuorumCluster {
             }
         }
 
-        /// The process is gone between two tasks; its page cache stays.
+        /// Kills the process between two tasks. The page cache survives.
         void kill() {
             incarnation++;
             quorum = null;
@@ -292,13 +292,13 @@ final class QuorumCluster {
             network.reset(this);
         }
 
-        /// As [#kill], and what was not synced may be lost.
+        /// Like [#kill], but unflushed data may be lost.
         void cutPower() {
             kill();
             disk.cutPower();
         }
 
-        /// Shut down in order.
+        /// Shuts the node down gracefully.
         void stop() {
             MetadataQuorum stopping = quorum();
             var resigned = stopping.resignGracefully();

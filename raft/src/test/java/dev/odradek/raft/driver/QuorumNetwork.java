@@ -28,8 +28,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Carries requests between the nodes of a [QuorumCluster] as bytes, one millisecond each way. A
-/// node that is down refuses; one that goes down resets; a link that is cut swallows.
+/// Carries serialized requests between the nodes of a [QuorumCluster], with a delay of 1 ms each
+/// way. A node that is down refuses connections, a node that stops resets them, and an isolated
+/// node's messages are dropped.
 final class QuorumNetwork {
     private static final long DELAY_MS = 1;
 
@@ -38,7 +39,7 @@ final class QuorumNetwork {
     private final Set<Integer> silent = new HashSet<>();
     private final List<Exchange> open = new ArrayList<>();
     int requestsSent;
-    // The node whose disk is rotten: records that it sends are damaged. 0 for none.
+    // The node that sends corrupt records in its fetch responses, or 0 for none.
     int rottenNode;
 
     QuorumNetwork(QuorumCluster cluster) {
@@ -46,7 +47,7 @@ final class QuorumNetwork {
         this.wire = cluster.tasks.queue("network", 1_000_000);
     }
 
-    /// Nothing that is sent to or by the node arrives any more.
+    /// Drops all further messages to and from the node.
     void cutOff(int node) {
         silent.add(node);
     }
@@ -55,7 +56,7 @@ final class QuorumNetwork {
         silent.clear();
     }
 
-    /// Connections to the node end.
+    /// Resets all connections to the node.
     void reset(QuorumCluster.Node node) {
         for (Exchange exchange : List.copyOf(open)) {
             if (exchange.to.equals(node)) {
@@ -121,7 +122,7 @@ final class QuorumNetwork {
                             r,
                             (_, _, onDone) -> onDone.accept(versions(exchange.to)),
                             exchange);
-            default -> throw new AssertionError("unexpected " + request);
+            default -> throw new AssertionError("Unexpected request: " + request);
         }
     }
 

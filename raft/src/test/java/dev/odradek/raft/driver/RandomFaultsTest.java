@@ -16,9 +16,10 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/// Seeded runs of whole replicas through kills, power cuts, silence, snapshots and voter changes.
-/// After every step: what was committed once is committed everywhere and for ever (Raft §5.4,
-/// "Leader Completeness" and "State Machine Safety"), and each epoch has one leader (§5.2).
+/// Runs whole replicas through seeded kills, power failures, network partitions, snapshots and
+/// voter changes. After every step, no committed record may be lost or differ between nodes (Raft
+/// §5.4, "Leader Completeness" and "State Machine Safety"), and each epoch has at most one leader
+/// (§5.2).
 class RandomFaultsTest {
     private static final int STEPS = 150;
     private static final int NODES = 5;
@@ -92,7 +93,7 @@ class RandomFaultsTest {
             case 4 -> {
                 cluster.network.heal();
                 if (random.nextInt(4) == 0) {
-                    // Long enough for old snapshots and the log before them to go.
+                    // This is long enough for retention to delete old snapshots and segments.
                     cluster.tasks.runForMs(61_000);
                 }
             }
@@ -123,7 +124,7 @@ class RandomFaultsTest {
         try {
             leader.quorum().append(leader.quorum().leader().epoch(), records);
         } catch (NotLeaderException e) {
-            assertThat(e).as("it was elected a moment ago").isNotNull();
+            assertThat(e).as("a newly elected leader may not accept appends yet").isNotNull();
         }
     }
 

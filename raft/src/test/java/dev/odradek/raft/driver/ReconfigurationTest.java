@@ -15,13 +15,14 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// KIP-853: the voter set changes while the quorum works; codes as Kafka 4.3.1 gives them.
+/// Tests voter set changes in a running quorum (KIP-853). The expected error codes are those of
+/// Kafka 4.3.1.
 class ReconfigurationTest {
     private static final long SEED = Long.getLong("seed", 1);
     private static final RequestOrigin ORIGIN = new RequestOrigin((short) 0, "CONTROLLER");
 
-    /// "AddVoter": the new voter observes first, is asked for its versions, and counts from then
-    /// on.
+    /// AddRaftVoter: the new voter starts as an observer, the leader checks its supported versions,
+    /// and it then counts toward the majority.
     @Test
     void anObserverThatHasCaughtUpBecomesAVoter() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
@@ -53,7 +54,7 @@ class ReconfigurationTest {
         assertThat(add(cluster, addRequest(fourth).clusterId("other")))
                 .isEqualTo(ErrorCode.INCONSISTENT_CLUSTER_ID);
         assertThat(add(cluster, addRequest(cluster.add(5, true))))
-                .as("nobody listens there")
+                .as("a replica that is not running")
                 .isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
         fourth.directoryId = new Uuid(9, 9);
         assertThat(add(cluster, fourth))
@@ -64,7 +65,7 @@ class ReconfigurationTest {
         assertThat(remove(cluster, ReplicaKey.of(2))).isEqualTo(ErrorCode.INVALID_REQUEST);
     }
 
-    /// "RemoveVoter": a leader that is removed leads until that is committed, then resigns.
+    /// RemoveRaftVoter: a leader that removes itself resigns once the change is committed.
     @Test
     void aLeaderThatIsRemovedHandsOver() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
@@ -81,8 +82,8 @@ class ReconfigurationTest {
         assertThat(leader.quorum().voters().ids()).hasSize(2).doesNotContain(leader.id);
     }
 
-    /// KIP-853: "at most one uncommitted voter change"; KAFKA-20740: one that timed out is still
-    /// one.
+    /// KIP-853 allows at most one uncommitted voter change. A change that has timed out still
+    /// counts (KAFKA-20740).
     @Test
     void aChangeThatTimedOutStillKeepsTheNextOneOff() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
@@ -93,7 +94,8 @@ class ReconfigurationTest {
         var others = new ArrayList<>(List.of(1, 2, 3));
         others.remove((Integer) leader.id);
 
-        // The new voter answers, the majority does not: the change is written and not committed.
+        // The new voter is reachable but the majority is not, so the change is appended but not
+        // committed.
         others.forEach(cluster.network::cutOff);
         var answers = new ArrayList<AddRaftVoterResponse>();
         leader.quorum().requests().addRaftVoter(addRequest(fourth), ORIGIN, answers::add);
@@ -117,8 +119,8 @@ class ReconfigurationTest {
         assertThat(Set.copyOf(sets)).hasSize(1);
     }
 
-    /// `controller.quorum.auto.join.enable`: a controller asks to be added by itself, and has its
-    /// former self removed when its disk was formatted anew.
+    /// With `controller.quorum.auto.join.enable`, a controller adds itself as a voter. After a
+    /// reformat, it first removes its old voter entry.
     @Test
     void aControllerThatWasFormattedAnewTakesItsPlaceAgain() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
@@ -141,7 +143,7 @@ class ReconfigurationTest {
         assertThat(cluster.awaitLeader(0).quorum().voters().ids()).containsExactly(1, 2, 3);
     }
 
-    /// "UpdateVoter": a voter whose address changed tells the leader, and the log has it.
+    /// UpdateRaftVoter: a voter reports its new address to the leader, which appends it to the log.
     @Test
     void aVoterThatMovedIsFoundAtItsNewAddress() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
@@ -167,8 +169,8 @@ class ReconfigurationTest {
         cluster.commitOne(500);
     }
 
-    /// KIP-853, "kraft.version": an upgrade writes version and voters at once; before it no voter
-    /// can be changed.
+    /// KIP-853, "kraft.version": an upgrade appends the version and the voters together. Voters
+    /// cannot be changed before the upgrade.
     @Test
     void staticVotersBecomeDynamicOnes() {
         var cluster = QuorumCluster.ofStaticVoters(3, SEED);
@@ -196,7 +198,8 @@ class ReconfigurationTest {
         cluster.commitOne(1_000);
     }
 
-    /// A sole voter is never without its majority; the check begins when it gets company.
+    /// A single voter is always a majority, so the check quorum timer must start when a second
+    /// voter is added.
     @Test
     void aLeaderThatWasAloneForLongKeepsLeadingWhenAVoterIsAdded() {
         var cluster = QuorumCluster.ofVoters(1, SEED);
@@ -213,7 +216,7 @@ class ReconfigurationTest {
         assertThat(leader.quorum().leader().epoch()).isEqualTo(epoch);
     }
 
-    /// A quorum grows from one voter to three and shrinks to another one.
+    /// Grows a quorum from one voter to three, then shrinks it to a different single voter.
     @Test
     void aQuorumCanMoveToOtherNodes() {
         var cluster = QuorumCluster.ofVoters(1, SEED);

@@ -28,8 +28,8 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/// A sole voter on real files under virtual time, stopped and started as often as a test likes.
-@SuppressWarnings("NullAway.Init") // start() sets what the others need
+/// A single voter with real files and virtual time. A test can restart it any number of times.
+@SuppressWarnings("NullAway.Init") // start() initializes the remaining fields
 final class TestQuorum {
     static final int NODE_ID = 1;
     static final Uuid DIRECTORY_ID = new Uuid(11, 12);
@@ -58,7 +58,7 @@ final class TestQuorum {
                 new ReplicaKey(NODE_ID, DIRECTORY_ID), List.of(ENDPOINT), (short) 0, (short) 1);
     }
 
-    /// The node that the resource directory of Kafka's belongs to.
+    /// Returns the voter that owns the Kafka directory in the test resources.
     static VoterNode kafkasVoter() {
         return new VoterNode(
                 new ReplicaKey(NODE_ID, Uuid.parse("mwtxXXF5QtaDSREF5x2vkg")),
@@ -75,8 +75,8 @@ final class TestQuorum {
         return logDir.resolve(PartitionMetadataLog.DIRECTORY_NAME);
     }
 
-    /// The metadata log below `logDir`. Its background work is done at once on the caller's thread;
-    /// what would be done later is left out.
+    /// Opens the metadata log under `logDir`. Background tasks run immediately on the caller's
+    /// thread, and delayed tasks are dropped.
     static MetadataStore openStore(Disk disk, Clock clock, Path logDir, int segmentBytes)
             throws IOException {
         var scheduler =
@@ -102,7 +102,7 @@ final class TestQuorum {
                 PartitionMetadataLog.open(environment, logDir, segmentBytes, Long.MAX_VALUE / 2));
     }
 
-    /// Opens the files and starts; the listener is registered anew.
+    /// Opens the files, registers the cleared listener and starts the quorum.
     TestQuorum start() {
         try {
             store = openStore(disk, clock, logDir, segmentBytes);
@@ -144,7 +144,7 @@ final class TestQuorum {
                 0);
     }
 
-    /// What a listener was told, one line each.
+    /// Records each listener callback as one line.
     static final class Recorder implements QuorumListener {
         final List<String> events = new ArrayList<>();
         final List<VersionedRecord> records = new ArrayList<>();

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Sends requests as frames, over one connection for each other replica.
+/// Sends requests as frames, over one connection per peer.
 final class FramedPeers implements QuorumPeers {
     private final Peers peers;
     private final TaskQueue loop;
@@ -30,7 +30,7 @@ final class FramedPeers implements QuorumPeers {
     private final Map<String, Line> lines = new HashMap<>();
     private int correlationIds;
 
-    /// @param timeoutMs how long a request waits for its answer
+    /// @param timeoutMs the request timeout
     FramedPeers(Peers peers, int timeoutMs) {
         this.peers = peers;
         this.loop = peers.loops().getFirst();

@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What any replica has ever called committed: nobody may tell it otherwise afterwards. The records
-/// are settings by name; with each batch stands a sum over all settings after it.
+/// Tracks everything that any replica has reported as committed, and checks that no replica
+/// contradicts it later. The records are named settings. Each batch is stored with a checksum of
+/// all settings after it.
 final class Ledger {
     static final String COMMITTED_PREFIX = "CommittedPrefixIdentical";
     static final String SNAPSHOT = "SnapshotIsCommittedState";
@@ -22,7 +23,7 @@ final class Ledger {
 
     record Entry(long baseOffset, long lastOffset, int epoch, int recordsHash, long sum) {}
 
-    /// A replica was told of a committed batch.
+    /// Checks and records a committed batch that a replica received.
     void committed(Replica replica, CommittedBatch batch) {
         Entry known = entries.get(batch.baseOffset());
         int hash = hash(batch.records());
@@ -41,7 +42,7 @@ final class Ledger {
         ViolationException.check(
                 batch.baseOffset() == end(),
                 COMMITTED_PREFIX,
-                "%s has %s, what is committed ends at %d",
+                "%s has %s, but the committed log ends at %d",
                 replica,
                 batch,
                 end());
@@ -57,12 +58,12 @@ final class Ledger {
                 new Entry(batch.baseOffset(), batch.lastOffset(), batch.epoch(), hash, sum));
     }
 
-    /// A replica was given a snapshot.
+    /// Checks a snapshot that a replica loaded.
     void loaded(Replica replica, long endOffset, int epoch, Map<String, String> contents) {
         Map.Entry<Long, Entry> last = entries.lowerEntry(endOffset);
         if (last == null) {
             ViolationException.check(
-                    contents.isEmpty(), SNAPSHOT, "%s loads what was never committed", replica);
+                    contents.isEmpty(), SNAPSHOT, "%s loaded a snapshot with records that were never committed", replica);
             return;
         }
         long loaded = 0;
@@ -73,20 +74,20 @@ final class Ledger {
         ViolationException.check(
                 entry.lastOffset + 1 == endOffset && entry.epoch == epoch && entry.sum == loaded,
                 SNAPSHOT,
-                "%s loads a snapshot to %d in epoch %d that is not the state after %s",
+                "%s loaded a snapshot with end offset %d and epoch %d that differs from the" + " state after %s",
                 replica,
                 endOffset,
                 epoch,
                 entry);
     }
 
-    /// A replica was told that it leads: it knows all that was committed in earlier epochs.
+    /// Checks that a new leader has applied everything that was committed in earlier epochs.
     void leads(Replica replica, int epoch, long appliedOffset) {
         Map.Entry<Long, Entry> next = entries.ceilingEntry(appliedOffset);
         ViolationException.check(
                 next == null || next.getValue().epoch >= epoch,
                 APPLIED,
-                "%s leads in epoch %d and has applied all up to %d, not %s",
+                "%s leads in epoch %d but has applied only up to offset %d, missing %s",
                 replica,
                 epoch,
                 appliedOffset,

@@ -4,7 +4,7 @@ import dev.odradek.sim.planted.PlantedBugSuite;
 import dev.odradek.sim.planted.Simulation;
 import java.util.List;
 
-/// The simulation of metadata quorums finds planted bugs.
+/// Verifies that the quorum simulation finds the planted bugs.
 class PlantedQuorumBugsTest extends PlantedBugSuite {
     private static final int SEEDS_MAX = 200;
 

@@ -20,7 +20,7 @@ import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The requests of the quorum: which API a message is, and who answers it.
+/// Maps quorum requests to their APIs and handlers.
 final class QuorumApis {
     private QuorumApis() {}
 
@@ -59,7 +59,7 @@ final class QuorumApis {
         }
     }
 
-    /// The frame without its length.
+    /// Returns the frame as one buffer, without its length prefix.
     static ByteBuf join(List<FramePart> parts) {
         ByteBuf frame = Unpooled.buffer();
         for (FramePart part : parts) {

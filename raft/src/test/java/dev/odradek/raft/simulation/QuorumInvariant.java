@@ -11,12 +11,13 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Something that holds for every replica after every event. Its class is its name.
+/// An invariant that is checked for every replica after every event. The class name is the
+/// invariant's name.
 interface QuorumInvariant {
-    /// @throws ViolationException when it does not hold
+    /// @throws ViolationException if the invariant is violated
     void check(QuorumWorld world, Replica replica);
 
-    /// New ones, for one run.
+    /// Returns new instances of all invariants, for one run.
     static List<QuorumInvariant> all() {
         return List.of(
                 new OneLeaderPerEpoch(),
@@ -47,7 +48,7 @@ interface QuorumInvariant {
         return Objects.requireNonNull(replica.store);
     }
 
-    /// Nobody ever hears of two leaders of one epoch.
+    /// All replicas agree on the leader of each epoch.
     final class OneLeaderPerEpoch implements QuorumInvariant {
         private final Map<Integer, Integer> leaders = new HashMap<>();
 
@@ -59,7 +60,7 @@ interface QuorumInvariant {
                 QuorumInvariant.check(
                         known == null || known == leader.leaderId(),
                         this,
-                        "%s knows %s, somebody else node %s",
+                        "%s reports %s, but another replica reported leader %s",
                         replica,
                         leader,
                         known);
@@ -67,7 +68,7 @@ interface QuorumInvariant {
         }
     }
 
-    /// Who begins to lead has all that was committed before.
+    /// A new leader has all committed records.
     final class LeaderCompleteness implements QuorumInvariant {
         private int newestEpoch;
 
@@ -79,7 +80,7 @@ interface QuorumInvariant {
                 QuorumInvariant.check(
                         store(replica).end().offset() >= world.ledger.end(),
                         this,
-                        "%s leads in epoch %d with a log up to %s, committed is all up to %d",
+                        "%s leads in epoch %d with log end %s, but the committed log ends at %d",
                         replica,
                         leader.epoch(),
                         store(replica).end(),
@@ -88,7 +89,7 @@ interface QuorumInvariant {
         }
     }
 
-    /// A replica's epoch never goes back, not in its next life either.
+    /// A replica's epoch never decreases, even across restarts.
     final class MonotoneEpoch implements QuorumInvariant {
         @Override
         public void check(QuorumWorld world, Replica replica) {
@@ -96,7 +97,7 @@ interface QuorumInvariant {
             QuorumInvariant.check(
                     epoch >= replica.epoch,
                     this,
-                    "%s goes from epoch %d to %d",
+                    "the epoch of %s decreased from %d to %d",
                     replica,
                     replica.epoch,
                     epoch);
@@ -104,7 +105,7 @@ interface QuorumInvariant {
         }
     }
 
-    /// A leader commits nothing before a record of its own epoch.
+    /// A leader does not advance the high watermark until it commits a record of its own epoch.
     final class OwnEpochCommitted implements QuorumInvariant {
         private final Map<Integer, Integer> ledBefore = new HashMap<>();
 
@@ -123,7 +124,7 @@ interface QuorumInvariant {
                 QuorumInvariant.check(
                         earlier.offset() < highWatermark,
                         this,
-                        "%s leads in epoch %d, and has committed all up to %d with nothing of it",
+                        "%s leads in epoch %d and committed up to offset %d without a record of" + " that epoch",
                         replica,
                         leader.epoch(),
                         highWatermark);
@@ -131,7 +132,7 @@ interface QuorumInvariant {
         }
     }
 
-    /// What a replica calls committed stays so.
+    /// A replica's high watermark never decreases.
     final class MonotoneHighWatermark implements QuorumInvariant {
         @Override
         public void check(QuorumWorld world, Replica replica) {
@@ -139,7 +140,7 @@ interface QuorumInvariant {
             QuorumInvariant.check(
                     highWatermark >= replica.highWatermark,
                     this,
-                    "%s goes from %d to %d",
+                    "the high watermark of %s decreased from %d to %d",
                     replica,
                     replica.highWatermark,
                     highWatermark);
@@ -147,7 +148,7 @@ interface QuorumInvariant {
         }
     }
 
-    /// A log holds all that its replica calls committed.
+    /// A replica's log end offset is never below its high watermark.
     final class NoTruncationBelowHighWatermark implements QuorumInvariant {
         @Override
         public void check(QuorumWorld world, Replica replica) {
@@ -155,14 +156,14 @@ interface QuorumInvariant {
             QuorumInvariant.check(
                     end >= quorum(replica).highWatermark(),
                     this,
-                    "the log of %s ends at %d, committed is all up to %d",
+                    "the log of %s ends at %d, below its high watermark %d",
                     replica,
                     end,
                     quorum(replica).highWatermark());
         }
     }
 
-    /// What a log lacks at its start a snapshot has.
+    /// A snapshot covers all records before the log start offset.
     final class SnapshotAtLogStart implements QuorumInvariant {
         @Override
         public void check(QuorumWorld world, Replica replica) {
@@ -172,7 +173,7 @@ interface QuorumInvariant {
                 QuorumInvariant.check(
                         latest != null && latest.offset() >= start,
                         this,
-                        "the log of %s starts at %d, its latest snapshot is %s",
+                        "the log of %s starts at %d, but its latest snapshot is %s",
                         replica,
                         start,
                         latest == null ? "none" : latest);

@@ -24,19 +24,19 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/// A quorum of one to five voters and up to two observers, as a seed has it: a while with faults,
-/// then a healed cluster that must agree on new records soon.
+/// A seeded simulation of one to five voters and up to two observers. After a period of faults, the
+/// cluster is healed and must replicate new records within a deadline.
 final class QuorumWorld {
     static final String CLUSTER_ID = "AAAAAAAAAAAAAAAAAAAAAQ";
     static final String PROGRESS = "ProgressWhenHealed";
 
-    /// No replica finds its log or its snapshots damaged, or inconsistent with each other.
+    /// No replica finds its log or snapshots corrupt or inconsistent with each other.
     static final String FILES_INTACT = "MetadataFilesIntact";
 
     private static final long FAULTS_MS = 60_000;
     private static final long PROGRESS_MS_MAX = 30_000;
     private static final int SETTINGS = 60;
-    // What waits to be written becomes one batch, which must fit the smallest segment.
+    // Pending records are written as one batch, which must fit in the smallest segment.
     private static final int UNWRITTEN_MAX = 20;
 
     private final SplittableRandom workload;
@@ -95,7 +95,7 @@ final class QuorumWorld {
         this.invariants = QuorumInvariant.all();
     }
 
-    /// Tells of faults and frames from now on.
+    /// Reports all further faults and frames to `lines`.
     void trace(Consumer<String> lines) {
         faults.notes(line -> lines.accept("---- " + line));
         network.trace(lines);
@@ -109,7 +109,7 @@ final class QuorumWorld {
         }
     }
 
-    /// @throws ViolationException when an invariant does not hold
+    /// @throws ViolationException if an invariant is violated
     void run() {
         try {
             runWithFaultsAndHeal();
@@ -118,7 +118,8 @@ final class QuorumWorld {
         }
     }
 
-    /// Names the invariants that a replica checks itself, before the simulation can look.
+    /// Maps a failure of a replica's own checks, which run before the simulation's, to the
+    /// corresponding invariant.
     private static RuntimeException asViolation(RuntimeException failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof MetadataFileException) {
@@ -155,13 +156,13 @@ final class QuorumWorld {
         ViolationException.check(
                 progress,
                 PROGRESS,
-                "%d ms after all faults ended not everybody has what was appended since",
+                "not all replicas received new records within %d ms after the last fault",
                 PROGRESS_MS_MAX);
     }
 
-    /// Looks at every invariant.
+    /// Checks all invariants.
     ///
-    /// @return false always, for the loop that goes on
+    /// @return always false, so that `runUntil` continues
     private boolean checked() {
         for (Replica replica : replicas) {
             if (replica.isRunning()) {
@@ -200,7 +201,7 @@ final class QuorumWorld {
         try {
             quorum.append(leader.state.leadsInEpoch(), records);
         } catch (NotLeaderException e) {
-            // Its state machine has not been told yet.
+            // The state machine has not been notified of the leader change yet.
         }
     }
 
@@ -216,7 +217,7 @@ final class QuorumWorld {
                 });
     }
 
-    /// The same for the same seed, whatever the machine.
+    /// Returns a hash of the run that depends only on the seed.
     long traceHash() {
         long hash = network.traceHash();
         for (Replica replica : replicas) {

@@ -43,7 +43,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/// One replica of the quorum on a machine of its own, through all its lives.
+/// One replica of the quorum on its own simulated machine, across restarts.
 final class Replica {
     static final String LISTENER = "CONTROLLER";
     static final String VOTE_DURABLE = "VoteDurableBeforeAnswer";
@@ -61,12 +61,12 @@ final class Replica {
     private final Uuid directoryId;
     private final SplittableRandom random;
 
-    // Of the life that runs; null when none does.
+    // The state of the running process, or null if none is running.
     @Nullable MetadataQuorum quorum;
     @Nullable MetadataStore store;
     final StateMachine state;
 
-    // What was seen last, for the invariants.
+    // The last values that the invariants observed.
     long highWatermark = -1;
     int epoch;
 
@@ -157,7 +157,7 @@ final class Replica {
     }
 
     private void failed(Throwable cause) {
-        throw new IllegalStateException(this + " gave up", cause);
+        throw new IllegalStateException(this + " failed", cause);
     }
 
     boolean isRunning() {
@@ -168,7 +168,7 @@ final class Replica {
         return quorum != null && quorum.leader().isKnown();
     }
 
-    /// Answers what other replicas ask.
+    /// Handles requests from other replicas.
     private final class Server implements SimAcceptor {
         private final TaskQueue loop;
         private final MetadataQuorum quorum;
@@ -211,7 +211,7 @@ final class Replica {
                     version,
                     response -> {
                         checkVote(request, response);
-                        ByteBuf answer =
+                        ByteBuf responseFrame =
                                 QuorumApis.join(
                                         ResponseFrames.write(
                                                 Unpooled.buffer(),
@@ -220,21 +220,21 @@ final class Replica {
                                                 new ResponseHeader()
                                                         .correlationId(header.correlationId()),
                                                 response));
-                        loop.execute(() -> connection.send(answer));
+                        loop.execute(() -> connection.send(responseFrame));
                     });
         }
     }
 
-    /// A vote that leaves must be on the device.
+    /// Checks that a granted vote is durable before its response is sent.
     private void checkVote(Message request, Message response) {
         if (!(request instanceof VoteRequest asked
-                && response instanceof VoteResponse answer
-                && answer.errorCode() == 0)) {
+                && response instanceof VoteResponse voteResponse
+                && voteResponse.errorCode() == 0)) {
             return;
         }
         var candidate = asked.topics().getFirst().partitions().getFirst();
         if (candidate.preVote()
-                || !answer.topics().getFirst().partitions().getFirst().voteGranted()) {
+                || !voteResponse.topics().getFirst().partitions().getFirst().voteGranted()) {
             return;
         }
         byte[] content = machine.disk().durable(ELECTION);
@@ -243,7 +243,7 @@ final class Replica {
                 election.contains("\"leaderEpoch\":" + candidate.replicaEpoch() + ",")
                         && election.contains("\"votedId\":" + candidate.replicaId() + ","),
                 VOTE_DURABLE,
-                "%s votes for %d in epoch %d, and has on disk: %s",
+                "%s voted for %d in epoch %d, but its durable election state is: %s",
                 this,
                 candidate.replicaId(),
                 candidate.replicaEpoch(),

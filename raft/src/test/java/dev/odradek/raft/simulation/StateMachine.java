@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What a replica makes of the committed records: settings by name. Appends new ones while it
-/// leads, and writes snapshots.
+/// A replica's state machine: a map of settings built from the committed records. Also writes
+/// snapshots.
 final class StateMachine implements QuorumListener {
     private static final int RECORDS_IN_BATCH = 20;
 
@@ -32,7 +32,7 @@ final class StateMachine implements QuorumListener {
         this.ledger = ledger;
     }
 
-    /// A new life begins.
+    /// Resets the state after a restart.
     void clear(MetadataQuorum quorum) {
         this.quorum = quorum;
         settings.clear();

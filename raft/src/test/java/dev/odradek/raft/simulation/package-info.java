@@ -1,5 +1,5 @@
-/// Whole metadata quorums on simulated machines: the production classes from the wire's frames down
-/// to the files, under faults drawn from a seed.
+/// Simulates whole metadata quorums under seeded faults, using the production classes from request
+/// framing down to the files.
 @NullMarked
 package dev.odradek.raft.simulation;
 

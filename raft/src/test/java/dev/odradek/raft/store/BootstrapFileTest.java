@@ -37,7 +37,7 @@ class BootstrapFileTest {
             }
         }
 
-        // Two are for the header.
+        // Two of the reads are for the header.
         assertThat(failures).isGreaterThan(2);
     }
 }

@@ -42,7 +42,7 @@ import org.apache.kafka.snapshot.RecordsSnapshotWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Our files and Apache Kafka's are the same bytes, and each reads the other's.
+/// Verifies that Odradek and Apache Kafka write identical files and can read each other's.
 class KafkaFilesTest {
     private static final long NOW_MS = 1_795_308_405_027L;
     private static final int BATCH_BYTES_MAX = 8 * 1024 * 1024;
@@ -126,7 +126,7 @@ class KafkaFilesTest {
         }
     }
 
-    // ---- snapshots ----
+    // --- Snapshots -------------------------------------------------------------------------------
 
     @Test
     void aSnapshotIsTheSameBytes() throws Exception {
@@ -248,7 +248,8 @@ class KafkaFilesTest {
 
         new SnapshotFiles(disk, dir.resolve("ours")).writeBootstrap((short) 1, voters, timestampMs);
 
-        // The timestamps of its batches are a little later than the one it tells.
+        // Only the sizes match: Kafka's batch timestamps are slightly later than the one in its
+        // header.
         byte[] ours =
                 Files.readAllBytes(dir.resolve("ours/00000000000000000000-0000000000.checkpoint"));
         assertThat(ours).hasSameSizeAs(kafkas);
@@ -286,7 +287,7 @@ class KafkaFilesTest {
         assertThat(BootstrapFile.read(disk, dir)).isNull();
     }
 
-    // ---- the same things in both worlds ----
+    // --- Equivalent test data for Odradek and Kafka ----------------------------------------------
 
     private static List<VersionedRecord> features() {
         return List.of(

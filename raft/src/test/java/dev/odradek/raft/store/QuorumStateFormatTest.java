@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// The shortcut by which a restart reads `quorum-state` without the JSON parser.
+/// Tests the fast path that reads `quorum-state` at startup without the JSON parser.
 class QuorumStateFormatTest {
     private static final ElectionState WITH_VOTERS =
             new ElectionState(7, 2, null, new TreeSet<>(List.of(1, 2, 3)));
