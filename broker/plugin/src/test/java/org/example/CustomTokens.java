@@ -15,7 +15,7 @@ import org.apache.kafka.common.security.oauthbearer.OAuthBearerToken;
 public final class CustomTokens {
     private CustomTokens() {}
 
-    /// A token that expires in the year 2100, with a made-up signature.
+    /// Returns a token that expires in the year 2100, with a fake signature.
     public static String of(String subject) {
         String claims = "{\"sub\":\"" + subject + "\",\"exp\":4102444800}";
         return "e30."

@@ -11,7 +11,7 @@ import org.apache.kafka.coordinator.group.api.assignor.MemberAssignment;
 import org.apache.kafka.coordinator.group.api.assignor.PartitionAssignorException;
 import org.apache.kafka.coordinator.group.api.assignor.SubscribedTopicDescriber;
 
-/// Gives the first member in the rack "near" everything that has a replica there.
+/// Assigns every partition with a replica in the rack "near" to the first member in that rack.
 public class UserAssignor implements ConsumerGroupPartitionAssignor {
     @Override
     public String name() {
@@ -34,6 +34,6 @@ public class UserAssignor implements ConsumerGroupPartitionAssignor {
                 return new GroupAssignment(Map.of(memberId, assignment));
             }
         }
-        throw new PartitionAssignorException("nobody is near");
+        throw new PartitionAssignorException("No member is in the rack near");
     }
 }

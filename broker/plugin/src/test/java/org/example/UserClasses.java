@@ -11,22 +11,22 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.server.policy.AlterConfigPolicy;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
 
-/// Classes as users write them. Other class loaders have them than the tests, so they tell what
-/// they see through exceptions and system properties.
+/// Plug-ins as a user would write them. They are loaded by a different class loader than the tests,
+/// so they report what they observe through exceptions and system properties.
 public final class UserClasses {
-    /// System property with what was closed last.
+    /// The system property that holds the name of the plug-in that was closed last.
     public static final String CLOSED = "org.example.closed";
 
     private UserClasses() {}
 
-    /// Refuses every topic in the words of the request.
+    /// Rejects every topic, with the request as the error message.
     public static class RefusesTopics implements CreateTopicPolicy {
         private Map<String, ?> settings = Map.of();
 
         @Override
         public void configure(Map<String, ?> configs) {
             settings = configs;
-            // As Kafka's own clients look for the serializers that they are told.
+            // Kafka's own clients load their configured serializers this way.
             try {
                 Class<?> found =
                         Thread.currentThread()
@@ -34,7 +34,7 @@ public final class UserClasses {
                                 .loadClass(
                                         "org.apache.kafka.common.serialization.StringSerializer");
                 if (!Serializer.class.isAssignableFrom(found)) {
-                    throw new IllegalStateException("there are two Serializers");
+                    throw new IllegalStateException("Serializer was loaded by two class loaders");
                 }
             } catch (ClassNotFoundException e) {
                 throw new IllegalStateException(e);
@@ -55,7 +55,7 @@ public final class UserClasses {
         }
     }
 
-    /// Refuses every change in the words of the request.
+    /// Rejects every change, with the request as the error message.
     public static class RefusesConfigs implements AlterConfigPolicy {
         @Override
         public void configure(Map<String, ?> configs) {}
@@ -72,7 +72,7 @@ public final class UserClasses {
         public void close() {}
     }
 
-    /// Answers with what it is asked.
+    /// Resolves each variable to its own path and key.
     public static class Echo implements ConfigProvider {
         private String before = "";
 
@@ -103,23 +103,23 @@ public final class UserClasses {
         }
     }
 
-    /// Cannot be made.
+    /// Cannot be instantiated, because it has no no-argument constructor.
     public static class WithoutConstructor extends RefusesTopics {
-        /// @param name nobody can know it
+        /// @param name a value that the broker cannot supply
         public WithoutConstructor(String name) {
             throw new IllegalArgumentException(name);
         }
     }
 
-    /// Fails when it is made.
+    /// Fails in its constructor.
     public static class FailsAtOnce extends RefusesTopics {
-        /// Never returns.
+        /// Always throws.
         public FailsAtOnce() {
             throw new IllegalStateException("not today");
         }
     }
 
-    /// Fails when it is told the settings.
+    /// Fails in `configure`.
     public static class MissesASetting extends RefusesTopics {
         @Override
         public void configure(Map<String, ?> configs) {

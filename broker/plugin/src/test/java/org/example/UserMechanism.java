@@ -13,7 +13,7 @@ import javax.security.sasl.SaslServer;
 import javax.security.sasl.SaslServerFactory;
 import org.apache.kafka.common.security.auth.SecurityProviderCreator;
 
-/// A SASL mechanism as users write them: the client says a word, and that is who it is.
+/// A custom SASL mechanism: the client sends a word, which becomes its user name.
 public final class UserMechanism implements SecurityProviderCreator {
     private static final String NAME = "WORD";
 
@@ -32,7 +32,7 @@ public final class UserMechanism implements SecurityProviderCreator {
         }
     }
 
-    /// Knows nothing, and needs not.
+    /// A login module that needs no credentials and always succeeds.
     public static class Module implements LoginModule {
         @Override
         public void initialize(
@@ -62,7 +62,7 @@ public final class UserMechanism implements SecurityProviderCreator {
         }
     }
 
-    /// Makes both sides.
+    /// Creates both the client and the server.
     public static class Factory implements SaslServerFactory, SaslClientFactory {
         @Override
         public SaslServer createSaslServer(
@@ -91,7 +91,7 @@ public final class UserMechanism implements SecurityProviderCreator {
         }
     }
 
-    /// Either side.
+    /// Serves as either the client or the server.
     private static final class Side implements SaslServer, SaslClient {
         private String word = "";
 

@@ -20,11 +20,11 @@ import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCredentialCallback;
 
-/// Logins and callback handlers as users write them.
+/// Custom login classes and callback handlers, as a user would write them.
 public final class UserLogins {
     private UserLogins() {}
 
-    /// Knows one delegation token, which is `ann`'s.
+    /// Provides the credential of a single delegation token, which `ann` owns.
     public static class Tokens implements AuthenticateCallbackHandler {
         @Override
         public void configure(
@@ -51,7 +51,7 @@ public final class UserLogins {
         public void close() {}
     }
 
-    /// Needs no KDC.
+    /// A Kerberos login that needs no KDC.
     public static class Kerberos implements Login {
         private final Subject subject = new Subject();
 
@@ -82,11 +82,12 @@ public final class UserLogins {
         public void close() {}
     }
 
-    /// GSSAPI without tickets: clients are who they say, and hear for which service it is.
+    /// A GSSAPI provider without tickets: it accepts the name that a client sends, and responds
+    /// with the service name.
     public static final class Tickets extends Provider {
         private static final long serialVersionUID = 1;
 
-        /// How many logins were disposed of.
+        /// The number of SASL servers that were disposed of.
         public static int disposed;
 
         public Tickets() {
@@ -94,7 +95,7 @@ public final class UserLogins {
             put("SaslServerFactory.GSSAPI", Factory.class.getName());
         }
 
-        /// Made by the JDK.
+        /// Instantiated by the JDK.
         public static class Factory implements SaslServerFactory {
             @Override
             public SaslServer createSaslServer(

@@ -16,7 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import scala.jdk.javaapi.CollectionConverters;
 
-/// Whole configurations against Apache Kafka's own: what is accepted, and which listeners result.
+/// Compares complete configurations with Apache Kafka: which are accepted, and which listeners they
+/// produce.
 class BrokerConfigAgreesWithKafkaTest {
     private static final String COMBINED =
             "process.roles=broker,controller;node.id=1;controller.quorum.voters=1@localhost:9093;"

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Variables of config providers in broker settings that are changed at run time (KIP-421).
+/// Tests config provider variables in dynamic broker configs (KIP-421).
 class DynamicVariablesTest {
     private static final String PACKAGE = "org.apache.kafka.common.config.provider.";
     private static final Map<String, String> PROVIDERS =

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a node says about its properties when it starts.
+/// Tests the errors and warnings that a node reports for its properties at startup.
 public class StartTest {
     @TempDir Path dir;
 
@@ -57,7 +57,7 @@ public class StartTest {
 
         assertThat(BrokerConfig.of(properties).startupWarnings())
                 .containsExactly(
-                        "Settings that are not acted upon yet: share.coordinator.append.linger.ms");
+                        "Ignoring settings that are not implemented yet:" + " share.coordinator.append.linger.ms");
     }
 
     @ParameterizedTest
@@ -105,7 +105,7 @@ public class StartTest {
                 .hasMessageContaining("User:alice");
     }
 
-    /// As somebody leaves them in the file who turns encryption off.
+    /// These settings are typically left in the file after encryption is turned off.
     @Test
     void whatNoListenerUsesDoesNotMatter() {
         Map<String, String> properties = minimal();
@@ -145,8 +145,7 @@ public class StartTest {
                 "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,CTL_SSL:SASL_SSL");
         assertThat(BrokerConfig.of(broker).startupWarnings())
                 .containsExactly(
-                        "Only the first of controller.listener.names=CONTROLLER,CTL_SSL is used,"
-                                + " since process.roles is broker alone");
+                        "Only the first entry of controller.listener.names=CONTROLLER,CTL_SSL" + " is used because process.roles does not include controller");
 
         Map<String, String> controller = only("controller", "CONTROLLER://localhost:9093");
         controller.put("security.inter.broker.protocol", "SSL");
@@ -164,13 +163,13 @@ public class StartTest {
         broker.put("controller.quorum.voters", "2@localhost:9093");
         broker.put(setting, "com.example.Policy");
         assertThat(BrokerConfig.of(broker).startupWarnings())
-                .containsExactly(setting + " is ignored: only controllers have a use for it");
+                .containsExactly(setting + " is ignored because it only applies to controllers");
 
         Map<String, String> controller = only("controller", "CONTROLLER://localhost:9093");
         controller.put(setting, "com.example.Policy");
         controller.put("my.words", "no");
         assertThat(BrokerConfig.of(controller).startupWarnings())
-                .containsExactly("Unknown settings are left to your classes: my.words");
+                .containsExactly("Unknown settings are passed to plug-ins: my.words");
     }
 
     private static Map<String, String> only(String role, String listener) {
@@ -212,8 +211,7 @@ public class StartTest {
 
         assertThat(BrokerConfig.of(properties).startupWarnings())
                 .containsExactly(
-                        "Settings that hold for all listeners alike are ignored for one:"
-                                + " listener.name.plaintext.num.io.threads");
+                        "Ignoring settings that cannot be set per listener:" + " listener.name.plaintext.num.io.threads");
     }
 
     @Test
@@ -224,11 +222,11 @@ public class StartTest {
 
         assertThat(BrokerConfig.of(properties).startupWarnings())
                 .containsExactly(
-                        "Nobody can connect, since listener.name.plaintext.max.connections=0",
-                        "An entry that comes twice counts once: log.dirs=/a,/a");
+                        "No client can connect because" + " listener.name.plaintext.max.connections=0",
+                        "Ignoring duplicate entries in log.dirs=/a,/a");
     }
 
-    /// A character that no encoding has stands for one that the locale's does not have.
+    /// An unpaired surrogate stands in for any character that the locale cannot encode.
     @ParameterizedTest
     @ValueSource(strings = {"log.dirs", "log.dir", "metadata.log.dir"})
     void aPathThatCannotBeSaysWhichSettingHasItAndWhatToDo(String setting) {

@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// Values that the cluster's metadata has already, as other releases, and people, have written
-/// them.
+/// Tests config values that are already in the cluster metadata, as other releases or operators may
+/// have written them.
 class StoredValuesTest {
     private final BrokerConfig broker = BrokerConfig.of(StartTest.minimal());
 
@@ -98,8 +98,7 @@ class StoredValuesTest {
         assertThat(topic.problems())
                 .hasSize(5)
                 .contains(
-                        "Invalid value one year for configuration retention.ms: must be a 64-bit"
-                                + " integer, at least -1; until it is changed it counts as -1");
+                        "Invalid value one year for configuration retention.ms: must be a" + " 64-bit integer, at least -1; using -1 until it is changed");
     }
 
     @Test
@@ -110,9 +109,7 @@ class StoredValuesTest {
         assertThat(TopicConfig.of(changed, Map.of()).segmentBytes()).isEqualTo(1048576);
         assertThat(changed.problems())
                 .containsExactly(
-                        "Invalid value 500000 for configuration log.segment.bytes: must be a 32-bit"
-                                + " integer, at least 1048576; until it is changed it counts as"
-                                + " 1048576");
+                        "Invalid value 500000 for configuration log.segment.bytes: must be a" + " 32-bit integer, at least 1048576; using 1048576 until it is" + " changed");
     }
 
     @Test
@@ -187,7 +184,7 @@ class StoredValuesTest {
                         .singleElement()
                         .asString()
                         .startsWith(name + " is ignored: ")
-                        .endsWith("at least 1");
+                        .containsPattern("be at least 1(,|$)");
             }
         }
     }

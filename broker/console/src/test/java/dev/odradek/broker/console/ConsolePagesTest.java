@@ -25,7 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What browsers may send, and what other sites may not have them send.
+/// Tests which browser requests the console accepts, and its protection against cross-site
+/// requests.
 class ConsolePagesTest {
     private static final InetAddress HERE = InetAddress.ofLiteral("127.0.0.1");
     private static final InetAddress ELSEWHERE = InetAddress.ofLiteral("10.0.0.7");
@@ -62,7 +63,7 @@ class ConsolePagesTest {
         return new JsonObject().with("text", input.textOrNull("text"));
     }
 
-    /// What the browser got.
+    /// Records the response that the browser receives.
     private static final class Got implements HttpPages.Responder {
         private int status;
         private Map<String, String> headers = Map.of();
@@ -85,7 +86,7 @@ class ConsolePagesTest {
 
         @Override
         public void send(int given, Map<String, String> sent, byte[] bytes) {
-            assertThat(status).as("answered once").isZero();
+            assertThat(status).as("only one response is sent").isZero();
             status = given;
             headers = sent;
             content = new String(bytes, StandardCharsets.UTF_8);
@@ -203,7 +204,7 @@ class ConsolePagesTest {
         assertThat(pages.bodyBytesMax(fromElsewhere)).isLessThan(10_000);
         assertThat(pages.bodyBytesMax(get("/console/api/see"))).isGreaterThan(1_000_000);
         assertThat(pages.bodyBytesMax(get("/metrics"))).isEqualTo(HttpPages.NO_POST);
-        // Nobody has a password.
+        // No listener has a password mechanism.
         assertThat(ask(post("/console/api/login", "{\"user\":\"a\",\"password\":\"b\"}")).status)
                 .isEqualTo(403);
     }
@@ -235,7 +236,8 @@ class ConsolePagesTest {
         assertThat(ask(request).status).isEqualTo(401);
     }
 
-    /// 401 means that host and origin were accepted. Empty values are absent headers.
+    /// Status 401 means that the host and origin were accepted. An empty value means that the
+    /// header is absent.
     @ParameterizedTest
     @CsvSource({
         "127.0.0.1:9404, k.example.com, https, https://k.example.com, '', 401",
@@ -308,7 +310,7 @@ class ConsolePagesTest {
                         .results()
                         .map(MatchResult::group)
                         .toList();
-        // It is imported by what is imported.
+        // This module is only imported transitively.
         assertThat(named).anyMatch(path -> path.endsWith("/ui/bytes.js"));
         for (String path : named) {
             assertThat(ask(get(path)).headers)

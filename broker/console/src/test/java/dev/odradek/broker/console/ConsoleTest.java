@@ -98,7 +98,7 @@ class ConsoleTest {
         assertThat(get("/metrics", "confluent", "kafka_exporter")).contains("jvm_threads_current");
         assertThat(get("/metrics", "kafka_exporter")).isEqualTo("200 ");
         assertThat(get("/metrics", "strimzi,confluent")).startsWith("400 ");
-        assertThat(get("/metrics", "else")).startsWith("400 names= takes");
+        assertThat(get("/metrics", "else")).startsWith("400 names= must be");
         text = null;
         assertThat(get("/metrics")).startsWith("503 ");
     }
@@ -106,14 +106,15 @@ class ConsoleTest {
     @Test
     void whereAllLogInNobodyIsLetInWithout() {
         takesAnybody = false;
-        assertThat(get("/metrics")).startsWith("403 Metrics are for users");
+        assertThat(get("/metrics")).startsWith("403 Metrics require authentication.");
         assertThat(ask("/metrics", "Basic YTpi")).startsWith("401 ");
         assertThat(ask("/metrics", "Basic %%%")).startsWith("401 ");
         assertThat(ask("/metrics", "Bearer x")).startsWith("401 ");
         assertThat(get("/health/live")).isEqualTo("200 live");
     }
 
-    /// The table of that script says how each is done by keyboard alone; `ConsoleIT` does it.
+    /// The table in that script performs each operation with the keyboard only. `ConsoleIT` runs
+    /// it.
     @Test
     void everyChangeIsTriedWithoutAMouse() throws IOException {
         Path script = Path.of("../../compat-tests/src/test/resources/console/keyboard.mjs");

@@ -19,7 +19,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// How values come in and go out.
+/// Tests how the console parses input values and renders output values.
 class ConsoleValuesTest {
     private static @Nullable JsonObject shown(byte[] bytes) {
         ByteBuf buffer = Unpooled.wrappedBuffer(bytes);
@@ -73,7 +73,7 @@ class ConsoleValuesTest {
                         () -> input.object("s"))) {
             assertThatThrownBy(wrong::run)
                     .isInstanceOf(ConsoleException.class)
-                    .hasMessageMatching("(n|s|l|none) (has to be|is missing).*");
+                    .hasMessageMatching("(n|s|l|none) (must be|is missing).*");
         }
     }
 
@@ -82,7 +82,7 @@ class ConsoleValuesTest {
         var names = List.of("a", "b", "c", "d", "e");
         var first = new Listing("", null, 2).page(names, each -> each, each -> each);
         assertThat(first).isEqualTo(page(5, List.of("a", "b"), "b"));
-        // The last one of the page before may be gone.
+        // The last item of the previous page may have been deleted.
         var next = new Listing("", "bb", 2).page(names, each -> each, each -> each);
         assertThat(next).isEqualTo(page(5, List.of("c", "d"), "d"));
         var last = new Listing("", "d", 2).page(names, each -> each, each -> each);

@@ -12,15 +12,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 
-/// What the console's pages can ask for, for tests that go through all of it.
+/// Lists the console's operations, for tests that cover all of them.
 public final class OperationTable {
     private OperationTable() {}
 
-    /// @param needs as in `DESCRIBE TOPIC`
+    /// @param needs the required permissions, such as `DESCRIBE TOPIC`
     public record Row(String path, boolean isPost, List<String> needs) {}
 
-    /// Nobody asks them for anything.
-    @SuppressWarnings("NullAway") // what only answers need is left out
+    /// Returns a row for each operation. The operations are created but never invoked.
+    @SuppressWarnings("NullAway") // Dependencies that only invocations need are null.
     public static List<Row> rows() {
         var clock = new SimClock();
         var tasks = new SimTasks(clock, new Random(1));

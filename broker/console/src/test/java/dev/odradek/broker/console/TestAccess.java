@@ -20,7 +20,7 @@ import java.util.Map;
 public final class TestAccess {
     private TestAccess() {}
 
-    /// One plaintext listener without passwords, and no authorizer.
+    /// Returns access rules for one plaintext listener without passwords, and no authorizer.
     static Access of(boolean allowsAnonymous, Clock clock, TaskQueue loop) {
         var listener =
                 new ListenerPolicy(

@@ -38,7 +38,7 @@ class HourlyFileTest {
         write(file, "a", "2026-11-22T08:59:59.999Z");
         write(file, "b", "2026-11-22T09:00:00Z");
         write(file, "c", "2026-11-22T09:30:00Z");
-        // Nothing was logged for a while: no empty files in between.
+        // Hours in which nothing was logged produce no empty files.
         write(file, "d", "2026-11-22T14:10:00Z");
 
         assertThat(names())
@@ -63,7 +63,7 @@ class HourlyFileTest {
         assertThat(content("server.log.2026-11-22-09")).isEqualTo("before\na\n");
     }
 
-    /// In the night of 25 October clocks went from 3:00 back to 2:00.
+    /// On 25 October 2026, clocks in Berlin go back from 3:00 to 2:00.
     @Test
     void anHourThatComesTwiceKeepsAllItsLines() throws IOException {
         HourlyFile file = file();

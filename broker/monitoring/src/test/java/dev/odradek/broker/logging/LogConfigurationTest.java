@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LogConfigurationTest {
-    /// What comes with a node; when it is edited, its digest in [LogConfiguration] has to follow.
+    /// The configuration file that ships with the node. If it is edited, its digest in
+    /// [LogConfiguration] must be updated.
     private static final Path SHIPPED = Path.of("../../config/log4j2.yaml").toAbsolutePath();
 
     @TempDir private Path folder;

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/// The averages of the library that Kafka counts with, fed with the same events.
+/// Compares moving averages with those of Yammer Metrics, which Kafka uses, given the same events.
 final class MeterAgreesWithKafkaTest {
     private static final long SEED = 7;
 
@@ -37,7 +37,7 @@ final class MeterAgreesWithKafkaTest {
         EWMA fifteen = EWMA.fifteenMinuteEWMA();
 
         for (int second = 1; second <= 3600; second++) {
-            // Now and then there is nothing for a while.
+            // Every third minute has no events.
             int events = second / 60 % 3 == 1 ? 0 : random.nextInt(100);
             if (events > 0) {
                 meter.mark(events);

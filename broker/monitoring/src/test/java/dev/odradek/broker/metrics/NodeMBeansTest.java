@@ -26,13 +26,13 @@ final class NodeMBeansTest {
     private static final String SIZES = "kafka.log:type=Log,name=Size,topic=*,partition=*";
     private static final String ODD_TOPIC = "b:\"*\n";
 
-    /// Topics, each with one partition, and the sizes of their logs.
+    /// Log size by topic. Each topic has one partition.
     private final Map<String, Long> sizes = new HashMap<>(Map.of("a", 1L, ODD_TOPIC, 2L));
 
     private final Metrics metrics = new Metrics();
     private int asked;
 
-    /// As in a process in which nobody has asked for a server yet.
+    /// Restores the state of a process in which no MBean server has been created yet.
     @BeforeEach
     @AfterEach
     void forget() {
@@ -121,7 +121,7 @@ final class NodeMBeansTest {
                 .isEqualTo(List.of(new Attribute("Value", 7)));
         assertThatThrownBy(() -> server.getAttribute(bean, "Count"))
                 .isInstanceOf(AttributeNotFoundException.class)
-                .hasMessageContaining("OfflineLogDirectoryCount has [Value], no Count");
+                .hasMessageContaining("OfflineLogDirectoryCount has no attribute Count; its attributes are" + " [Value]");
         assertThatThrownBy(() -> server.unregisterMBean(bean))
                 .isInstanceOf(InstanceNotFoundException.class);
     }

@@ -42,13 +42,14 @@ import org.apache.kafka.server.ClientMetricsManager;
 import org.apache.kafka.server.metrics.ClientTelemetryExporterPlugin;
 import org.junit.jupiter.api.Test;
 
-/// Random clients ask and push, in and out of turn, of Kafka's broker and of this one at the same
-/// time; both say the same, down to the id of the subscription.
+/// Sends random subscription and push requests, both on and off schedule, to Kafka's implementation
+/// and to Odradek's. The responses must be identical, including the subscription ID.
 class ClientMetricsAgreeWithKafkaTest {
     private static final int CLIENTS = 3;
     private static final int BYTES_MAX = 2_000;
 
-    /// Kafka has no silence end a client in a test, so there is none that long here.
+    /// Kafka does not expire inactive clients in this test, so rounds are kept shorter than the
+    /// expiration time.
     private static final int STEPS = 120;
 
     private static final int PAUSE_MS_MAX = 400;
@@ -66,7 +67,7 @@ class ClientMetricsAgreeWithKafkaTest {
         }
     }
 
-    /// Kafka says with a stack what a client pushed wrongly.
+    /// Kafka logs a stack trace for each invalid push.
     private static final Logger THEIR_LOG = Logger.getLogger(ClientMetricsManager.class.getName());
 
     @Test
@@ -120,8 +121,8 @@ class ClientMetricsAgreeWithKafkaTest {
             }
         }
 
-        /// @param seen the errors that pushes had
-        @SuppressWarnings("try") // Kafka's close() says that it throws everything
+        /// @param seen collects the error codes of the push responses
+        @SuppressWarnings("try") // Kafka's close() declares Exception.
         void play(long seed, Set<Short> seen) throws Exception {
             var random = new Random(seed);
             var full = TestPushes.metrics(TestPushes.gauge("x".repeat(BYTES_MAX), 1));
@@ -236,7 +237,7 @@ class ClientMetricsAgreeWithKafkaTest {
         private short push(ClientMetricsManager theirs, Client client, Random random, String what) {
             int payload = random.nextInt(payloads.size());
             byte[] metrics = payloads.get(payload);
-            // The codec it is in, or gzip by mistake.
+            // Use the payload's actual codec, or occasionally gzip by mistake.
             byte codec =
                     (byte)
                             switch (payload) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// What goes beyond [ClientMetricsAgreeWithKafkaTest].
+/// Tests behavior that [ClientMetricsAgreeWithKafkaTest] does not cover.
 class ClientMetricsTest {
     private static final int BYTES_MAX = 100_000;
     private static final int INTERVAL_MS = 30_000;
@@ -51,7 +51,7 @@ class ClientMetricsTest {
                 from, new GetTelemetrySubscriptionsRequest().clientInstanceId(id));
     }
 
-    /// Has a client push as the handler does.
+    /// Pushes metrics the way the request handler does.
     private ErrorCode push(
             GetTelemetrySubscriptionsResponse told, CompressionType codec, byte[] metrics) {
         var request =
@@ -240,7 +240,7 @@ class ClientMetricsTest {
                 .hasSizeBetween(10, 50)
                 .isEqualTo(ids.subList(ids.size() - kept.size(), ids.size()));
 
-        // One client has a part of it at most.
+        // A single client can use only a fraction of the memory.
         var greedy = new ArrayList<Metric>();
         for (int i = 0; i < 500; i++) {
             greedy.add(gauge("metric-" + i, 1));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Against the encoder that Kafka's clients have.
+/// Tests the OTLP reader against the encoder that Kafka's clients use.
 class MetricsReaderTest {
     private static final Map<String, String> ATTRIBUTES = Map.of("group_id", "g", "topic", "t");
 
@@ -101,21 +101,21 @@ class MetricsReaderTest {
                 .containsExactly("g");
     }
 
-    /// Each byte string is a `MetricsData` of one field, or the beginning of one.
+    /// Each input is a `MetricsData` message with one field, or a prefix of such a message.
     @ParameterizedTest
     @CsvSource({
-        "0A, a number is cut off",
-        "0A05, a length of 5 bytes",
-        "0AFFFFFFFF07, a length of 2147483647 bytes",
-        "0AFFFFFFFFFFFFFFFFFF01, a length of 18446744073709551615 bytes",
-        "0AFFFFFFFFFFFFFFFFFFFFFF01, a number does not end",
-        "02, a field without a number",
-        "8080808080808001, a field without a number",
-        "19010203, a value is cut off",
-        "1D01, a value is cut off",
-        "0B, a field of type 3",
-        "0F, a field of type 7",
-        "0A0212050A0000, a length of 5 bytes",
+        "0A, truncated varint",
+        "0A05, invalid length of 5 bytes",
+        "0AFFFFFFFF07, invalid length of 2147483647 bytes",
+        "0AFFFFFFFFFFFFFFFFFF01, invalid length of 18446744073709551615 bytes",
+        "0AFFFFFFFFFFFFFFFFFFFFFF01, varint is too long",
+        "02, invalid field number",
+        "8080808080808001, invalid field number",
+        "19010203, truncated value",
+        "1D01, truncated value",
+        "0B, unsupported wire type 3",
+        "0F, unsupported wire type 7",
+        "0A0212050A0000, invalid length of 5 bytes",
     })
     void whatIsBrokenIsRefused(String bytes, String problem) {
         assertThatThrownBy(() -> MetricsReader.read(HexFormat.of().parseHex(bytes)))

@@ -33,8 +33,8 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Sum;
 import org.apache.kafka.shaded.io.opentelemetry.proto.resource.v1.Resource;
 import org.jspecify.annotations.Nullable;
 
-/// Connections of clients in virtual time, subscriptions, and metrics as Kafka's clients encode
-/// them.
+/// Test support for client telemetry: client connections in virtual time, subscriptions, and
+/// metrics encoded as Kafka's clients encode them.
 final class TestPushes {
     final SimClock clock = new SimClock();
     final SimTasks tasks = new SimTasks(clock, new Random(1));
@@ -53,7 +53,7 @@ final class TestPushes {
         return new RequestContext((short) 0, 1, clientId, 0, connection);
     }
 
-    /// Gives a subscription these settings, and no others; none deletes it.
+    /// Replaces all settings of a subscription. An empty map deletes the subscription.
     void subscribe(ClientMetrics metrics, String name, Map<String, String> settings) {
         var delta = new ImageDelta(image);
         var resource = new ConfigResource(ConfigResource.Type.CLIENT_METRICS, name);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What is no frame, or no header, ends its connection and nothing else.
+/// Checks that an invalid frame or header closes its own connection and affects no other.
 class BadFramesTest {
     private final TestNode node =
             new TestNode(
@@ -63,7 +63,7 @@ class BadFramesTest {
         "6-byte varint in the header,      MALFORMED,       00000010 00030009 00000001 ffff 808080808001",
         "tag longer than the frame,        MALFORMED,       0000000d 00030009 00000001 ffff 01 00 7f",
         "the same tag twice,               MALFORMED,       0000000f 00030009 00000001 ffff 02 05 00 05 00",
-        "tags that fall,                   MALFORMED,       0000000f 00030009 00000001 ffff 02 05 00 04 00",
+        "tags in descending order,         MALFORMED,       0000000f 00030009 00000001 ffff 02" + " 05 00 04 00",
         "more tags than bytes,             MALFORMED,       0000000e 00030009 00000001 ffff ffff7f 00",
         "array of 2^31-1,                  MALFORMED,       0000000e 00030000 00000001 ffff 7fffffff",
         "array of -2,                      MALFORMED,       0000000e 00030001 00000001 ffff fffffffe",
@@ -120,7 +120,7 @@ class BadFramesTest {
             client.sendHex("06400000");
             clients.add(client);
         }
-        TestNode.await("all have begun", () -> node.server.requestMemoryUsedBytes() >= 10 * 1024);
+        TestNode.await("all frames have started", () -> node.server.requestMemoryUsedBytes() >= 10 * 1024);
 
         assertThat(node.server.requestMemoryUsedBytes()).isEqualTo(10 * 1024);
         assertThat(node.allocator.metric().usedDirectMemory()).isLessThanOrEqualTo(10 * 1024);
@@ -139,7 +139,7 @@ class BadFramesTest {
         int size = 40_000_000;
         ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + size);
         frame.putInt(size).putShort((short) 18).putShort((short) 3).putInt(1).putShort((short) -1);
-        frame.put(new byte[] {(byte) 0x80, (byte) 0xda, (byte) 0xc4, 0x09}); // 20 M tags
+        frame.put(new byte[] {(byte) 0x80, (byte) 0xda, (byte) 0xc4, 0x09}); // 20 million tags
 
         client.send(frame.array());
 

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Answers whose records are not in memory: they arrive whole and in order, and no event loop waits
-/// for the disk, which on the simulated one would break an invariant.
+/// Tests responses whose records are not in the page cache. They must arrive complete and in order,
+/// and no event loop may block on the disk, which would violate an invariant of the simulated disk.
 class ColdAnswersTest {
     private static final int FILE_BYTES = 6 * 1024 * 1024;
     private static final Path FILE = Path.of("/data/orders-0/0.log");
@@ -64,11 +64,12 @@ class ColdAnswersTest {
     @AfterEach
     void everythingIsReleased() throws IOException {
         node.close();
-        TestNode.await("stretches are released", () -> held.get() == 0);
+        TestNode.await("all file ranges are released", () -> held.get() == 0);
         handles.close();
     }
 
-    /// @param position and size travel in fields that the toy does not need otherwise
+    /// Builds a response for a range of the file. The request carries the position and size in
+    /// fields that this handler does not otherwise use.
     private FetchResponse answer(int position, int sizeBytes) {
         try {
             FileLease lease = handles.lease(FILE);
@@ -148,7 +149,7 @@ class ColdAnswersTest {
         assertArrives(client, 1, 0, 1_000_000);
         long waits = node.coldReads.waits();
         try (var file = disk.mount().open(FILE, Disk.Access.READ)) {
-            TestNode.await("it is there", () -> file.isResident(1_000_000, 2_000_000));
+            TestNode.await("the next range is in the page cache", () -> file.isResident(1_000_000, 2_000_000));
         }
 
         client.send(Apis.FETCH, 12, 2, fetch(1_000_000, 1_000_000));
@@ -157,7 +158,8 @@ class ColdAnswersTest {
         assertThat(node.coldReads.waits()).isEqualTo(waits);
     }
 
-    /// The tests above can see: without the look at the page cache the loop waits, and is caught.
+    /// Validates the tests above: without the page cache probe, the event loop blocks on the disk
+    /// and is detected.
     @Test
     void withoutTheProbeTheLoopIsCaughtWaiting() throws IOException {
         disk.breakProbe();
@@ -189,11 +191,11 @@ class ColdAnswersTest {
             disk.evict(FILE);
             RawClient client = node.slowClient();
             client.send(Apis.FETCH, 12, 1, fetch(0, FILE_BYTES));
-            TestNode.await("it is under way", () -> held.get() > 0);
+            TestNode.await("the response is in flight", () -> held.get() > 0);
 
             client.close();
 
-            TestNode.await("it is released", () -> held.get() == 0);
+            TestNode.await("the file range is released", () -> held.get() == 0);
         }
     }
 }

@@ -31,7 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Records that are stretches of files: sent whole, released once, whoever does not take them.
+/// Checks that records backed by file ranges are sent completely and released exactly once, even if
+/// the client does not read them.
 class FileAnswersTest {
     private static final int FILE_BYTES = 8 * 1024 * 1024;
 
@@ -59,7 +60,7 @@ class FileAnswersTest {
     @AfterEach
     void everythingIsReleased() throws IOException {
         node.close();
-        TestNode.await("stretches are released", () -> held.get() == 0);
+        TestNode.await("all file ranges are released", () -> held.get() == 0);
         handles.close();
     }
 
@@ -98,7 +99,7 @@ class FileAnswersTest {
         for (int id = 0; id < 8; id++) {
             client.send(Apis.FETCH, 12, id, new FetchRequest());
         }
-        TestNode.await("the first answer is under way", () -> held.get() > 0);
+        TestNode.await("the first response is in flight", () -> held.get() > 0);
         node.server.sweep();
         node.server.sweep();
 
@@ -119,7 +120,7 @@ class FileAnswersTest {
             clients.add(node.slowClient());
             clients.getLast().send(Apis.FETCH, 12, 1, new FetchRequest());
         }
-        TestNode.await("all are parked", () -> node.server.parkedResponseBytes() > 10 * 500 * 35);
+        TestNode.await("all responses are parked", () -> node.server.parkedResponseBytes() > 10 * 500 * 35);
         node.server.sweep();
 
         assertThat(node.allocator.metric().usedDirectMemory()).isLessThan(10 * 32 * 1024);
@@ -138,11 +139,11 @@ class FileAnswersTest {
         stretches = List.of(new int[] {0, FILE_BYTES}, new int[] {0, 100});
         RawClient client = node.slowClient();
         client.send(Apis.FETCH, 12, 1, new FetchRequest());
-        TestNode.await("the answer is under way", () -> held.get() > 0);
+        TestNode.await("the response is in flight", () -> held.get() > 0);
 
         client.close();
 
-        TestNode.await("it is released", () -> held.get() == 0);
+        TestNode.await("all file ranges are released", () -> held.get() == 0);
     }
 
     @Test

@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// The node builds one large response at a time. A request names the number of entries that it
-/// wants; its correlation ID may select a fault.
+/// Checks that the node builds one large response at a time. A request specifies the number of
+/// entries in its response, and its correlation ID may select a fault.
 class LargeResponsesTest {
     private static final int VERSION = 12;
     private static final int BLOCKS = 100;
@@ -32,7 +32,7 @@ class LargeResponsesTest {
     private static final int SMALL = 1_000;
     private static final int LARGE = 1_001;
 
-    /// More bytes than the socket's buffers and the channel take.
+    /// Enough entries to exceed the socket buffers and the channel's outbound buffer.
     private static final int HUGE = 100_000;
 
     private final Semaphore released = new Semaphore(0);
@@ -92,7 +92,7 @@ class LargeResponsesTest {
     void nothingIsBuiltForAClientThatHasDisconnected() throws IOException {
         blockTheWorker();
         queued(2, LARGE).close();
-        TestNode.await("it is closed", () -> node.server.connectionCount() == 1);
+        TestNode.await("the connection is closed", () -> node.server.connectionCount() == 1);
         RawClient last = queued(3, LARGE);
 
         released.release();
@@ -123,7 +123,7 @@ class LargeResponsesTest {
         pipelineHugeRequests();
 
         TestNode.await(
-                "it is closed",
+                "the connection is closed",
                 () -> {
                     node.clock.advance(Duration.ofMinutes(11));
                     node.server.sweep();
@@ -155,7 +155,7 @@ class LargeResponsesTest {
         if (correlationId == BLOCKS) {
             released.acquireUninterruptibly();
         } else if (correlationId == FAILS) {
-            throw new IllegalStateException("planted by the test");
+            throw new IllegalStateException("injected by the test");
         }
         for (int i = 0; i < entries; i++) {
             response.topics().add(new MetadataResponseTopic().name("topic-" + i));
@@ -169,7 +169,7 @@ class LargeResponsesTest {
         return client;
     }
 
-    /// Returns when the first response is being sent.
+    /// Pipelines three huge requests, and returns once the first response is being sent.
     private RawClient pipelineHugeRequests() throws IOException {
         RawClient slow = node.slowClient();
         var frames = new ByteArrayOutputStream();
@@ -189,7 +189,7 @@ class LargeResponsesTest {
         }
     }
 
-    /// A new client whose request the handler has seen.
+    /// Returns a new client once the handler has received its request.
     private RawClient queued(int correlationId, int entries) throws IOException {
         int before = requests.get();
         RawClient client = node.client();

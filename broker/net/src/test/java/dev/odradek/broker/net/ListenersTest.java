@@ -121,9 +121,7 @@ class ListenersTest {
                                         Clock.system()))
                         .isInstanceOf(BindFailedException.class)
                         .hasMessage(
-                                "listener A cannot bind 127.0.0.1:%d: the port is in use; stop the"
-                                        + " process that has it (`ss -ltnp sport = :%d` names it) or"
-                                        + " change `listeners`",
+                                "listener A failed to bind to 127.0.0.1:%d: the port is already" + " in use; stop the process that uses it (see `ss" + " -ltnp sport = :%d`) or change `listeners`",
                                 port, port);
             }
         }
@@ -133,14 +131,14 @@ class ListenersTest {
     void anAddressOfAnotherMachineIsNamed() {
         assertThatThrownBy(() -> open(listener("192.0.2.1", 0)))
                 .isInstanceOf(BindFailedException.class)
-                .hasMessageContaining("192.0.2.1:0: this machine has no such address");
+                .hasMessageContaining("192.0.2.1:0: the address does not belong to this machine");
     }
 
     @Test
     void aHostWithoutAddressIsNamed() {
         assertThatThrownBy(() -> open(listener("no-such-host.invalid", 0)))
                 .isInstanceOf(BindFailedException.class)
-                .hasMessageContaining("no-such-host.invalid:0: the host name has no address");
+                .hasMessageContaining("no-such-host.invalid:0: the host name could not be resolved");
     }
 
     @Test

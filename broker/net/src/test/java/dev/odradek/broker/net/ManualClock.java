@@ -4,7 +4,7 @@ import dev.odradek.base.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// A clock that goes when it is told to.
+/// A clock that the test advances manually.
 public final class ManualClock implements Clock {
     private final AtomicLong nanos = new AtomicLong(1_000_000_000);
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What is counted of connections and event loops, seen under Kafka's names.
+/// Tests the connection and event loop metrics under their Kafka names.
 class NetworkMetersTest {
     private final TestNode node = new TestNode();
     private final ReadMetrics metrics = new ReadMetrics();
@@ -53,7 +53,7 @@ class NetworkMetersTest {
         client.receive(Apis.API_VERSIONS, 3, 1);
         RawClient other = node.client();
         other.close();
-        TestNode.await("one is gone", () -> sum("connection-close-total") == 1);
+        TestNode.await("one connection is closed", () -> sum("connection-close-total") == 1);
 
         assertThat(sum("connection-creation-total")).isEqualTo(2);
         assertThat(sum("connection-count")).isEqualTo(1);

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// The order of requests and answers of a connection, and what holds them back.
+/// Tests the ordering of requests and responses on a connection, and backpressure.
 class PipelineTest {
     private final List<Responder<MetadataResponse>> waiting = new CopyOnWriteArrayList<>();
     private final AtomicReference<@Nullable Throwable> thrown = new AtomicReference<>();
@@ -58,7 +58,7 @@ class PipelineTest {
                             Apis.FETCH_SNAPSHOT,
                             (_, _, reply) -> reply.send(answerWithoutMemory())));
 
-    /// One that cannot be written.
+    /// Returns a response whose serialization throws OutOfMemoryError.
     private static FetchSnapshotResponse answerWithoutMemory() {
         var partition =
                 new FetchSnapshotResponse.PartitionSnapshot()
@@ -72,7 +72,8 @@ class PipelineTest {
         return response;
     }
 
-    /// Keeps its requests' frames, and says itself how one ends whose handling failed.
+    /// A Produce handler that retains request frames and supplies its own response for unexpected
+    /// failures.
     private final class ToyProduce implements RequestHandler<ProduceRequest, ProduceResponse> {
         @Override
         public Api<ProduceRequest, ProduceResponse> api() {
@@ -115,7 +116,7 @@ class PipelineTest {
         for (int id = 0; id < 20; id++) {
             client.send(Apis.METADATA, 9, id, new MetadataRequest());
         }
-        TestNode.await("all have started", () -> waiting.size() == 20);
+        TestNode.await("all requests have started", () -> waiting.size() == 20);
 
         for (int id = 19; id >= 0; id--) {
             waiting.get(id).send(new MetadataResponse().clusterId("n" + id));
@@ -132,7 +133,7 @@ class PipelineTest {
         for (int id = 0; id < 3; id++) {
             client.send(Apis.METADATA, 9, id, new MetadataRequest());
         }
-        TestNode.await("all have started", () -> waiting.size() == 3);
+        TestNode.await("all requests have started", () -> waiting.size() == 3);
 
         waiting.get(2).send(new MetadataResponse());
         waiting.get(0).sendNothing();
@@ -147,7 +148,7 @@ class PipelineTest {
         RawClient client = node.client();
         client.send(Apis.METADATA, 9, 1, new MetadataRequest());
         client.send(Apis.METADATA, 9, 2, new MetadataRequest());
-        TestNode.await("both have started", () -> waiting.size() == 2);
+        TestNode.await("both requests have started", () -> waiting.size() == 2);
 
         waiting.get(1).closeConnection("enough");
         waiting.get(0).send(new MetadataResponse());
@@ -161,7 +162,7 @@ class PipelineTest {
     void aSecondAnswerIsABug() throws IOException {
         RawClient client = node.client();
         client.send(Apis.METADATA, 9, 1, new MetadataRequest());
-        TestNode.await("it has started", () -> waiting.size() == 1);
+        TestNode.await("the request has started", () -> waiting.size() == 1);
         waiting.getFirst().send(new MetadataResponse());
 
         assertThatThrownBy(() -> waiting.getFirst().sendNothing())
@@ -173,7 +174,7 @@ class PipelineTest {
     void aThrottledClientIsAnsweredAtOnceAndNotReadForThatTime() throws IOException {
         RawClient client = node.client();
         client.send(Apis.METADATA, 9, 1, new MetadataRequest());
-        TestNode.await("it has started", () -> waiting.size() == 1);
+        TestNode.await("the request has started", () -> waiting.size() == 1);
         long throttledNanos = System.nanoTime();
         waiting.getFirst().send(new MetadataResponse().throttleTimeMs(300));
         assertThat(client.receive(Apis.METADATA, 9, 1).throttleTimeMs()).isEqualTo(300);
@@ -188,7 +189,7 @@ class PipelineTest {
         RawClient client = node.client();
         client.send(Apis.METADATA, 9, 1, new MetadataRequest());
         client.send(Apis.METADATA, 9, 2, new MetadataRequest());
-        TestNode.await("both have started", () -> waiting.size() == 2);
+        TestNode.await("both requests have started", () -> waiting.size() == 2);
         long throttledNanos = System.nanoTime();
         waiting.get(0).send(new MetadataResponse().throttleTimeMs(300));
         waiting.get(1).send(new MetadataResponse().throttleTimeMs(1));
@@ -207,14 +208,14 @@ class PipelineTest {
         for (int id = 0; id < sent; id++) {
             client.send(Apis.METADATA, 9, id, new MetadataRequest());
         }
-        TestNode.await("as many as may", () -> waiting.size() == RequestFlow.MAX_OUTSTANDING);
+        TestNode.await("the maximum number of requests is outstanding", () -> waiting.size() == RequestFlow.MAX_OUTSTANDING);
         node.server.sweep();
         node.server.sweep();
         assertThat(waiting).hasSize(RequestFlow.MAX_OUTSTANDING);
 
         for (int id = 0; id < sent; id++) {
             int next = id;
-            TestNode.await("the next has started", () -> waiting.size() > next);
+            TestNode.await("the next request has started", () -> waiting.size() > next);
             waiting.get(id).send(new MetadataResponse());
             client.receive(Apis.METADATA, 9, id);
         }
@@ -224,9 +225,9 @@ class PipelineTest {
     void anAnswerAfterTheClientLeftIsDropped() throws IOException {
         RawClient client = node.client();
         client.send(Apis.METADATA, 9, 1, new MetadataRequest());
-        TestNode.await("it has started", () -> waiting.size() == 1);
+        TestNode.await("the request has started", () -> waiting.size() == 1);
         client.close();
-        TestNode.await("it is gone", () -> node.server.connectionCount() == 0);
+        TestNode.await("the connection is closed", () -> node.server.connectionCount() == 0);
 
         waiting.getFirst().send(new MetadataResponse());
     }
@@ -238,14 +239,14 @@ class PipelineTest {
         byte[] second = bytes(30_000, 2);
         client.send(Apis.PRODUCE, 9, 1, produceRequest(1, first));
         client.send(Apis.PRODUCE, 9, 2, produceRequest(1, second));
-        TestNode.await("the first has started", () -> !produced.isEmpty());
+        TestNode.await("the first request has started", () -> !produced.isEmpty());
         long bothBytes = DirectMemory.footprint(100_000) + DirectMemory.footprint(30_000);
-        TestNode.await("both are charged", () -> node.server.requestMemoryUsedBytes() == bothBytes);
+        TestNode.await("memory is reserved for both requests", () -> node.server.requestMemoryUsedBytes() == bothBytes);
         assertThat(produced).hasSize(1);
         assertThat(ByteBufUtil.getBytes(produced.getFirst().records())).isEqualTo(first);
 
         produced.getFirst().finishReading();
-        TestNode.await("the second has started", () -> produced.size() == 2);
+        TestNode.await("the second request has started", () -> produced.size() == 2);
         assertThat(ByteBufUtil.getBytes(produced.getLast().records())).isEqualTo(second);
         produced.getLast().finishReading();
         TestNode.await("memory is released", () -> node.server.requestMemoryUsedBytes() == 0);
@@ -255,7 +256,8 @@ class PipelineTest {
         client.receive(Apis.PRODUCE, 9, 2);
     }
 
-    /// More requests than may be outstanding, so the connection is not being read when it closes.
+    /// The client sends more requests than may be outstanding, so the connection is not being read
+    /// when it closes.
     @Test
     void requestsOfAClientThatHasLeftStillStartInOrder() throws IOException {
         int count = 2 * RequestFlow.MAX_OUTSTANDING;
@@ -265,12 +267,12 @@ class PipelineTest {
         }
         try (RawClient client = node.client()) {
             client.send(frames.toByteArray());
-            TestNode.await("the first has started", () -> produced.size() == 1);
+            TestNode.await("the first request has started", () -> produced.size() == 1);
         }
 
         for (int id = 0; id < count; id++) {
             int started = id + 1;
-            TestNode.await("the next has started", () -> produced.size() == started);
+            TestNode.await("the next request has started", () -> produced.size() == started);
             assertThat(ByteBufUtil.getBytes(produced.get(id).records())).isEqualTo(bytes(10, id));
             produced.get(id).reply().sendNothing();
         }
@@ -283,13 +285,13 @@ class PipelineTest {
         frames.write(RawClient.frame(Apis.PRODUCE, 9, 1, produceRequest(0, bytes(10, 1))));
         frames.write(RawClient.frame(Apis.PRODUCE, 9, 2, produceRequest(0, bytes(10, 2))));
         client.send(frames.toByteArray());
-        TestNode.await("the first has started", () -> produced.size() == 1);
+        TestNode.await("the first request has started", () -> produced.size() == 1);
         client.reset();
-        TestNode.await("it is gone", () -> node.server.connectionCount() == 0);
+        TestNode.await("the connection is closed", () -> node.server.connectionCount() == 0);
 
         produced.getFirst().reply().sendNothing();
 
-        TestNode.await("the second has started", () -> produced.size() == 2);
+        TestNode.await("the second request has started", () -> produced.size() == 2);
         assertThat(ByteBufUtil.getBytes(produced.getLast().records())).isEqualTo(bytes(10, 2));
         produced.getLast().reply().sendNothing();
     }
@@ -356,7 +358,7 @@ class PipelineTest {
     void closingWaitsForAnswersThatAreDue() throws Exception {
         RawClient client = node.client();
         client.send(Apis.METADATA, 9, 1, new MetadataRequest());
-        TestNode.await("it has started", () -> waiting.size() == 1);
+        TestNode.await("the request has started", () -> waiting.size() == 1);
         var closer =
                 Thread.ofPlatform()
                         .uncaughtExceptionHandler((_, failure) -> thrown.set(failure))

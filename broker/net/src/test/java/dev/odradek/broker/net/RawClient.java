@@ -18,7 +18,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.util.HexFormat;
 
-/// A client that sends what it is told to, sense or not.
+/// A blocking client that sends arbitrary bytes, whether or not they form valid requests.
 public final class RawClient implements AutoCloseable {
     private static final int WAIT_MS = 10_000;
 
@@ -29,7 +29,7 @@ public final class RawClient implements AutoCloseable {
         this(port, 0);
     }
 
-    /// @param address of this machine
+    /// @param address a local address
     public RawClient(String address, int port) throws IOException {
         this(address, port, 0);
     }
@@ -38,7 +38,7 @@ public final class RawClient implements AutoCloseable {
         this("127.0.0.1", port, receiveBufferBytes);
     }
 
-    /// @param receiveBufferBytes small to be a client that takes little; 0 for the usual
+    /// @param receiveBufferBytes a small value to simulate a slow reader, or 0 for the default
     private RawClient(String address, int port, int receiveBufferBytes) throws IOException {
         if (receiveBufferBytes > 0) {
             socket.setReceiveBufferSize(receiveBufferBytes);
@@ -49,7 +49,7 @@ public final class RawClient implements AutoCloseable {
         in = new DataInputStream(socket.getInputStream());
     }
 
-    /// Sends bytes given in hexadecimal; blanks do not count.
+    /// Sends bytes given in hexadecimal. Spaces are ignored.
     public void sendHex(String hex) throws IOException {
         send(HexFormat.of().parseHex(hex.replace(" ", "")));
     }
@@ -63,7 +63,7 @@ public final class RawClient implements AutoCloseable {
         send(frame(api, version, correlationId, request));
     }
 
-    /// A whole request with its length.
+    /// Returns a complete request frame, including the size prefix.
     public static byte[] frame(Api<?, ?> api, int version, int correlationId, Message request) {
         var header =
                 new RequestHeader()
@@ -80,49 +80,49 @@ public final class RawClient implements AutoCloseable {
         return ByteBufUtil.getBytes(all);
     }
 
-    /// The next answer without its length.
+    /// Returns the next response frame, without the size prefix.
     byte[] receive() throws IOException {
         byte[] frame = new byte[in.readInt()];
         in.readFully(frame);
         return frame;
     }
 
-    /// The next answer, which must be to `correlationId`.
+    /// Returns the next response, which must have the given correlation ID.
     public <R extends Message> R receive(Api<?, R> api, int version, int correlationId)
             throws IOException {
         var reader = new MessageReader(Unpooled.wrappedBuffer(receive()));
         var header = ResponseFrames.readHeader(reader, api, (short) version);
         if (header.correlationId() != correlationId) {
             throw new AssertionError(
-                    "answer to " + header.correlationId() + " instead of " + correlationId);
+                    "Response has correlation ID " + header.correlationId() + " instead of " + correlationId);
         }
         return api.readResponse(reader, (short) version);
     }
 
-    /// Whether the node ends the connection without sending anything.
+    /// Whether the node closes the connection without sending anything.
     public boolean isClosedByNode() throws IOException {
         try {
             return in.read() == -1;
         } catch (SocketException _) {
-            return true; // reset: the node left bytes unread
+            return true; // The node closed with unread bytes, which causes a reset.
         }
     }
 
-    /// Whether the node ends the connection after sending fewer than `bytes`.
+    /// Whether the node closes the connection after sending fewer than `bytes` bytes.
     public boolean endsWithin(int bytes) throws IOException {
         try {
             return in.readNBytes(bytes).length < bytes;
         } catch (SocketException _) {
-            return true; // reset
+            return true; // The connection was reset.
         }
     }
 
-    /// What can be read without waiting.
+    /// Returns the number of bytes that can be read without blocking.
     public int available() throws IOException {
         return in.available();
     }
 
-    /// Closes with a TCP reset, as a client does that has not read all responses.
+    /// Closes the connection with a TCP reset, like a client that has not read all responses.
     void reset() throws IOException {
         socket.setSoLinger(true, 0);
         socket.close();

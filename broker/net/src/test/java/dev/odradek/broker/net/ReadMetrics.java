@@ -5,7 +5,7 @@ import dev.odradek.base.measure.Metrics;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Reads metrics by the names of their MBeans, as somebody outside does.
+/// Reads metrics by MBean name, as a JMX client does.
 final class ReadMetrics {
     private final Metrics metrics = new Metrics();
 
@@ -13,7 +13,7 @@ final class ReadMetrics {
         return metrics;
     }
 
-    /// Those that there are now.
+    /// Returns the currently registered metrics by MBean name.
     TreeMap<String, Metric> all() {
         var all = new TreeMap<String, Metric>();
         metrics.forEach((name, sources) ->
@@ -26,7 +26,7 @@ final class ReadMetrics {
     Object read(String bean, String attribute) {
         Metric metric = all().get(bean);
         if (metric == null) {
-            throw new AssertionError("no " + bean + " in " + all().keySet());
+            throw new AssertionError("MBean " + bean + " not found in " + all().keySet());
         }
         return metric.read(attribute);
     }

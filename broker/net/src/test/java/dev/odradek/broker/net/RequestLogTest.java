@@ -22,7 +22,7 @@ import java.util.logging.Level;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// What Kafka's request log and the log of slow requests say.
+/// Tests the Kafka-style request log and the slow request log.
 class RequestLogTest {
     private static final int TOPIC = 2;
     private static final int BROKER = 4;
@@ -60,12 +60,12 @@ class RequestLogTest {
     void aLineIsAsInKafka() throws IOException {
         RawClient client = node.client();
         client.send(Apis.METADATA, 9, 7, new MetadataRequest());
-        TestNode.await("it waits", () -> waiting.size() == 1);
-        node.server.sweep(); // its handler has returned
+        TestNode.await("the request is pending", () -> waiting.size() == 1);
+        node.server.sweep(); // Ensures that the handler has returned.
         pass(12);
         waiting.getFirst().send(new MetadataResponse().clusterId("c"));
         client.receive(Apis.METADATA, 9, 7);
-        TestNode.await("it is logged", () -> !log.lines().isEmpty());
+        TestNode.await("the request is logged", () -> !log.lines().isEmpty());
 
         assertThat(log.lines().getFirst())
                 .startsWith(
@@ -95,7 +95,7 @@ class RequestLogTest {
         RawClient client = node.client();
         client.send(Apis.INCREMENTAL_ALTER_CONFIGS, 1, 1, request);
         client.receive(Apis.INCREMENTAL_ALTER_CONFIGS, 1, 1);
-        TestNode.await("it is logged", () -> !log.lines().isEmpty());
+        TestNode.await("the request is logged", () -> !log.lines().isEmpty());
 
         assertThat(log.lines().getFirst())
                 .contains("\"value\":\"5000\"", "\"value\":\"[hidden]\"")
@@ -114,13 +114,12 @@ class RequestLogTest {
             }
             pass(60_000);
             slowMetadata(client, 5);
-            TestNode.await("the last is logged", () -> warnings.lines().size() == 4);
+            TestNode.await("the last request is logged", () -> warnings.lines().size() == 4);
 
             assertThat(warnings.lines().getFirst())
-                    .startsWith("Slow request: METADATA v9 of client \"raw\" (User:ANONYMOUS, ")
+                    .startsWith("Slow request: METADATA v9 from client \"raw\" (User:ANONYMOUS, ")
                     .endsWith(
-                            " listener CLIENTS) took 1500 ms: 1500 ms for other nodes, or other"
-                                    + " threads of this one");
+                            " listener CLIENTS) took 1500 ms: 1500 ms waiting for other nodes" + " or threads");
             assertThat(warnings.lines().getLast()).endsWith("(similar messages suppressed: 2)");
         }
     }
@@ -134,7 +133,7 @@ class RequestLogTest {
             client.send(Apis.FETCH, 12, 1, new FetchRequest().maxWaitMs(5_000));
             client.receive(Apis.FETCH, 12, 1);
             slowMetadata(client, 2);
-            TestNode.await("the other is logged", () -> !warnings.lines().isEmpty());
+            TestNode.await("the Metadata request is logged", () -> !warnings.lines().isEmpty());
 
             assertThat(warnings.lines()).hasSize(1).noneMatch(line -> line.contains("FETCH"));
         }
@@ -143,12 +142,12 @@ class RequestLogTest {
     private void slowMetadata(RawClient client, int id) throws IOException {
         int before = waiting.size();
         client.send(Apis.METADATA, 9, id, new MetadataRequest());
-        TestNode.await("it waits", () -> waiting.size() > before);
-        node.server.sweep(); // its handler has returned
+        TestNode.await("the request is pending", () -> waiting.size() > before);
+        node.server.sweep(); // Ensures that the handler has returned.
         pass(1500);
         waiting.getLast().send(new MetadataResponse());
         client.receive(Apis.METADATA, 9, id);
-        node.server.sweep(); // the event loop has seen that the client has its answer
+        node.server.sweep(); // Ensures that the event loop has finished sending.
     }
 
     private static AlterConfigsResource resource(int type, String name, String value) {

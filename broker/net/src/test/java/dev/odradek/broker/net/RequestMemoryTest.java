@@ -15,12 +15,13 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// The memory that requests share.
+/// Tests the memory pool that incoming requests share.
 class RequestMemoryTest {
     private static final int BUDGET = 256 * 1024;
     private static final byte[] FRAME = frame(200_000);
 
-    /// More than partial reservations allow, and less than socket buffers hold.
+    /// The size of a frame prefix that exceeds a partial reservation but fits in the socket
+    /// buffers.
     private static final int BEGINNING = 70_000;
 
     private final TestNode node =
@@ -85,7 +86,7 @@ class RequestMemoryTest {
 
         RawClient waiting = waiter(1);
         TestNode.await(
-                "the silent sender is closed",
+                "the stalled sender is closed",
                 () -> {
                     node.server.sweep();
                     node.clock.advance(Duration.ofMillis(100));
@@ -96,22 +97,22 @@ class RequestMemoryTest {
         finish(waiting, BEGINNING);
     }
 
-    /// A client whose incomplete request has all the memory of its class.
+    /// Returns a client whose incomplete request holds all the memory of its size class.
     private RawClient holder() throws IOException {
         RawClient client = node.client();
         client.send(Arrays.copyOf(FRAME, BEGINNING));
-        TestNode.await("it has memory", () -> node.server.requestMemoryUsedBytes() >= FRAME.length);
+        TestNode.await("the request holds memory", () -> node.server.requestMemoryUsedBytes() >= FRAME.length);
         return client;
     }
 
     private RawClient waiter(int position) throws IOException {
         RawClient client = node.client();
         client.send(Arrays.copyOf(FRAME, BEGINNING));
-        TestNode.await("it waits", () -> node.server.requestMemoryWaitingCount() == position);
+        TestNode.await("the request waits for memory", () -> node.server.requestMemoryWaitingCount() == position);
         return client;
     }
 
-    /// Gives the loops a turn in which to read.
+    /// Lets the event loops read pending bytes.
     private void roundTrip() throws IOException {
         try (RawClient client = node.client()) {
             client.send(Apis.METADATA, 9, 1, new MetadataRequest());

@@ -23,7 +23,7 @@ import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// What is counted of requests, seen under Kafka's names.
+/// Tests the request metrics under their Kafka names.
 class RequestMetersTest {
     private static final Offset<Double> ROUNDING = Offset.offset(0.001);
 
@@ -63,10 +63,10 @@ class RequestMetersTest {
         RawClient client = node.client();
         client.send(Apis.METADATA, 9, 1, new MetadataRequest());
         client.send(Apis.METADATA, 9, 2, new MetadataRequest());
-        TestNode.await("both wait", () -> waiting.size() == 2);
+        TestNode.await("both requests are pending", () -> waiting.size() == 2);
         pass(20);
         waiting.get(1).send(new MetadataResponse().throttleTimeMs(3));
-        node.server.sweep(); // the answer is on the loop, behind the other's
+        node.server.sweep(); // The second response is now queued behind the first.
         pass(30);
         waiting.get(0).send(new MetadataResponse());
         client.receive(Apis.METADATA, 9, 1);
@@ -140,7 +140,7 @@ class RequestMetersTest {
     void aRequestCountsWhenItsClientHasTakenAllOfTheAnswer() throws IOException {
         RawClient client = node.slowClient();
         client.send(Apis.METADATA, 9, 1, new MetadataRequest());
-        TestNode.await("it waits", () -> waiting.size() == 1);
+        TestNode.await("the request is pending", () -> waiting.size() == 1);
         waiting.getFirst()
                 .send(new MetadataResponse().clusterId("x".repeat(30_000)).brokers(many()));
         node.server.sweep();
@@ -156,7 +156,7 @@ class RequestMetersTest {
     void aRequestWithoutAnAnswerCountsAndOneThatNobodyHandlesDoesNot() throws IOException {
         RawClient client = node.client();
         client.send(Apis.METADATA, 9, 1, new MetadataRequest());
-        TestNode.await("it waits", () -> waiting.size() == 1);
+        TestNode.await("the request is pending", () -> waiting.size() == 1);
         waiting.getFirst().sendNothing();
         awaitCount("TotalTimeMs", "Metadata", 1);
 
@@ -178,7 +178,8 @@ class RequestMetersTest {
                         "kafka.network:type=RequestMetrics,name=TotalTimeMs,request=Produce");
     }
 
-    /// Large enough to stay with a client that reads nothing.
+    /// Returns enough brokers that the response cannot be fully sent to a client that does not
+    /// read.
     private static List<MetadataResponse.MetadataResponseBroker> many() {
         var broker = new MetadataResponse.MetadataResponseBroker().host("h".repeat(30_000));
         return java.util.Collections.nCopies(400, broker);

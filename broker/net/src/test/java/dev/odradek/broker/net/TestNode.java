@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/// A node that is nothing but its network side, with handlers of the test. Closing it checks that
+/// A node that consists only of the network layer and the test's handlers. Closing it checks that
 /// every buffer was released.
 public final class TestNode implements AutoCloseable {
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -98,12 +98,12 @@ public final class TestNode implements AutoCloseable {
         return server.closedCount(reason);
     }
 
-    /// Waits until `claim` holds, looking again every millisecond.
+    /// Waits until `condition` holds, polling every millisecond.
     public static void await(String what, BooleanSupplier claim) {
         long end = System.nanoTime() + WAIT_NANOS;
         while (!claim.getAsBoolean()) {
             if (System.nanoTime() > end) {
-                throw new AssertionError("in vain: " + what);
+                throw new AssertionError("Timed out waiting until " + what);
             }
             LockSupport.parkNanos(1_000_000);
         }
@@ -114,7 +114,7 @@ public final class TestNode implements AutoCloseable {
         for (RawClient client : clients) {
             client.close();
         }
-        await("all connections end", () -> server.connectionCount() == 0);
+        await("all connections are closed", () -> server.connectionCount() == 0);
         server.close();
         coldReads.close();
         largeResponses.close();

@@ -8,11 +8,11 @@ import dev.odradek.wire.Api;
 import dev.odradek.wire.codec.Message;
 import java.util.Set;
 
-/// A handler that does what a test says.
+/// A handler whose behavior the test supplies.
 public record ToyHandler<Q extends Message, R extends Message>(
         Api<Q, R> api, Set<ListenerRole> listeners, Action<Q, R> action)
         implements RequestHandler<Q, R> {
-    /// What is done with a request.
+    /// Handles a request.
     public interface Action<Q extends Message, R extends Message> {
         void run(RequestContext context, Q request, Responder<R> reply);
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Classes of users that spread the partitions of consumer groups.
+/// Tests custom partition assignors for consumer groups.
 class AssignorsTest {
     private static final Uuid TOPIC = new Uuid(1, 2);
 

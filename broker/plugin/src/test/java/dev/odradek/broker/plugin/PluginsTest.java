@@ -45,7 +45,7 @@ class PluginsTest {
     @AfterEach
     void close() {
         plugins.close();
-        // A provider that stays in front would move later TLS tests to the JDK's engine.
+        // If the provider stayed first in the list, later TLS tests would use the JDK's engine.
         Security.removeProvider(new UserMechanism().getProvider().getName());
     }
 
@@ -150,9 +150,9 @@ class PluginsTest {
             delimiter = '|',
             textBlock =
                     """
-                    com.example.Nowhere                   | there is no such class; add its jar to CLASSPATH
+                    com.example.Nowhere                   | the class was not found; add its jar to CLASSPATH
                     org.example.UserClasses$Echo          | must implement org.apache.kafka.server.policy.CreateTopicPolicy
-                    org.example.UserClasses$WithoutConstructor | must be public and not abstract, with a public constructor
+                    org.example.UserClasses$WithoutConstructor | must be public and not abstract, with a public no-argument constructor
                     org.example.UserClasses$FailsAtOnce   | its constructor failed: java.lang.IllegalStateException: not today, at org.example
                     org.example.UserClasses$MissesASetting | its configure() failed: org.apache.kafka.common.config.ConfigException: my.url is missing
                     """)
@@ -169,7 +169,7 @@ class PluginsTest {
             delimiter = '|',
             textBlock =
                     """
-                    authorizer.class.name       | com.example.Nowhere          | there is no such class; add its jar to CLASSPATH
+                    authorizer.class.name       | com.example.Nowhere          | the class was not found; add its jar to CLASSPATH
                     authorizer.class.name       | org.example.UserClasses$Echo | must implement org.apache.kafka.server.authorizer.Authorizer
                     principal.builder.class     | com.example.Nowhere          | CLASSPATH
                     principal.builder.class     | org.example.UserClasses$Echo | must implement org.apache.kafka.common.security.auth.KafkaPrincipalBuilder
@@ -245,9 +245,7 @@ class PluginsTest {
 
         assertThatThrownBy(() -> loader.adapters(named))
                 .hasMessage(
-                        "create.topic.policy.class.name=com.example.Policy needs Apache Kafka's jars,"
-                                + " which are not here yet: run bin/kafka-topics.sh --version once,"
-                                + " then start again");
+                        "create.topic.policy.class.name=com.example.Policy needs Apache Kafka's" + " jars, which have not been downloaded yet: run" + " bin/kafka-topics.sh --version once, then restart");
     }
 
     private Map<String, String> read(String text) throws IOException {
@@ -276,7 +274,6 @@ class PluginsTest {
         assertThatThrownBy(() -> read("a=${e:broken:k}"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageStartingWith(
-                        "config.providers.e.class=org.example.UserClasses$Echo cannot tell k of"
-                                + " broken: java.lang.IllegalStateException: out of order, at ");
+                        "config.providers.e.class=org.example.UserClasses$Echo failed to" + " resolve k from broken: java.lang.IllegalStateException: out" + " of order, at ");
     }
 }

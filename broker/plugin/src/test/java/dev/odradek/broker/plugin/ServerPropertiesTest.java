@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Reading `server.properties`, with overrides and config providers.
+/// Tests the loading of `server.properties` with overrides and config providers.
 class ServerPropertiesTest {
     @TempDir Path dir;
 
@@ -31,7 +31,7 @@ class ServerPropertiesTest {
 
         assertThat(config.startupWarnings())
                 .allSatisfy(
-                        line -> assertThat(line).startsWith("Settings that are not acted upon"));
+                        line -> assertThat(line).startsWith("Ignoring settings that are not implemented"));
         assertThat(config.isController()).isEqualTo(!sample.equals("broker"));
     }
 
@@ -159,7 +159,7 @@ class ServerPropertiesTest {
     @Test
     void aMissingFileIsNamed() {
         assertThatThrownBy(() -> read(dir.resolve("no"), List.of(), Map.of()))
-                .hasMessage("Cannot read " + dir.resolve("no") + ": there is no such file");
+                .hasMessage("Cannot read " + dir.resolve("no") + ": no such file");
     }
 
     private static Map<String, String> read(

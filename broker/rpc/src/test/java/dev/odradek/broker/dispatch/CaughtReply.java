@@ -5,28 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.odradek.wire.codec.Message;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps how a request ended, and sees to it that it ends once.
+/// Records how a request was completed, and asserts that it is completed only once.
 public final class CaughtReply<R extends Message> implements Responder<R> {
     private @Nullable R response;
     private String end = "waits";
     private String closedFor = "";
     private boolean isFrameFinished;
 
-    /// "waits", "answered", "none" or "closed".
+    /// Returns the outcome: "waits", "answered", "none" or "closed".
     public String end() {
         return end;
     }
 
-    /// The answer; there must be one.
+    /// Returns the response, and fails the test if none was sent.
     public R get() {
         assertThat(end).as(closedFor).isEqualTo("answered");
         if (response == null) {
-            throw new AssertionError("no answer");
+            throw new AssertionError("No response was sent");
         }
         return response;
     }
 
-    /// Whether the next request of the connection may start.
+    /// Whether the connection's next request may start.
     public boolean isFrameReleased() {
         return isFrameFinished || !end.equals("waits");
     }

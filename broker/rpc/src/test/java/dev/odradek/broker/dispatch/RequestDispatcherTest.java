@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RequestDispatcherTest {
     private static final short VERSION = 0;
 
-    /// A handler that throws what the test plants.
+    /// A handler that throws the given error.
     private record Broken(Error error)
             implements RequestHandler<ListGroupsRequest, ListGroupsResponse> {
         @Override
@@ -40,7 +40,7 @@ class RequestDispatcherTest {
         }
     }
 
-    /// Notes how a request ends.
+    /// Records how a request is completed.
     private static final class Slot implements ResponseSlot {
         final List<OutgoingResponse> answers = new ArrayList<>();
         final List<CloseReason> closed = new ArrayList<>();

@@ -4,7 +4,7 @@ import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.codec.Message;
 import java.net.InetAddress;
 
-/// A connection on a simulated loop, and requests that come in on it.
+/// A connection on a simulated event loop, for passing requests to handlers.
 public final class TestConnection {
     private final SimTasks tasks;
     private final ConnectionState state;
@@ -24,7 +24,8 @@ public final class TestConnection {
         return state;
     }
 
-    /// Has a request handled on the connection's loop, and runs what is due.
+    /// Passes a request to a handler on the connection's event loop, and runs the tasks that are
+    /// due.
     public <Q extends Message, R extends Message> CaughtReply<R> start(
             RequestHandler<Q, R> handler, int version, Q request) {
         var reply = new CaughtReply<R>();
@@ -34,7 +35,7 @@ public final class TestConnection {
         return reply;
     }
 
-    /// As [#start], for a request that is answered at once.
+    /// Like [#start], but returns the response of a request that completes immediately.
     public <Q extends Message, R extends Message> R ask(
             RequestHandler<Q, R> handler, int version, Q request) {
         return start(handler, version, request).get();

@@ -22,7 +22,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A network on which nothing happens but what the test does.
+/// A fake network whose events are all triggered by the test.
 public final class FakePeers implements Peers {
     private final TaskQueue loop;
     private final List<Link> links = new ArrayList<>();
@@ -43,22 +43,22 @@ public final class FakePeers implements Peers {
         return link;
     }
 
-    /// How often a connection was tried.
+    /// Returns the number of connection attempts.
     public int tries() {
         return links.size();
     }
 
-    /// The last connection that was tried.
+    /// Returns the most recent connection attempt.
     public Link last() {
         return links.getLast();
     }
 
-    /// The connection that was tried as the `index`th, from 0.
+    /// Returns the connection attempt with the given zero-based index.
     public Link get(int index) {
         return links.get(index);
     }
 
-    /// A connection, as the other side has it.
+    /// The remote end of a connection.
     public final class Link implements PeerConnection {
         private final PeerAddress address;
         private final PeerEvents events;
@@ -88,36 +88,37 @@ public final class FakePeers implements Peers {
             return closed;
         }
 
-        /// How many requests came that were not taken yet.
+        /// Returns the number of received requests that the test has not consumed yet.
         public int waiting() {
             return requests.size();
         }
 
-        /// Takes the next request.
+        /// Removes and returns the next request.
         public Received next() {
             ByteBuf frame = requests.remove();
             var reader = new MessageReader(frame);
             return new Received(RequestFrames.readHeader(frame, reader), reader);
         }
 
-        /// Answers the question about versions: `highest` is known of each of `apis`.
+        /// Responds to the ApiVersions request, advertising versions up to `highest` for each of
+        /// `apis`.
         public void agree(int highest, Api<?, ?>... apis) {
             Received question = next();
             events.onOpen();
             answer(question, versions(highest, apis));
         }
 
-        /// Answers a request.
+        /// Responds to a request.
         public void answer(Received request, Message response) {
             answer(request.header().correlationId(), request, response);
         }
 
-        /// Answers a request as if it were another.
+        /// Responds to a request with the given correlation ID instead of its own.
         public void answer(int correlationId, Received request, Message response) {
             answer(correlationId, request, response, Unpooled.buffer());
         }
 
-        /// Answers a request in a frame that the test keeps.
+        /// Responds to a request, using a frame buffer that the test can inspect afterward.
         public void answer(Received request, Message response, ByteBuf frame) {
             answer(request.header().correlationId(), request, response, frame);
         }
@@ -146,9 +147,9 @@ public final class FakePeers implements Peers {
         }
     }
 
-    /// A request that came.
+    /// A received request.
     ///
-    /// @param body stands behind the header
+    /// @param body a reader positioned after the header
     public record Received(RequestHeader header, MessageReader body) {
         public Api<?, ?> api() {
             return Apis.of(java.util.Objects.requireNonNull(ApiKey.of(header.requestApiKey())));

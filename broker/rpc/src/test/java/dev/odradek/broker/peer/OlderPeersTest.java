@@ -44,8 +44,8 @@ class OlderPeersTest {
 
     /// A request with every field that this node sets and that `oldest` lacks.
     ///
-    /// @param oldest highest version of the oldest release that has the API
-    /// @param reviewed latest version whose new fields were reviewed for older peers
+    /// @param oldest the highest version supported by the oldest release that has the API
+    /// @param reviewed the latest version whose new fields were reviewed for older peers
     private record Sample<Q extends Message>(
             Api<Q, ?> api, int oldest, int reviewed, Supplier<Q> request) {
         @Override
@@ -132,8 +132,8 @@ class OlderPeersTest {
                                 .cordonedLogDirs(version >= 2 ? List.of(ID) : null));
     }
 
-    /// Kafka leaves out ranges that start at 0, and has to be restarted before such a feature can
-    /// be enabled. Every KRaft controller accepts them.
+    /// Kafka omits version ranges that start at 0, and must be restarted before such a feature can
+    /// be enabled. Every KRaft controller accepts these ranges.
     @Test
     void registrationKeepsAllFeatures() {
         assertThat(receive(Apis.BROKER_REGISTRATION, registration(), 0).features())

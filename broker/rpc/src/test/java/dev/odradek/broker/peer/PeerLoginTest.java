@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/// A channel to a node that asks who this one is.
+/// Tests a channel to a node that requires SASL authentication.
 class PeerLoginTest {
     private static final PeerAddress ADDRESS = new PeerAddress("127.0.0.1", 9093);
 
@@ -30,7 +30,7 @@ class PeerLoginTest {
             new PeerChannels(peers, clock, 1, new Polite()).channel("test", ADDRESS);
     private final List<String> outcomes = new ArrayList<>();
 
-    /// Says hello, and is content with any greeting but a rude one.
+    /// A mechanism that sends "hello" and accepts any challenge except "rude".
     private static final class Polite implements PeerAuthenticator {
         @Override
         public String mechanism() {
@@ -63,7 +63,7 @@ class PeerLoginTest {
         tasks.runDue();
     }
 
-    /// Answers the handshake, and the token with `greeting`.
+    /// Responds to the handshake, then responds to the SASL token with `greeting`.
     private void greet(String greeting, long sessionMs) {
         var link = peers.last();
         var handshake = link.next();
@@ -97,11 +97,11 @@ class PeerLoginTest {
         answer();
         answer();
 
-        assertThat(outcomes).containsExactly("1 Answered", "2 Answered");
+        assertThat(outcomes).containsExactly("1 Responded", "2 Responded");
         tasks.runForMs(1_000_000);
         send(3);
         answer();
-        assertThat(outcomes).endsWith("3 Answered");
+        assertThat(outcomes).endsWith("3 Responded");
     }
 
     @Test
@@ -120,7 +120,7 @@ class PeerLoginTest {
         greet("hi", 10_000);
         answer();
 
-        assertThat(outcomes).containsExactly("1 Answered", "2 Answered", "3 Answered");
+        assertThat(outcomes).containsExactly("1 Responded", "2 Responded", "3 Responded");
         assertThat(peers.tries()).isEqualTo(1);
     }
 
@@ -148,7 +148,7 @@ class PeerLoginTest {
         agree();
         greet("hi", 0);
         answer();
-        assertThat(outcomes).containsExactly("1 Answered");
+        assertThat(outcomes).containsExactly("1 Responded");
     }
 
     @Test

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A channel in virtual time, with the test as the other side.
+/// Tests a channel in virtual time, with the test acting as the remote node.
 class PipelinedChannelTest {
     private static final int TIMEOUT_MS = 5000;
     private static final PeerAddress ADDRESS = new PeerAddress("127.0.0.1", 9093);
@@ -35,7 +35,7 @@ class PipelinedChannelTest {
     private final PeerChannel channel = channels.channel("test", ADDRESS);
     private final List<String> outcomes = new ArrayList<>();
 
-    /// Sends a heartbeat of broker `id`, whose outcome is noted as `id: outcome`.
+    /// Sends a heartbeat for broker `id` and records its outcome as `id: outcome`.
     private void send(int id) {
         send(id, TIMEOUT_MS);
     }
@@ -62,7 +62,7 @@ class PipelinedChannelTest {
         };
     }
 
-    /// Answers the next request with a number by which its answer is known.
+    /// Responds to the next request. `number` identifies the response in the recorded outcome.
     private void answer(int number) {
         var link = peers.last();
         link.answer(link.next(), new BrokerHeartbeatResponse().throttleTimeMs(number));
@@ -214,7 +214,7 @@ class PipelinedChannelTest {
         growBackoffToOneSecond();
         int before = peers.tries();
 
-        // Nothing is waiting at the moment when the back-off ends.
+        // No request is pending when the backoff ends.
         send(2, 750);
         tasks.runForMs(1250);
         assertThat(peers.tries()).isEqualTo(before);
@@ -375,7 +375,8 @@ class PipelinedChannelTest {
         assertThat(peers.tries()).isEqualTo(1);
     }
 
-    /// Whatever the other side does, each request has one outcome, within its time.
+    /// Each request completes exactly once and within its timeout, regardless of what the peer
+    /// does.
     @Test
     void everyRequestHasOneOutcome() {
         long seed = Long.getLong("seed", 1);

@@ -155,8 +155,7 @@ class ConfigChangesTest {
         assertRefused(
                 broker("", "max.connections", "0"),
                 42,
-                "Invalid max.connections 0: nobody could connect any more, not even to change it;"
-                        + " must be at least 1");
+                "Invalid max.connections 0: must be at least 1, or no client could connect, not" + " even to undo the change");
     }
 
     @Test
@@ -222,11 +221,9 @@ class ConfigChangesTest {
 
         assertThat(changed.dynamicWarnings())
                 .containsExactly(
-                        "listener.name.plaintext.message.max.bytes=7 has no effect: it holds for all"
-                                + " listeners alike; set message.max.bytes instead",
-                        "num.network.threads=4 has no effect: a node reads it from its properties"
-                                + " file when it starts; set it there and restart the node",
-                        "remote.log.reader.threads=9 has no effect: it is not acted upon yet");
+                        "listener.name.plaintext.message.max.bytes=7 has no effect: it cannot" + " be set per listener; set message.max.bytes instead",
+                        "num.network.threads=4 has no effect: it is only read from the" + " properties file at startup; set it there and restart the" + " node",
+                        "remote.log.reader.threads=9 has no effect: it is not implemented yet");
     }
 
     @Test
@@ -250,7 +247,7 @@ class ConfigChangesTest {
                 .startsWith("ssl.engine.factory.class=");
     }
 
-    /// Nobody can change the others while a node runs.
+    /// All other settings cannot be updated dynamically, so they need no such mark.
     @Test
     void onlyWhatMayBeChangedAtRunTimeIsMarkedAsReadAtTheStart() {
         assertThat(Settings.all())

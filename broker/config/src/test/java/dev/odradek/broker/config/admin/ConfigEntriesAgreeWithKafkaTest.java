@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.OptionConverters;
 
-/// Our answers to DescribeConfigs against those of Apache Kafka, but for the texts of the
-/// documentation.
+/// Compares DescribeConfigs responses with those of Apache Kafka, except for the documentation
+/// strings.
 class ConfigEntriesAgreeWithKafkaTest {
     private static final Map<String, String> FILE = file();
     private static final Map<String, String> FOR_ALL =

@@ -14,8 +14,8 @@ import org.apache.kafka.metadata.KafkaConfigSchema;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
-/// The settings in the answer to CreateTopics against those of Apache Kafka. Its rules are not
-/// those of DescribeConfigs: there `log.roll.hours` is no source of `segment.ms`.
+/// Compares the configs in a CreateTopics response with those of Apache Kafka. The rules differ
+/// from those of DescribeConfigs: here `log.roll.hours` is not a source of `segment.ms`.
 class CreatedTopicConfigsAgreeWithKafkaTest {
     private static final Map<String, String> FOR_ALL =
             Map.of("log.retention.ms", "86400000", "log.cleanup.policy", "compact,delete");

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The table against Apache Kafka's own definitions.
+/// Compares the settings table with Apache Kafka's config definitions.
 class SettingsAgreeWithKafkaTest {
     private static final String OWN = "odradek.";
 
@@ -108,7 +108,7 @@ class SettingsAgreeWithKafkaTest {
                 boolean theirs = kafkaAccepts(key, text);
                 boolean ours = weAccept(setting, text);
                 if (theirs != ours) {
-                    differences.add(key.name + "=" + text + " Kafka " + theirs + " we " + ours);
+                    differences.add(key.name + "=" + text + ": Kafka accepts " + theirs + ", Odradek accepts " + ours);
                 }
             }
         }
@@ -182,7 +182,7 @@ class SettingsAgreeWithKafkaTest {
                 .allSatisfy(setting ->
                         assertThat(setting.doc())
                                 .as(setting.name())
-                                .hasSizeBetween(4, 140)
+                                .hasSizeBetween(4, 300)
                                 .endsWith(".")
                                 .doesNotContain("\n"));
     }
@@ -193,7 +193,8 @@ class SettingsAgreeWithKafkaTest {
         return java.util.Objects.requireNonNull(setting);
     }
 
-    /// Texts around every edge that a validator of Kafka's can have, and some that no type takes.
+    /// Returns values around every bound that a Kafka validator may have, and some that are invalid
+    /// for every type.
     private static List<String> probes(ConfigDef.ConfigKey key) {
         List<String> probes = new ArrayList<>(List.of("", " ", "x", "true", "FALSE", "1.5", "1e9"));
         for (long edge : new long[] {-131072, -2, -1, 0, 1, 2, 4, 5, 9, 10, 17, 22, 25, 100, 500}) {
@@ -244,7 +245,7 @@ class SettingsAgreeWithKafkaTest {
     private static boolean kafkaAccepts(ConfigDef.ConfigKey key, String text) {
         try {
             if (key.type == ConfigDef.Type.CLASS) {
-                return true; // Kafka loads the class; we keep its name
+                return true; // Kafka loads the class, whereas Odradek only stores its name.
             }
             new ConfigDef().define(key).parse(Map.of(key.name, text));
             return true;

@@ -16,11 +16,12 @@ import io.netty.buffer.Unpooled;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Records of a fetch, as they are shown.
+/// Tests how fetched records are selected for display.
 class ReadRecordsTest {
     private static final int VALUE_BYTES = 100;
 
-    /// Batches of two records each, from an offset on; record `n` has the time `timeMs - n`.
+    /// Returns batches of two records each, starting at offset `from`. The record at offset `n` has
+    /// the timestamp `timeMs - n`.
     private static PartitionData data(long from, int batches, long timeMs) {
         ByteBuf records = Unpooled.buffer();
         for (int i = 0; i < batches; i++) {
@@ -45,7 +46,7 @@ class ReadRecordsTest {
     void theFirstOnesEndWhereItIsFull() {
         var read = new FetchedRecords("t", 0, 1, 4, 10_000, false);
         read.add(data(0, 5, 100));
-        // A fetch brings whole batches.
+        // A fetch returns whole batches, so the record before the start offset is skipped.
         assertThat(offsets(read)).containsExactly(1L, 2L, 3L, 4L);
         assertThat(read.nextOffset()).isEqualTo(5);
         assertThat(read.needsMore()).isFalse();
@@ -72,7 +73,8 @@ class ReadRecordsTest {
         one.add(data(0, 2, 100));
         var other = new FetchedRecords("t", 1, 0, 10, 10_000, false);
         other.add(data(0, 2, 98));
-        // 0: 100 99 98 97, 1: 98 97 96 95. Within a partition offsets count.
+        // Timestamps are 100 99 98 97 in partition 0, and 98 97 96 95 in partition 1. Within a
+        // partition, records stay in offset order.
         assertThat(RecordMerge.first(List.of(one, other), 5).get("next"))
                 .isEqualTo(new JsonObject().with("0", 1L).with("1", 4L));
         assertThat(RecordMerge.last(List.of(one, other), 2).get("next"))
@@ -86,13 +88,13 @@ class ReadRecordsTest {
                         read.add(
                                 new PartitionData()
                                         .errorCode(ErrorCode.OFFSET_OUT_OF_RANGE.code())))
-                .hasMessageContaining("Partition 3 of t has no offset 7");
+                .hasMessageContaining("Offset 7 is out of range for partition 3 of t");
         PartitionData broken = data(7, 1, 100);
         if (broken.records() instanceof BufferedRecords(ByteBuf bytes)) {
             bytes.setZero(bytes.writerIndex() - 20, 20);
         }
         assertThatThrownBy(() -> read.add(broken))
                 .isInstanceOf(ConsoleException.class)
-                .hasMessageContaining("The batch at offset 7 of partition 3 of t cannot be shown");
+                .hasMessageContaining("The batch at offset 7 of partition 3 of t cannot be displayed");
     }
 }

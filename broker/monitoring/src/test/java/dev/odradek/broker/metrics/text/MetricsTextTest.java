@@ -205,7 +205,8 @@ class MetricsTextTest {
                 .doesNotContain("lag_sum{consumergroup=\"g\",topic=\"deleted\"");
     }
 
-    /// Prometheus' own tool, where it is installed, with all that clients can put into a label.
+    /// Validates the output with promtool, if it is installed, using every kind of character that a
+    /// client can put in a label.
     @Test
     void prometheusReadsIt(@TempDir Path folder) throws Exception {
         Path promtool = promtool();
@@ -230,7 +231,8 @@ class MetricsTextTest {
                             .start();
             String said = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
-            // It dislikes some names, and says so with another status.
+            // Promtool objects to some metric names, but it reports those with a different exit
+            // status.
             assertThat(check.waitFor()).as(said).isNotEqualTo(UNREADABLE);
             assertThat(said).doesNotContain("error while linting");
         }

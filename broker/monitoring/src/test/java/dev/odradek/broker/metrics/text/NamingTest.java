@@ -19,10 +19,11 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Expected is what the JMX exporter 1.0.1 shows of the MBeans of Kafka 4.3.1, with the rules of
-/// Strimzi and of Confluent.
+/// The expected series are those that JMX exporter 1.0.1 produces from the MBeans of Kafka 4.3.1,
+/// with the rules of Strimzi and of Confluent.
 class NamingTest {
-    /// What the exporter makes of keys that its rules do not foresee, and what is here instead.
+    /// Maps the series that the exporter produces for keys that its rules do not anticipate to the
+    /// corrected series that Odradek exposes.
     private static final Map<String, String> MENDED =
             Map.of(
                     "kafka_log_log_retentionsizein_percent{topic_x_partition}",
@@ -77,7 +78,7 @@ class NamingTest {
         }
     }
 
-    /// Names with the names of their labels, in order.
+    /// Returns each series as its metric name and its sorted label names.
     private static Set<String> series(List<String> lines) {
         return lines.stream()
                 .filter(line -> !line.startsWith("#"))

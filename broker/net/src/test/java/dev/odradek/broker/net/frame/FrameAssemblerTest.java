@@ -198,7 +198,7 @@ class FrameAssemblerTest {
         assertThat(broken).contains("-16777216");
     }
 
-    /// Reads as a channel does: into the buffer that the assembler wants filled, if any.
+    /// Simulates a channel read, which fills the assembler's partial buffer if there is one.
     private void read(byte[] bytes) {
         int at = 0;
         while (at < bytes.length) {

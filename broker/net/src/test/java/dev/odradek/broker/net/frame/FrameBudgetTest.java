@@ -146,9 +146,9 @@ class FrameBudgetTest {
         }
     }
 
-    /// Reserves whole requests until one waits.
+    /// Reserves memory for whole requests until one has to wait.
     ///
-    /// @return how many did not wait
+    /// @return the number of reservations that were granted immediately
     private int fill(short apiKey, int frameBytes) {
         int count = 0;
         while (share("filler").reserve(apiKey, frameBytes, frameBytes) != null) {

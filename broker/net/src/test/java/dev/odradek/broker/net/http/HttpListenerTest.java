@@ -57,7 +57,7 @@ class HttpListenerTest {
                         });
     }
 
-    /// Checks, too, that every buffer was released.
+    /// Also checks that every buffer was released.
     @AfterEach
     void close() throws IOException {
         workers.close();
@@ -104,7 +104,7 @@ class HttpListenerTest {
         return socket;
     }
 
-    /// Sends this and reads until the connection ends.
+    /// Sends a request and reads until the connection is closed.
     private String all(String request) throws IOException {
         try (Socket socket = connect()) {
             socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
@@ -225,14 +225,14 @@ class HttpListenerTest {
                 open.add(socket);
                 socket.getOutputStream().write((head + "x").getBytes(StandardCharsets.ISO_8859_1));
             }
-            TestNode.await("there is no room", () -> isAnswered(head, "HTTP/1.1 503"));
+            TestNode.await("the body memory is exhausted", () -> isAnswered(head, "HTTP/1.1 503"));
         } finally {
             for (Socket each : open) {
                 each.close();
             }
         }
         TestNode.await(
-                "there is room again",
+                "the body memory is available again",
                 () -> isAnswered(head + "x".repeat(BODY_BYTES_MAX), "HTTP/1.1 200"));
     }
 
@@ -250,7 +250,7 @@ class HttpListenerTest {
     @Test
     void anAnswerThatFailsDoesNotLookWhole() throws IOException {
         assertThat(all("GET /broken HTTP/1.1\r\nHost: a\r\n\r\n")).doesNotContain("\r\n0\r\n");
-        TestNode.await("the bug is told", () -> !failures.isEmpty());
+        TestNode.await("the exception is reported", () -> !failures.isEmpty());
     }
 
     @Test
@@ -285,7 +285,7 @@ class HttpListenerTest {
                     assertThat(socket.getInputStream().read()).isEqualTo('H');
                 }
             }
-            // A connection that has not sent its request yet survives the next one.
+            // A connection that has not sent its request yet is not evicted by the next one.
             try (Socket fresh = connect()) {
                 assertThat(isServed()).isTrue();
                 fresh.getOutputStream()
@@ -307,7 +307,7 @@ class HttpListenerTest {
         } catch (SocketTimeoutException _) {
             return false;
         } catch (SocketException _) {
-            return true; // reset
+            return true; // The connection was reset.
         }
     }
 

@@ -50,7 +50,7 @@ class ConnectionLimitsTest {
         try (var node = new TestNode(idleAfter(60_000), ConnectionLimits.NONE, slow)) {
             RawClient client = node.client();
             client.send(Apis.METADATA, 9, 1, new MetadataRequest());
-            TestNode.await("it has started", () -> waiting.size() == 1);
+            TestNode.await("the request has started", () -> waiting.size() == 1);
             node.clock.advance(Duration.ofMinutes(5));
             node.server.sweep();
 
@@ -65,7 +65,7 @@ class ConnectionLimitsTest {
             RawClient client = node.client();
             ask(client);
             client.sendHex("00000064");
-            TestNode.await("it arrives", () -> node.server.requestMemoryUsedBytes() > 0);
+            TestNode.await("the size prefix has arrived", () -> node.server.requestMemoryUsedBytes() > 0);
             int seconds = 0;
             while (node.closed(CloseReason.TOO_SLOW) == 0) {
                 client.send(new byte[1]);
@@ -169,7 +169,7 @@ class ConnectionLimitsTest {
             assertThat(node.closed(CloseReason.CONNECTION_LIMIT)).isEqualTo(1);
 
             first.close();
-            TestNode.await("it is gone", () -> node.server.connectionCount() == 1);
+            TestNode.await("the connection is closed", () -> node.server.connectionCount() == 1);
             ask(node.client());
         }
     }

@@ -30,14 +30,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// An event loop continues while calls of its threads are blocked.
+/// Checks that an event loop keeps running while its threads are blocked in detached calls.
 class DetachingLoopTest {
     private static final long WAIT_SECONDS = 30;
 
     private final LoopWatchdog watchdog = new LoopWatchdog();
     private final List<DetachingLoop> loops = new ArrayList<>();
 
-    /// Blocks until it is released, and records who called what.
+    /// A call that blocks until it is released, and records whether each callback ran as the owner
+    /// of the loop.
     private static class Call implements BlockingCall {
         final Semaphore released = new Semaphore(0);
         final CompletableFuture<Boolean> ownedLoopInRun = new CompletableFuture<>();
@@ -71,7 +72,7 @@ class DetachingLoopTest {
                 : Stream.of(NioIoHandler.newFactory());
     }
 
-    @SuppressWarnings("NullAway") // netty allows a loop without a group
+    @SuppressWarnings("NullAway") // Netty allows a loop without a group.
     private DetachingLoop loop(IoHandlerFactory io) {
         var loop = new DetachingLoop(null, "tested-loop", io, watchdog);
         loops.add(loop);
@@ -136,9 +137,10 @@ class DetachingLoopTest {
         assertThat(call.ownedLoopInComplete).isCompletedWithValue(true);
     }
 
-    /// Races replacements against calls that return at once, far more often than the watchdog can.
+    /// Races thread replacement against calls that return immediately, far more often than the
+    /// watchdog could.
     @Test
-    @SuppressWarnings("ThreadPriorityCheck") // yielding gives the substitute its chance
+    @SuppressWarnings("ThreadPriorityCheck") // Yielding lets the substitute thread run.
     void oneThreadAtATimeOwnsTheLoopAndEveryCallCompletesOnce() throws Exception {
         DetachingLoop loop = loop(NioIoHandler.newFactory());
         var random = new Random(Long.getLong("seed", 1));

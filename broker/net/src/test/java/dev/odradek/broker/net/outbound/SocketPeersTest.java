@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Connections that a node opens: to another node, and to sockets that do as the test says.
+/// Tests outbound connections, both to another node and to plain sockets that the test controls.
 @ParameterizedClass(name = "epoll: {0}")
 @ValueSource(booleans = {true, false})
 class SocketPeersTest {
@@ -52,7 +52,7 @@ class SocketPeersTest {
         node.close();
     }
 
-    /// What happened to a connection, in order.
+    /// Records the events of a connection in order.
     private static final class Heard implements PeerEvents {
         final List<String> events = new CopyOnWriteArrayList<>();
         final List<byte[]> frames = new CopyOnWriteArrayList<>();
@@ -114,7 +114,7 @@ class SocketPeersTest {
                 send(opened, Unpooled.wrappedBuffer(request, 4, request.length - 4));
             }
 
-            TestNode.await("three answers", () -> opened.heard().frames.size() == 3);
+            TestNode.await("three responses have arrived", () -> opened.heard().frames.size() == 3);
 
             assertThat(opened.heard().events.getFirst()).isEqualTo("open");
             assertThat(opened.heard().frames)
@@ -140,7 +140,7 @@ class SocketPeersTest {
                                 ByteBufUtil.getBytes(
                                         Unpooled.buffer().writeInt(LARGE_BYTES).writeBytes(large)));
             }
-            TestNode.await("two answers", () -> opened.heard().frames.size() == 2);
+            TestNode.await("two responses have arrived", () -> opened.heard().frames.size() == 2);
 
             assertThat(Arrays.equals(received, large)).isTrue();
             assertThat(opened.heard().frames).allMatch(frame -> Arrays.equals(frame, large));
@@ -189,7 +189,7 @@ class SocketPeersTest {
             far.getOutputStream().write(new byte[] {0x3F, 0, 0, 0, 1});
             opened.heard().await("open");
             TestNode.await(
-                    "the beginning is there", () -> node.allocator.metric().usedDirectMemory() > 0);
+                    "the start of the frame has arrived", () -> node.allocator.metric().usedDirectMemory() > 0);
 
             assertThat(node.allocator.metric().usedDirectMemory()).isLessThan(1024 * 1024);
         }

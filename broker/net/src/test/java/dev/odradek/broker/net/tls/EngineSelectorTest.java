@@ -45,7 +45,8 @@ class EngineSelectorTest {
                         });
     }
 
-    /// The handler never runs its tasks, and so waits after the ClientHello.
+    /// Returns a handler that never runs its delegated tasks, so the handshake pauses after the
+    /// ClientHello.
     private SslHandler select(@Nullable ClientHello hello) {
         selections.add(hello);
         SSLEngine server = context.createSSLEngine();

@@ -15,13 +15,13 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// What BoringSSL is told of certificates that the JDK refuses.
+/// Tests the errors that are reported to BoringSSL for certificates that the JDK rejects.
 class ExplainedTrustTest {
     private static final int SUBJECT_ISSUER_MISMATCH = 29;
 
     private final TestAuthority authority = new TestAuthority("CN=Authority");
 
-    /// @return null when it is trusted
+    /// Returns the exception from the trust check, or null if the certificate is trusted.
     private @Nullable Throwable refusal(TestAuthority.Issued issued) throws Exception {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);

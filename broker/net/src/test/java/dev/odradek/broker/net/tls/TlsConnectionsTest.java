@@ -58,8 +58,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Connections by TLS, with the JDK's sockets on the other side.
-@SuppressWarnings("NullAway.Init") // each test starts the node that it needs
+/// Tests TLS connections, with JDK sockets as the clients.
+@SuppressWarnings("NullAway.Init") // Each test starts the node that it needs.
 class TlsConnectionsTest {
     private static final String SECRET = "secret";
     private static final String NAME = "t".repeat(1000);
@@ -149,9 +149,9 @@ class TlsConnectionsTest {
         workers.close();
     }
 
-    /// A client of the JDK.
+    /// Creates a JDK client context.
     ///
-    /// @param issued what it shows; null for nothing
+    /// @param issued the client's key and certificate, or null for none
     private SSLContext client(TestAuthority.@Nullable Issued issued)
             throws GeneralSecurityException, IOException {
         KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
@@ -184,8 +184,8 @@ class TlsConnectionsTest {
         return socket;
     }
 
-    /// Asks for topics whose names have 1000 letters each, and reads the answer, which has them,
-    /// too.
+    /// Requests metadata for topics with 1000-character names, and reads the response, which echoes
+    /// the names.
     private static void ask(Socket socket, int topics) throws IOException {
         var request = new MetadataRequest();
         request.topics(
@@ -240,7 +240,7 @@ class TlsConnectionsTest {
         assertRefused(client(new TestAuthority("CN=Somebody").issue("CN=Alice,O=x")), protocol);
         assertRefused(client(authority.issue("O=nameless")), protocol);
         assertThat(principal).hasValue("");
-        TestNode.await("each is counted", () -> node.closed(CloseReason.AUTHENTICATION) == 3);
+        TestNode.await("all failures are counted", () -> node.closed(CloseReason.AUTHENTICATION) == 3);
     }
 
     private void assertRefused(SSLContext context, String protocol) throws IOException {
@@ -263,7 +263,7 @@ class TlsConnectionsTest {
         start();
         byte[] plaintext = RawClient.frame(Apis.API_VERSIONS, 0, 1, new ApiVersionsRequest());
         byte[] http = "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
-        // The first record of a greeting that announces 16 MiB.
+        // The first record of a ClientHello that declares a length of 16 MiB.
         byte[] endless = new byte[5 + 0x4000];
         System.arraycopy(new byte[] {0x16, 3, 1, 0x40, 0, 1, -1, -1, -1}, 0, endless, 0, 9);
         for (byte[] bytes : List.of(plaintext, http, endless)) {
@@ -271,7 +271,7 @@ class TlsConnectionsTest {
             client.send(bytes);
             assertThat(client.endsWithin(1_000)).isTrue();
         }
-        TestNode.await("each is counted", () -> node.closed(CloseReason.AUTHENTICATION) == 3);
+        TestNode.await("all failures are counted", () -> node.closed(CloseReason.AUTHENTICATION) == 3);
     }
 
     private static final class Heard implements PeerEvents {
@@ -300,7 +300,7 @@ class TlsConnectionsTest {
         var connection = peers.connect(new PeerAddress(host, node.server.port("SSL")), loop, heard);
         byte[] request = RawClient.frame(Apis.API_VERSIONS, 0, 5, new ApiVersionsRequest());
         loop.execute(() -> connection.send(Unpooled.wrappedBuffer(request, 4, request.length - 4)));
-        TestNode.await("an end of " + heard.events, () -> heard.events.size() >= 2);
+        TestNode.await("a response or a disconnect follows " + heard.events, () -> heard.events.size() >= 2);
         loop.execute(connection::close);
         return heard;
     }

@@ -23,10 +23,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A listener obeys the JVM's TLS policy as the JDK's engine does. The JDK reads that policy once,
-/// so the servers run in a second JVM, while the clients here are unrestricted.
+/// Checks that a listener obeys the JVM's TLS policy as the JDK's engine does. The JDK reads that
+/// policy only once, so the servers run in a second JVM, while the clients in this JVM are
+/// unrestricted.
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@SuppressWarnings("NullAway.Init") // each test starts the servers
+@SuppressWarnings("NullAway.Init") // Each test starts the servers.
 class TlsJvmPolicyTest {
     private static final String DISABLED = "jdk.tls.disabledAlgorithms=SSLv3, TLSv1, TLSv1.1, ";
     private static final boolean THOROUGH = Boolean.getBoolean("thorough");
@@ -38,8 +39,9 @@ class TlsJvmPolicyTest {
     private int listenerPort;
     private int referencePort;
 
-    /// Arguments: the value of `ssl.client.auth`, and in PEM a key, its certificate and the issuer.
-    /// Prints both ports, and then for each line of input whether BoringSSL was used.
+    /// The main class of the server JVM. Its arguments are the value of `ssl.client.auth`, followed
+    /// by a key, its certificate and the issuer's certificate in PEM. It prints both ports, and
+    /// then, for each line of input, whether BoringSSL was used.
     static final class Servers {
         private Servers() {}
 

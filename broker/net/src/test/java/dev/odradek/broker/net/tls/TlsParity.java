@@ -18,7 +18,8 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLServerSocket;
 import org.jspecify.annotations.Nullable;
 
-/// A listener and, as the reference, a server socket of the JDK with the same stores.
+/// A listener paired with a reference JDK server socket that uses the same keys and trusted
+/// certificates.
 final class TlsParity implements AutoCloseable {
     static final List<String> PROTOCOLS = List.of("TLSv1.2", "TLSv1.3");
 
@@ -45,7 +46,7 @@ final class TlsParity implements AutoCloseable {
     final TlsTestServer listener;
     private final SSLServerSocket reference;
 
-    /// @param trustedPem the issuer of the certificates of clients
+    /// @param trustedPem the issuer of the client certificates
     TlsParity(List<TestAuthority.Issued> own, String trustedPem, Map<String, String> settings)
             throws GeneralSecurityException, IOException {
         SSLContext context =
@@ -77,7 +78,8 @@ final class TlsParity implements AutoCloseable {
                 socket.getOutputStream()
                         .write(socket.getInputStream().readNBytes(TlsTestClient.REQUEST.length));
             } catch (IOException _) {
-                // A rejected client, which notices by itself, or the end of the test.
+                // Either a client was rejected, which the client detects itself, or the test has
+                // ended.
             }
         }
     }
@@ -86,9 +88,9 @@ final class TlsParity implements AutoCloseable {
         return reference.getLocalPort();
     }
 
-    /// Asserts that both servers treat a client alike.
+    /// Asserts that both servers treat a client the same way.
     ///
-    /// @return whether they serve it
+    /// @return whether they serve the client
     boolean compare(String name, TestAuthority.@Nullable Issued own, Consumer<SSLParameters> offer)
             throws GeneralSecurityException, IOException {
         return compare(listener.port(), referencePort(), name, own, offer);
@@ -112,7 +114,8 @@ final class TlsParity implements AutoCloseable {
         return parameters -> parameters.setProtocols(new String[] {protocol});
     }
 
-    /// Clients that offer a single version, cipher suite, group or signature scheme, by name.
+    /// Returns named client configurations that each offer a single version, cipher suite, group or
+    /// signature scheme.
     static Map<String, Consumer<SSLParameters>> narrowOffers() throws GeneralSecurityException {
         Map<String, Consumer<SSLParameters>> offers = new LinkedHashMap<>();
         for (String suite : SSLContext.getDefault().getSupportedSSLParameters().getCipherSuites()) {

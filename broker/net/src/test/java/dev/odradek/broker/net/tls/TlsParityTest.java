@@ -22,7 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A listener serves the same clients as the JDK's engine, and ordinary ones with BoringSSL.
+/// Checks that a listener serves the same clients as the JDK's engine, and that it serves typical
+/// clients with BoringSSL.
 class TlsParityTest {
     private static final Consumer<SSLParameters> BORING_SSL_SCHEMES =
             parameters -> parameters.setSignatureSchemes(TlsParity.BORING_SSL_SCHEMES.split(","));
@@ -173,7 +174,7 @@ class TlsParityTest {
             client.send(new byte[] {0x16, 3, 1, 1, 0, 1});
             client.close();
 
-            TestNode.await("it is counted", () -> node.closed(CloseReason.LOST) == 1);
+            TestNode.await("the disconnect is counted", () -> node.closed(CloseReason.LOST) == 1);
             assertThat(node.closed(CloseReason.AUTHENTICATION)).isZero();
         }
     }

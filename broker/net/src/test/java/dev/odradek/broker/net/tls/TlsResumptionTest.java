@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A session is resumed only while a full handshake would accept its certificate.
+/// Checks that a session is resumed only as long as a full handshake would accept its certificate.
 @ParameterizedClass
 @CsvSource({"TLSv1.2, false", "TLSv1.3, false", "TLSv1.3, true"})
 class TlsResumptionTest {
@@ -66,7 +66,7 @@ class TlsResumptionTest {
 
             clock.shift = Duration.ofDays(3);
 
-            // The trust manager goes by the system's clock, and accepts it.
+            // The trust manager uses the system clock, so it still accepts the certificate.
             assertThat(alice.isServed(server.port())).isTrue();
             assertThat(alice.fullHandshakes()).isEqualTo(2);
         }
@@ -125,7 +125,7 @@ class TlsResumptionTest {
         }
     }
 
-    /// Provides one trust manager, under its own name as the algorithm.
+    /// A provider of a single trust manager, whose algorithm name is the provider's name.
     private static final class TrustProvider extends Provider {
         TrustProvider(TrustManager trust) {
             super("Revoking", "1", "for tests");

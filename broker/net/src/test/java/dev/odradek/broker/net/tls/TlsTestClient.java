@@ -22,7 +22,8 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// A client with the JDK's sockets. Its connections resume each other's sessions.
+/// A client that uses JDK sockets. Its connections share a session cache, so later ones resume
+/// sessions.
 final class TlsTestClient {
     static final byte[] REQUEST =
             RawClient.frame(Apis.METADATA, 9, 7, new MetadataRequest().topics(List.of()));
@@ -51,7 +52,7 @@ final class TlsTestClient {
         context = context(own == null ? List.of() : List.of(own), anyServer);
     }
 
-    /// How many connections did not resume a session.
+    /// Returns the number of connections that did not resume a session.
     int fullHandshakes() {
         return fullHandshakes.get();
     }

@@ -49,7 +49,7 @@ final class TlsTestServer implements AutoCloseable {
         this(ssl, Clock.system());
     }
 
-    /// @param clock of the engines; certificates are validated by the system's
+    /// @param clock the clock of the engines; certificates are validated against the system clock
     TlsTestServer(Map<String, String> ssl, Clock clock) {
         settings.put("process.roles", "broker,controller");
         settings.put("node.id", "1");
@@ -82,7 +82,7 @@ final class TlsTestServer implements AutoCloseable {
                                 }));
     }
 
-    /// Modifiable settings of a node with this certificate.
+    /// Returns a mutable map with the settings of a node that uses the given certificate.
     static Map<String, String> settings(
             TestAuthority.Issued own, String trustedPem, String clientAuth) {
         return new HashMap<>(

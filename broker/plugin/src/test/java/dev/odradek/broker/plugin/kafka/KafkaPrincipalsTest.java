@@ -8,7 +8,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipalBuilder;
 import org.junit.jupiter.api.Test;
 
 class KafkaPrincipalsTest {
-    /// As those do that were compiled against Kafka 2.7 or earlier; the interface stands for one.
+    /// Builders compiled against Kafka 2.7 or earlier have no serialization methods. The interface
+    /// stands in for such a class.
     @Test
     void aBuilderThatCannotPassPrincipalsOnIsRefused() {
         var named = new PluginClass("principal.builder.class", "com.example.Builder");

@@ -22,13 +22,13 @@ import org.junit.jupiter.api.Test;
 class KafkaQuotasTest {
     private static final Principal ALICE = new Principal("User", "alice");
 
-    /// Limits what is produced by the name of the principal's class, and fails at bob.
+    /// Applies a produce quota per principal class, and throws for the user bob.
     public static final class ByClass implements ClientQuotaCallback {
         @Override
         public Map<String, String> quotaMetricTags(
                 ClientQuotaType type, KafkaPrincipal principal, String clientId) {
             if (principal.getName().equals("bob")) {
-                throw new AssertionError("who is bob?");
+                throw new AssertionError("injected failure for bob");
             }
             return Map.of("class", principal.getClass().getSimpleName());
         }

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("removal") // Kafka still serves the older interface
+@SuppressWarnings("removal") // Kafka still supports the older interface.
 class KafkaReceiversTest {
     private static final List<String> HEARD = new ArrayList<>();
 
@@ -50,7 +50,7 @@ class KafkaReceiversTest {
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
 
-    /// A reporter that says what it hears.
+    /// A reporter that records each call that it receives.
     public abstract static class Talkative implements MetricsReporter {
         void hear(String what) {
             HEARD.add(getClass().getSimpleName() + " " + what);
@@ -93,7 +93,7 @@ class KafkaReceiversTest {
         }
     }
 
-    /// Of the interface that Kafka has since 4.2.
+    /// Implements both the interface that Kafka added in 4.2 and the older one.
     public static class Newer extends Talkative
             implements ClientTelemetryExporterProvider, ClientTelemetry, ClusterResourceListener {
         @Override
@@ -110,7 +110,7 @@ class KafkaReceiversTest {
 
         @Override
         public ClientTelemetryReceiver clientReceiver() {
-            throw new AssertionError("the newer interface counts");
+            throw new AssertionError("The newer interface must take precedence");
         }
 
         @Override

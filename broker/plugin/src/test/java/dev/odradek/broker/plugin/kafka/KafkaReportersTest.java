@@ -49,7 +49,7 @@ class KafkaReportersTest {
     private static final String REPORTERS = "metric.reporters";
     private static final String OLDER = "kafka.metrics.reporters";
 
-    /// What each reporter knows, by the names of the metrics with their tags.
+    /// The metrics that each reporter has been given, by metric name and tags.
     private static final Map<String, Map<String, KafkaMetric>> KNOWN = new HashMap<>();
 
     private static final List<String> HEARD = new ArrayList<>();
@@ -62,10 +62,10 @@ class KafkaReportersTest {
             adapters.reporters(
                     new ReportedNode("c1", metrics, clock, tasks.queue("timer", 10), tasks));
 
-    /// Topics of which the node has metrics.
+    /// The topics for which the node has metrics.
     private final Set<String> topics = new TreeSet<>(Set.of("a"));
 
-    /// A reporter that remembers what there is.
+    /// A reporter that tracks the current set of metrics.
     public static class Attentive implements MetricsReporter {
         private final Map<String, KafkaMetric> known = new TreeMap<>();
 
@@ -77,7 +77,7 @@ class KafkaReportersTest {
         @Override
         public void init(List<KafkaMetric> metrics) {
             metrics.forEach(this::metricChange);
-            HEARD.add(getClass().getSimpleName() + " begins");
+            HEARD.add(getClass().getSimpleName() + " started");
         }
 
         private static String name(KafkaMetric metric) {
@@ -102,12 +102,12 @@ class KafkaReportersTest {
 
         @Override
         public void reconfigure(Map<String, ?> configs) {
-            HEARD.add(getClass().getSimpleName() + " is told " + configs.get("my.words"));
+            HEARD.add(getClass().getSimpleName() + " reconfigured with " + configs.get("my.words"));
         }
 
         @Override
         public void close() {
-            HEARD.add(getClass().getSimpleName() + " ends");
+            HEARD.add(getClass().getSimpleName() + " closed");
         }
     }
 
@@ -117,19 +117,17 @@ class KafkaReportersTest {
         @Override
         public void metricChange(KafkaMetric metric) {
             if (metric.metricName().tags().containsValue("b")) {
-                throw new IllegalStateException("b is too much");
+                throw new IllegalStateException("injected failure for topic b");
             }
         }
     }
 
-    /// One of the older kind.
+    /// A reporter with the older `kafka.metrics.reporters` interface.
     public static class Older implements KafkaMetricsReporter {
         @Override
         public void init(VerifiableProperties settings) {
             HEARD.add(
-                    "Older asks every "
-                            + settings.getProperty("kafka.metrics.polling.interval.secs")
-                            + " s");
+                    "Older polls every " + settings.getProperty("kafka.metrics.polling.interval.secs") + " s");
         }
     }
 
@@ -215,7 +213,7 @@ class KafkaReportersTest {
         metrics.add("kafka.test:type=Kinds,name=Timer", timer);
         addTopics();
         reporters.start(config(OLDER, Older.class.getName()));
-        assertThat(HEARD).containsExactly("Older asks every 10 s");
+        assertThat(HEARD).containsExactly("Older polls every 10 s");
 
         meter.mark(7);
         histogram.record(5);
@@ -233,7 +231,7 @@ class KafkaReportersTest {
                         ((Gauge<?>) requireNonNull(registered("Topic", "NameLength", "topic=a")))
                                 .value())
                 .isEqualTo(1);
-        // JMX shows these itself, and needs no second MBean for each.
+        // JMX already exposes these metrics, so no duplicate MBeans are registered.
         assertThat(
                         ManagementFactory.getPlatformMBeanServer()
                                 .queryNames(new ObjectName("kafka.test:*"), null))
@@ -307,7 +305,7 @@ class KafkaReportersTest {
         busy.set(true);
         theirs.close();
 
-        assertThat(HEARD).containsExactly("Attentive begins");
+        assertThat(HEARD).containsExactly("RecordingReporter started");
     }
 
     @Test
@@ -317,7 +315,7 @@ class KafkaReportersTest {
 
         adapters.close();
 
-        assertThat(HEARD).containsExactly("Attentive begins", "Attentive ends");
+        assertThat(HEARD).containsExactly("RecordingReporter started", "RecordingReporter closed");
         assertThat(known(Attentive.class)).isEmpty();
     }
 
@@ -325,7 +323,7 @@ class KafkaReportersTest {
     void reportersAreNamedAndToldAtRunTime() {
         reporters.reconfigure(reporters(Attentive.class));
         tasks.runForMs(1);
-        assertThat(HEARD).containsExactly("Attentive begins");
+        assertThat(HEARD).containsExactly("RecordingReporter started");
 
         HEARD.clear();
         addTopics();
@@ -338,13 +336,13 @@ class KafkaReportersTest {
                         "my.words",
                         "hello"));
         tasks.runForMs(2_000);
-        assertThat(HEARD).containsExactly("Attentive is told hello", "Another begins");
+        assertThat(HEARD).containsExactly("RecordingReporter reconfigured with hello", "Another started");
         assertThat(known(Another.class)).isEqualTo(known(Attentive.class)).hasSize(1);
 
         HEARD.clear();
         reporters.reconfigure(reporters(Another.class));
         tasks.runForMs(1);
-        assertThat(HEARD).contains("Attentive ends").doesNotContain("Another ends");
+        assertThat(HEARD).contains("RecordingReporter closed").doesNotContain("Another closed");
     }
 
     @Test
@@ -365,7 +363,7 @@ class KafkaReportersTest {
         assertThatThrownBy(() ->
                         adapters.checkReporter(new PluginClass(REPORTERS, "org.example.Missing")))
                 .isInstanceOf(InvalidSettingException.class)
-                .hasMessageContaining("there is no such class");
+                .hasMessageContaining("the class was not found");
         assertThat(HEARD).isEmpty();
     }
 }

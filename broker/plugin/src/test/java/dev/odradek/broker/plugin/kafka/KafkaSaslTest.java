@@ -20,7 +20,7 @@ import org.example.CustomTokens;
 import org.example.UserLogins;
 import org.junit.jupiter.api.Test;
 
-/// Logins by Kafka's own classes, with some of the user's among them.
+/// Tests authentication through Kafka's own SASL classes, combined with custom classes.
 class KafkaSaslTest {
     private static final String OF_LISTENER = "listener.name.clients.";
 

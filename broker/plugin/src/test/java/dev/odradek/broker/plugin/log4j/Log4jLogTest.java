@@ -144,7 +144,7 @@ class Log4jLogTest {
                 .hasSize(2)
                 .anySatisfy(line -> assertThat(line).contains("none"))
                 .last()
-                .isEqualTo("these loggers have no counterpart here: kafka.server.NoSuch");
+                .isEqualTo("these loggers have no counterpart in Odradek: kafka.server.NoSuch");
         log.close();
     }
 

@@ -35,7 +35,7 @@ class CheckedRequestTest {
     private static final int GROUPS = 200_000;
     private static final Principal ANN = new Principal("User", "ann");
 
-    /// Nobody may do anything.
+    /// Denies every action.
     private static final Authorizer REFUSING =
             new Authorizer() {
                 @Override
@@ -55,7 +55,7 @@ class CheckedRequestTest {
                 }
             };
 
-    /// It runs on an event loop: were each refusal compared with each other one, it would take
+    /// The check runs on an event loop. Comparing each denial with every other one would take
     /// minutes.
     @Test
     @Timeout(30)
@@ -116,7 +116,7 @@ class CheckedRequestTest {
             }
         }
 
-        // Version 1 does not tell who asked for a token.
+        // Version 1 of the response does not include the token's requester.
         checked(
                         ListenerRole.BROKER,
                         Apis.DESCRIBE_DELEGATION_TOKEN,

@@ -32,7 +32,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A client may do everything, but to the topic `secret`.
+/// Tests share group authorization for a client that may access everything except the topic
+/// `secret`.
 class ShareGroupRulesTest {
     private static final Authorizer AUTHORIZER =
             new Authorizer() {

@@ -36,11 +36,12 @@ import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Random access control lists that change, and random questions: we decide as the authorizer of
-/// Apache Kafka does. `-Dodradek.acl.questions=1000000` asks more, `-Dseed=<n>` others.
+/// Checks that authorization decisions match those of Apache Kafka's authorizer, for random queries
+/// against random, changing ACLs. `-Dodradek.acl.questions=1000000` runs more queries, and
+/// `-Dseed=<n>` runs different ones.
 ///
-/// No name begins with `*` or a character before it: to Kafka's authorizer a wildcard does not
-/// stand for the former, and with some lists it never answers about the latter.
+/// No name starts with `*` or with a character that sorts before it. In Kafka's authorizer, a
+/// wildcard does not match the former, and with some ACLs a query for the latter never returns.
 class StandardAuthorizerAgreesWithKafkaTest {
     private static final int QUESTIONS = Integer.getInteger("odradek.acl.questions", 20_000);
     private static final int QUESTIONS_BETWEEN_CHANGES = 100;
@@ -71,14 +72,14 @@ class StandardAuthorizerAgreesWithKafkaTest {
             }
         }
 
-        assertThat(allowed).as("answers of both kinds").isBetween(asked / 10, asked * 9 / 10);
+        assertThat(allowed).as("both allowed and denied decisions").isBetween(asked / 10, asked * 9 / 10);
     }
 
     private static <T> T oneOf(List<T> all, Random random) {
         return all.get(random.nextInt(all.size()));
     }
 
-    /// Of few letters, so that many begin alike.
+    /// Returns a name from a small alphabet, so that many names share a prefix.
     private static String name(Random random) {
         var name = new StringBuilder();
         for (int length = 1 + random.nextInt(5); length > 0; length--) {
@@ -92,7 +93,7 @@ class StandardAuthorizerAgreesWithKafkaTest {
         return AclOperation.of(from + random.nextInt(AclOperation.values().length - from));
     }
 
-    /// The same list in both authorizers.
+    /// Both authorizers, loaded with the same ACLs.
     private static final class Lists implements AutoCloseable {
         private final StandardAuthorizer ours;
         private final org.apache.kafka.metadata.authorizer.StandardAuthorizer theirs =
@@ -118,7 +119,7 @@ class StandardAuthorizerAgreesWithKafkaTest {
             theirs.completeInitialLoad();
         }
 
-        /// Adds some entries and removes some.
+        /// Adds and removes random ACLs.
         void change(Random random) {
             var delta = new ImageDelta(image);
             for (Uuid id : List.copyOf(entries.keySet())) {
@@ -201,12 +202,12 @@ class StandardAuthorizerAgreesWithKafkaTest {
 
             boolean isAllowed = ours.allows(client, action);
             assertThat(isAllowed)
-                    .as("seed %d: %s %s of %s", seed, client, action, entries.values())
+                    .as("seed %d: %s %s with ACLs %s", seed, client, action, entries.values())
                     .isEqualTo(
                             theirs.authorize(context, List.of(kafkas)).getFirst()
                                     == AuthorizationResult.ALLOWED);
             assertThat(ours.allowsAny(client, action.operation(), action.resource()))
-                    .as("seed %d: %s some %s of %s", seed, client, action, entries.values())
+                    .as("seed %d: %s any resource for %s with ACLs %s", seed, client, action, entries.values())
                     .isEqualTo(
                             theirs.authorizeByResourceType(context, operation, type)
                                     == AuthorizationResult.ALLOWED);

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Quotas in virtual time, with clients that ask as fast as they may.
+/// Tests quotas in virtual time, with clients that send requests as fast as throttling allows.
 class ClientQuotasTest {
     private static final int QUOTA = 1_000_000;
     private static final int BATCH_BYTES = 16_000;
@@ -69,7 +69,7 @@ class ClientQuotasTest {
         return begin(clientId, new ProduceRequest(), sizeBytes).completed(new ProduceResponse());
     }
 
-    /// Goes on for ever, and keeps to what it is told.
+    /// Produces indefinitely, honoring the throttle time of each response.
     private void produceOn(String clientId) {
         bytes += BATCH_BYTES;
         clients.schedule(ROUND_TRIP_MS + produce(clientId, BATCH_BYTES), () -> produceOn(clientId));
@@ -216,7 +216,8 @@ class ClientQuotasTest {
         return charge.completed(response);
     }
 
-    /// As in Kafka, eleven windows of a second are remembered, and one is the longest wait.
+    /// As in Kafka, usage is measured over eleven one-second windows, and the throttle time is at
+    /// most one window.
     @Test
     void timeInHandlersCountsAndTheWaitForItIsShort() {
         set.set("ANONYMOUS", ANY, QuotaKind.REQUEST, 10);
@@ -274,7 +275,7 @@ class ClientQuotasTest {
                 6);
     }
 
-    /// The quota gives 11 seconds' worth at once, as Kafka's bucket does.
+    /// The quota allows a burst of 11 seconds' worth of mutations, like Kafka's token bucket.
     @Test
     void newClientsAreRefusedOnceTheirQuotaIsUsedUp() {
         set.set("admin", ANY, QuotaKind.MUTATION, 2);

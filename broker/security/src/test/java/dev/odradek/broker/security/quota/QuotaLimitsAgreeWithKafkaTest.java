@@ -21,8 +21,8 @@ import org.apache.kafka.server.quota.QuotaType;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Which quota holds for a client, and with whom it shares it: the same as in Apache Kafka, while
-/// random quotas are set and removed.
+/// Checks that the quota that applies to a client, and the clients that share it, are the same as
+/// in Apache Kafka while random quotas are set and removed.
 class QuotaLimitsAgreeWithKafkaTest {
     private static final long SEED = Long.getLong("seed", 1);
     private static final int RUNS = 40;

@@ -7,15 +7,15 @@ import dev.odradek.wire.metadata.ClientQuotaRecord;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The quotas of a cluster, as a test sets them.
+/// Sets and removes a cluster's client quotas in a metadata image.
 final class SetQuotas {
-    /// Stands for an entity that does not name users, or client ids.
+    /// Omits the user or the client ID from the quota entity.
     static final String ANY = "";
 
     private ClusterImage image = ClusterImage.EMPTY;
     private final BiConsumer<ImageDelta, ClusterImage> onImage;
 
-    /// @param onImage told of each change
+    /// @param onImage notified of each change
     SetQuotas(BiConsumer<ImageDelta, ClusterImage> onImage) {
         this.onImage = onImage;
     }
@@ -32,8 +32,8 @@ final class SetQuotas {
         change(user, clientId, new ClientQuotaRecord().key(kind.key()).remove(true));
     }
 
-    /// @param user null for the default, or [#ANY]
-    /// @param clientId the same
+    /// @param user a user name, null for the default, or [#ANY]
+    /// @param clientId a client ID, null for the default, or [#ANY]
     private void change(
             @Nullable String user, @Nullable String clientId, ClientQuotaRecord record) {
         add(record, "user", user);

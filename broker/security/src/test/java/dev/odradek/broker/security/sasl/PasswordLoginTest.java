@@ -46,7 +46,7 @@ class PasswordLoginTest {
         return logins(SHA.mechanismName(), server, reauthMs).getFirst();
     }
 
-    /// PLAIN as with a custom callback handler.
+    /// Returns a login that simulates PLAIN with a custom callback handler.
     private PasswordLogin plugin(long expiresMs) {
         ServerExchange exchange =
                 _ -> {

@@ -17,7 +17,7 @@ import org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandl
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Clients are told what Kafka's server tells them.
+/// Checks that clients get the same results and error messages as from Kafka's PLAIN server.
 class PlainServerTest {
     private static final Map<String, String> OPTIONS =
             Map.of(
@@ -33,7 +33,7 @@ class PlainServerTest {
                             new JaasEntry(JaasEntry.Module.SCRAM, Map.of("user_eve", "eve")),
                             new JaasEntry(JaasEntry.Module.PLAIN, OPTIONS)));
 
-    /// `|` stands for the NUL between the parts.
+    /// `|` represents the NUL separator.
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -63,7 +63,7 @@ class PlainServerTest {
         String ours =
                 switch (SERVER.next(token)) {
                     case Accepted accepted -> accepted.principal().name();
-                    case Rejected refused -> "refused: " + refused.errorMessage();
+                    case Rejected refused -> "rejected: " + refused.errorMessage();
                     case ServerExchange.Challenge _ -> "a challenge";
                 };
 
@@ -85,7 +85,7 @@ class PlainServerTest {
             server.evaluateResponse(token);
             return server.getAuthorizationID();
         } catch (SaslAuthenticationException e) {
-            return "refused: " + e.getMessage();
+            return "rejected: " + e.getMessage();
         }
     }
 }

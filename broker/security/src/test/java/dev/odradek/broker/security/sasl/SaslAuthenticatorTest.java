@@ -50,7 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A connection from its first frame on, in virtual time.
+/// Tests the SASL authentication of a connection from its first frame, in virtual time.
 class SaslAuthenticatorTest {
     private static final int DELAY_MS = 100;
     private static final int SESSION_MS = 10_000;
@@ -68,7 +68,7 @@ class SaslAuthenticatorTest {
     private int judged;
     private Authenticator authenticator = listener(0);
 
-    /// A pool that others may keep busy.
+    /// A worker pool that can simulate being busy with other tasks.
     private final class Workers implements WorkerPool {
         private final WorkerPool pool = tasks.pool("login", 1);
         private final List<Runnable> waiting = new ArrayList<>();
@@ -101,7 +101,8 @@ class SaslAuthenticatorTest {
         }
     }
 
-    /// PLAIN, and the same under another name whose checks run on a worker.
+    /// Starts authentication on a listener with two mechanisms: PLAIN, and SLOW, which is PLAIN run
+    /// on a worker thread.
     private Authenticator listener(long sessionMsMax) {
         var plain =
                 new PlainServer(
@@ -159,12 +160,12 @@ class SaslAuthenticatorTest {
 
                             @Override
                             public void reject(String detail) {
-                                events.add("refused: " + detail);
+                                events.add("rejected: " + detail);
                             }
                         });
     }
 
-    /// How a request ends; all is null while it has not.
+    /// Records how a request is completed. The outcome fields are unset until then.
     private static final class Slot implements ResponseSlot {
         boolean isTaken;
         @Nullable OutgoingResponse answer;
@@ -248,7 +249,7 @@ class SaslAuthenticatorTest {
         assertThat(connection.principal()).isEqualTo(new Principal("User", "alice"));
         assertThat(events).containsExactly("open");
         assertThat(ordinary().isTaken).isFalse();
-        assertThat(handshake(1, "PLAIN").isTaken).as("a second login").isFalse();
+        assertThat(handshake(1, "PLAIN").isTaken).as("a second handshake").isFalse();
         tasks.runForMs(100_000);
         assertThat(events).containsExactly("open");
     }
@@ -270,7 +271,7 @@ class SaslAuthenticatorTest {
         tasks.runForMs(DELAY_MS);
 
         assertThat(slot.hasNoAnswer).isTrue();
-        assertThat(events).singleElement().asString().startsWith("refused: PLAIN login failed");
+        assertThat(events).singleElement().asString().startsWith("rejected: PLAIN authentication failed");
     }
 
     @Test
@@ -288,7 +289,7 @@ class SaslAuthenticatorTest {
         assertThat(refused.errorMessage())
                 .isEqualTo("Authentication failed: Invalid username or password");
         assertThat(events)
-                .containsExactly("refused: PLAIN login failed: wrong password for user \"alice\"");
+                .containsExactly("rejected: PLAIN authentication failed: invalid password for user" + " \"alice\"");
         assertThat(connection.principal()).isEqualTo(Principal.ANONYMOUS);
     }
 
@@ -337,7 +338,7 @@ class SaslAuthenticatorTest {
         assertThat(slot.body(HeartbeatResponse.class).errorCode()).isEqualTo((short) 34);
         assertThat(events)
                 .containsExactly(
-                        "refused: Unexpected Kafka request of type HEARTBEAT during SASL"
+                        "rejected: Unexpected Kafka request of type HEARTBEAT during SASL"
                                 + " authentication.");
     }
 
@@ -360,7 +361,7 @@ class SaslAuthenticatorTest {
         tasks.runForMs(DELAY_MS);
 
         assertThat(slot.body(SaslHandshakeResponse.class).errorCode()).isEqualTo((short) 34);
-        assertThat(events).singleElement().asString().startsWith("refused");
+        assertThat(events).singleElement().asString().startsWith("rejected");
     }
 
     @ParameterizedTest
@@ -384,7 +385,7 @@ class SaslAuthenticatorTest {
         tasks.runForMs(DELAY_MS);
 
         assertThat(slot.hasNoAnswer).isTrue();
-        assertThat(events).singleElement().asString().startsWith("refused");
+        assertThat(events).singleElement().asString().startsWith("rejected");
     }
 
     @ParameterizedTest
@@ -405,7 +406,7 @@ class SaslAuthenticatorTest {
         authenticate("\0alice\0wrong");
 
         assertThat(reported)
-                .containsExactly(mechanism + " login failed: wrong password for user \"alice\"");
+                .containsExactly(mechanism + " authentication failed: invalid password for user \"alice\"");
         assertThat(events).isEmpty();
     }
 
@@ -425,7 +426,7 @@ class SaslAuthenticatorTest {
 
         tasks.runForMs(1);
 
-        assertThat(events).containsExactly("refused: no login within 30 s");
+        assertThat(events).containsExactly("rejected: authentication timed out after 30 s");
     }
 
     @Test
@@ -515,7 +516,7 @@ class SaslAuthenticatorTest {
             authenticate(ALICE);
             assertThat(ordinary().isTaken).isFalse();
         }
-        assertThat(handshake(1, "PLAIN").isTaken).as("within a second").isFalse();
+        assertThat(handshake(1, "PLAIN").isTaken).as("a handshake within a second of the last one").isFalse();
     }
 
     @Test
@@ -544,7 +545,7 @@ class SaslAuthenticatorTest {
         assertThat(slow.hasNoAnswer).isTrue();
         assertThat(events)
                 .endsWith(
-                        "refused: SASL mechanism 'SLOW' requested by client is not supported for"
+                        "rejected: SASL mechanism 'SLOW' requested by client is not supported for"
                                 + " re-authentication of mechanism 'PLAIN'");
     }
 }

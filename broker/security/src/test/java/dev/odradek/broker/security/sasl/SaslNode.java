@@ -4,7 +4,8 @@ import dev.odradek.broker.config.BrokerConfig;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The configuration of a node whose listener `CLIENTS` uses SASL, for clients and other brokers.
+/// The configuration of a node whose `CLIENTS` listener uses SASL, for both clients and other
+/// brokers.
 public final class SaslNode {
     public static final String LISTENER = "CLIENTS";
     public static final String PREFIX = "listener.name.clients.";

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Which configurations are left to Kafka's classes, and which settings cause a warning.
+/// Tests which SASL configurations are delegated to Kafka's classes, and which settings cause a
+/// warning.
 class SaslPlugsTest {
     private static final String KAFKA = "org.apache.kafka.common.security.";
     private static final Map<String, String> MODULES =
@@ -36,7 +37,7 @@ class SaslPlugsTest {
         return new SaslPlugins(SaslNode.config(settings), SaslNode.LISTENER, mechanism);
     }
 
-    /// The parts that Kafka's classes take over.
+    /// Returns the roles that are delegated to Kafka's classes.
     private static String delegated(SaslPlugins plugs) {
         return ((plugs.usesKafkaServer() ? "server " : "")
                         + (plugs.usesKafkaClient() ? "client " : "")

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Which classes log clients in, by the settings, and who the clients are then.
+/// Tests which classes authenticate clients for given settings, and the resulting principals.
 class SaslTest {
     private static final String CONF = "java.security.krb5.conf";
     private static final String JAAS = "java.security.auth.login.config";
@@ -63,7 +63,7 @@ class SaslTest {
         Configuration.setConfiguration(null);
     }
 
-    /// Classes of the user's that let everybody in, by his own word.
+    /// A plug-in that accepts every client as the user named in its token.
     private final class Plugged implements CustomSasl {
         @Override
         public ServerMechanism server(String listener, String mechanism) {
@@ -78,7 +78,7 @@ class SaslTest {
 
         @Override
         public ClientMechanism client(String listener, String mechanism) {
-            throw new IllegalStateException("nobody asks for it");
+            throw new IllegalStateException("The client mechanism is not used in this test");
         }
 
         @Override
@@ -146,7 +146,7 @@ class SaslTest {
     private static final class Shouting implements PrincipalBuilder {
         @Override
         public CustomPrincipal build(ConnectionState connection) {
-            throw new IllegalStateException("the client logs in");
+            throw new IllegalStateException("Only SASL clients are expected in this test");
         }
 
         @Override
@@ -161,7 +161,7 @@ class SaslTest {
 
         @Override
         public CustomPrincipal deserialize(byte[] forwarded) {
-            throw new IllegalStateException("no other node is there");
+            throw new IllegalStateException("No forwarded requests are expected in this test");
         }
     }
 
@@ -177,7 +177,8 @@ class SaslTest {
                 .isEqualTo(new Principal("User", "ann"));
     }
 
-    /// It gives this node the password for its own logins.
+    /// The custom login module only supplies the password with which this node authenticates to
+    /// other nodes.
     @Test
     void aLoginModuleOfTheUsersLeavesScramToTheCluster() throws IOException {
         jaasFile("com.example.Module required;");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The names of clients, against Kafka's own mapper.
+/// Compares principal mapping with Kafka's own mapper.
 class PrincipalMappingTest {
     private static final List<String> SUBJECTS =
             List.of(
@@ -48,7 +48,7 @@ class PrincipalMappingTest {
                     "$0",
                     "\\,");
 
-    /// Null where Kafka makes no name and ends the connection.
+    /// Returns Kafka's principal name, or null if Kafka produces none and closes the connection.
     private static @Nullable String kafkas(String rules, String subject) {
         try {
             return SslPrincipalMapper.fromRules(rules).getName(subject);
@@ -90,7 +90,7 @@ class PrincipalMappingTest {
             assertThat(mapping != null).as("seed %d: %s", seed, rules).isEqualTo(isKafkas(rules));
             for (String subject : SUBJECTS) {
                 String name = mapping == null ? null : kafkas(rules, subject);
-                // Kafka trips over some references to groups that are not there.
+                // Kafka throws for some references to nonexistent groups.
                 if (mapping != null && name != null) {
                     named++;
                     assertThat(mapping.name(subject))
@@ -123,7 +123,7 @@ class PrincipalMappingTest {
     void aWrongRuleIsNamed() {
         assertThatThrownBy(() -> new PrincipalMapping("DEFAULT,RULE:^CN=(.*)$/$1"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("no rule begins at \"RULE:^CN=(.*)$/$1\"");
+                .hasMessageContaining("invalid rule at \"RULE:^CN=(.*)$/$1\"");
         assertThatThrownBy(() -> new PrincipalMapping("RULE:((/x/"))
                 .hasMessageContaining("Unclosed group");
     }

@@ -24,7 +24,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.security.auth.x500.X500Principal;
 
-/// Issues certificates for tests, in X.509 as RFC 5280 writes it. Keys are P-256 by default.
+/// A certificate authority that issues X.509 certificates (RFC 5280) for tests. Keys are P-256 by
+/// default.
 public final class TestAuthority {
     private static final AtomicInteger serials = new AtomicInteger(1);
 
@@ -61,12 +62,12 @@ public final class TestAuthority {
         certificate = same.certificate;
     }
 
-    /// This authority with another signature algorithm for its key.
+    /// Returns this authority with a different signature algorithm for the same key.
     public TestAuthority signingWith(TestKey algorithm) {
         return new TestAuthority(this, algorithm);
     }
 
-    /// A store with several keys, all under `password`.
+    /// Returns a keystore with several keys, all protected by `password`.
     public static KeyStore keyStore(List<Issued> entries, String password)
             throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("JKS");
@@ -81,7 +82,7 @@ public final class TestAuthority {
         return store;
     }
 
-    /// A key with its certificate.
+    /// A private key and its certificate.
     public record Issued(PrivateKey key, X509Certificate certificate) {
         public static Issued parse(String keyPem, String certificatePem)
                 throws GeneralSecurityException {
@@ -90,7 +91,8 @@ public final class TestAuthority {
                     (X509Certificate) Pem.certificates(certificatePem).getFirst());
         }
 
-        /// Writes both into a store whose only password is `password`.
+        /// Writes the key and the certificate to a keystore. `password` protects both the store and
+        /// the key.
         public Path write(Path file, String type, String password) {
             try {
                 KeyStore store = KeyStore.getInstance(type);
@@ -112,7 +114,7 @@ public final class TestAuthority {
         }
     }
 
-    /// A certificate for this host, valid for some days.
+    /// Issues a certificate for localhost that is valid for a few days.
     public Issued issue(String subject) {
         return issue(subject, TestKey.P_256);
     }
@@ -127,7 +129,7 @@ public final class TestAuthority {
                 "localhost");
     }
 
-    /// A certificate whose CRL distribution point is `url`.
+    /// Issues a certificate whose CRL distribution point is `url`.
     public Issued issueRevocable(String subject, String url) {
         KeyPair own = TestKey.P_256.generate();
         byte[] point = der(0xa0, der(0xa0, der(0x86, url.getBytes(StandardCharsets.US_ASCII))));
@@ -145,7 +147,7 @@ public final class TestAuthority {
                                 der(0x04, der(0x30, der(0x30, point))))));
     }
 
-    /// A current CRL that lists `revoked`, in DER.
+    /// Returns a current, DER-encoded CRL that lists `revoked`.
     public byte[] revoke(Issued revoked) throws GeneralSecurityException {
         Instant yesterday = Instant.now().minus(1, ChronoUnit.DAYS);
         byte[] serial = der(0x02, revoked.certificate().getSerialNumber().toByteArray());
@@ -188,7 +190,7 @@ public final class TestAuthority {
         return certificate;
     }
 
-    /// Writes a store that trusts whom this authority has issued a certificate for.
+    /// Writes a truststore that contains this authority's certificate.
     public Path writeTrust(Path file, String type, String password) {
         try {
             KeyStore store = KeyStore.getInstance(type);
@@ -272,7 +274,7 @@ public final class TestAuthority {
         return der(tag, bytes);
     }
 
-    /// Tag, length, content.
+    /// Encodes a DER element: tag, length and content.
     static byte[] der(int tag, byte[]... parts) {
         var content = new ByteArrayOutputStream();
         var out = new ByteArrayOutputStream();

@@ -9,7 +9,7 @@ import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
 import java.util.HexFormat;
 
-/// The usual types of keys in certificates, each with a signature algorithm.
+/// Common certificate key types, each with a signature algorithm.
 public enum TestKey {
     P_256("EC", 256, "SHA256withECDSA", "300a06082a8648ce3d040302"),
     P_384("EC", 384, "SHA384withECDSA", "300a06082a8648ce3d040303"),
@@ -47,7 +47,7 @@ public enum TestKey {
         }
     }
 
-    /// The AlgorithmIdentifier of the signature, in DER.
+    /// Returns the DER-encoded AlgorithmIdentifier of the signature.
     byte[] signatureIdentifier() {
         return HexFormat.of().parseHex(signatureIdentifier);
     }

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Stores of each kind, what is wrong with them, and what replaces them at run time.
+/// Tests the loading of each store type, the errors for invalid stores, and reloading at run time.
 class TlsListenerTest {
     private static final String SECRET = "open sesame";
     private static final TlsCredentials.Use SERVES = new TlsCredentials.Use(true, false, false);
@@ -167,7 +167,7 @@ class TlsListenerTest {
         return ssl;
     }
 
-    /// As `openssl pkcs8 -topk8` writes it. Source: RFC 8018.
+    /// Encrypts a key as `openssl pkcs8 -topk8` does. Source: RFC 8018.
     private static byte[] encrypted(PrivateKey key) throws GeneralSecurityException {
         byte[] salt = new byte[16];
         byte[] iv = new byte[16];
@@ -199,7 +199,7 @@ class TlsListenerTest {
         return HexFormat.of().parseHex(digits);
     }
 
-    /// As older tools write it.
+    /// Encrypts a key with Triple DES, as older tools do.
     private static byte[] encryptedByDes(PrivateKey key)
             throws GeneralSecurityException, IOException {
         String algorithm = "PBEWithSHA1AndDESede";
@@ -232,20 +232,20 @@ class TlsListenerTest {
     @Test
     void whatIsWrongIsSaidInOneLine() throws IOException {
         assertRefused(Map.of(), "ssl.keystore.location", "it is not set");
-        assertRefused(stores("JKS"), "ssl.keystore.location=" + file("node"), "no such file");
+        assertRefused(stores("JKS"), "ssl.keystore.location=" + file("node"), "the file does not exist");
         Map<String, String> ssl = written("PKCS12");
         ssl.put("ssl.keystore.password", "wrong");
-        assertRefused(ssl, "ssl.keystore.location", "ssl.keystore.password is wrong");
+        assertRefused(ssl, "ssl.keystore.location", "ssl.keystore.password is incorrect");
         ssl.remove("ssl.keystore.password");
-        assertRefused(ssl, "ssl.keystore.location", "set ssl.keystore.password, too");
+        assertRefused(ssl, "ssl.keystore.location", "ssl.keystore.password must also be set");
         ssl = written("PKCS12");
         ssl.put("ssl.keystore.type", "XYZ");
         assertRefused(ssl, "ssl.keystore.type=XYZ", "JKS, PKCS12 or PEM");
         ssl = written("JKS");
         ssl.put("ssl.key.password", "wrong");
-        assertRefused(ssl, "ssl.key.password is wrong");
+        assertRefused(ssl, "ssl.key.password is incorrect");
         Files.writeString(file("node"), node.keyPem() + node.certificatePem());
-        assertRefused(stores("JKS"), "damaged, or not of type JKS");
+        assertRefused(stores("JKS"), "corrupt or not of type JKS");
         authority.writeTrust(file("node"), "JKS", SECRET);
         assertRefused(stores("JKS"), "no private key with a certificate");
         ssl = written("JKS");
@@ -269,11 +269,11 @@ class TlsListenerTest {
                         authority.issue("CN=other").keyPem(),
                         node.certificatePem(),
                         authority.pem()),
-                "belongs to another private key");
+                "does not match the private key");
         Map<String, String> without =
                 inProperties(node.keyPem(), node.certificatePem(), authority.pem());
         without.remove("ssl.keystore.certificate.chain");
-        assertRefused(without, "ssl.keystore.key", "set ssl.keystore.certificate.chain, too");
+        assertRefused(without, "ssl.keystore.key", "ssl.keystore.certificate.chain must also be set");
     }
 
     @Test
@@ -288,7 +288,7 @@ class TlsListenerTest {
                                 "localhost")),
                 "ssl.keystore.location=" + file("node"),
                 "CN=old expired at",
-                "put a new one there");
+                "replace it");
         assertRefused(
                 written(
                         authority.issue(
@@ -296,11 +296,11 @@ class TlsListenerTest {
                                 now.plus(1, ChronoUnit.DAYS),
                                 now.plus(9, ChronoUnit.DAYS),
                                 "localhost")),
-                "CN=new is valid only from");
+                "CN=new is not valid before");
         assertRefused(
                 written(new TestAuthority("CN=Somebody").issue("CN=node1")),
                 "ssl.truststore.location",
-                "does not trust this broker's own certificate");
+                "does not trust the broker's own certificate");
     }
 
     @ParameterizedTest
@@ -323,7 +323,7 @@ class TlsListenerTest {
         for (TestAuthority.Issued certified : List.of(node, authority.issue("CN=node1", type))) {
             assertRefused(
                     inProperties(key, certified.certificatePem(), authority.pem()),
-                    "belongs to another private key");
+                    "does not match the private key");
         }
     }
 
@@ -340,8 +340,8 @@ class TlsListenerTest {
         assertShows(open(SERVES, ssl), node);
         assertShows(open(SERVES, with(ssl, "ssl.client.auth", "requested")), node);
         assertThatThrownBy(() -> open(SERVES, with(ssl, "ssl.client.auth", "required")))
-                .hasMessageContaining("it has no certificate");
-        assertRefused(ssl, "ssl.truststore.location", "it has no certificate");
+                .hasMessageContaining("it contains no certificate");
+        assertRefused(ssl, "ssl.truststore.location", "it contains no certificate");
     }
 
     @Test
@@ -367,7 +367,7 @@ class TlsListenerTest {
         ssl.put("listener.name.ssl.ssl.keystore.location", file("own").toString());
 
         assertRefused(
-                ssl, "listener.name.ssl.ssl.keystore.location=" + file("own"), "no such file");
+                ssl, "listener.name.ssl.ssl.keystore.location=" + file("own"), "the file does not exist");
 
         TestAuthority.Issued own = authority.issue("CN=own");
         own.write(file("own"), "PKCS12", SECRET);
@@ -396,7 +396,7 @@ class TlsListenerTest {
         TlsListener listener = open(SERVES, ssl);
         replace(authority.issue("CN=node2,O=Odradek"));
         assertThatThrownBy(() -> listener.check(config(with(ssl, "ssl.key.password", SECRET))))
-                .hasMessageContaining("was of CN=node1,O=Odradek")
+                .hasMessageContaining("subject changed from CN=node1,O=Odradek")
                 .hasMessageContaining("ssl.allow.dn.changes=true");
         listener.pollFiles();
         listener.pollFiles();
@@ -412,7 +412,7 @@ class TlsListenerTest {
                 authority.issue(
                         "CN=node1,O=Odradek", now, now.plus(1, ChronoUnit.DAYS), "elsewhere"));
         assertThatThrownBy(() -> listener.check(config(ssl)))
-                .hasMessageContaining("lacks the alternative names")
+                .hasMessageContaining("lacks the subject alternative names")
                 .hasMessageContaining("localhost");
     }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What is wrong with the settings of GSSAPI, found before any KDC is asked.
+/// Tests GSSAPI configuration errors that are detected before any KDC is contacted.
 class GssapiSetupTest {
     private static final String CONF = "java.security.krb5.conf";
     private static final String SERVICE = "sasl.kerberos.service.name";
@@ -104,28 +104,28 @@ class GssapiSetupTest {
         settings.put(RULES, "DEFAULT,RULE:[1:$1");
         refusal()
                 .hasMessageContaining("Invalid value DEFAULT,RULE:[1:$1 for configuration " + RULES)
-                .hasMessageContaining("the rule RULE:[1:$1 has no ]");
+                .hasMessageContaining("the rule RULE:[1:$1 is missing ]");
     }
 
     @Test
     void aMissingKeyTabIsNamed() {
         refusal()
-                .hasMessageContaining("Listener CLIENTS with GSSAPI cannot log in to Kerberos")
+                .hasMessageContaining("Listener CLIENTS with GSSAPI failed to log in to Kerberos")
                 .hasMessageContaining("as kafka/node1@HOME")
-                .hasMessageContaining("there is no key tab " + folder.resolve("node.keytab"))
-                .hasMessageContaining("correct the option keyTab");
+                .hasMessageContaining("the keytab " + folder.resolve("node.keytab") + " does not exist")
+                .hasMessageContaining("correct the keyTab option");
     }
 
     @Test
     void aKeyTabNeedsTheKeyOfThePrincipal() throws IOException {
-        // The version of the format, and no key.
+        // The keytab contains only the format version and no key.
         Files.write(folder.resolve("node.keytab"), new byte[] {5, 2});
-        refusal().hasMessageContaining("a keyTab with its key");
+        refusal().hasMessageContaining("a keyTab that contains its key");
 
-        // With a ticket of its own the node would ask the KDC, if there were a key.
+        // As an initiator, the node would contact the KDC if the keytab had a key.
         options.remove("isInitiator");
         refusal()
-                .hasMessageContaining("node.keytab has no key of kafka/node1@HOME")
+                .hasMessageContaining("node.keytab has no key for kafka/node1@HOME")
                 .hasMessageContaining("add the key with ktadd");
     }
 
@@ -136,19 +136,19 @@ class GssapiSetupTest {
 
         options.put("useTicketCache", "true");
         options.put("ticketCache", folder.resolve("cache").toString());
-        refusal().hasMessageContaining("cache has no valid ticket: get one with kinit");
+        refusal().hasMessageContaining("cache has no valid ticket: obtain one with kinit");
     }
 
     @Test
     void theConfigurationOfKerberosMustBeThere() throws IOException {
         System.setProperty(CONF, folder.resolve("none.conf").toString());
         refusal()
-                .hasMessageContaining("There is no file " + folder.resolve("none.conf"))
+                .hasMessageContaining("The Kerberos configuration file " + folder.resolve("none.conf") + " does not exist")
                 .hasMessageContaining("correct the system property " + CONF);
 
         System.setProperty(CONF, Files.createDirectory(folder.resolve("folder")).toString());
         refusal()
-                .hasMessageContaining("cannot be read from " + folder.resolve("folder"))
-                .hasMessageContaining("let the user who starts this node read it");
+                .hasMessageContaining("Failed to read the Kerberos configuration file " + folder.resolve("folder"))
+                .hasMessageContaining("make it readable by the user that runs this node");
     }
 }

@@ -15,7 +15,7 @@ import javax.security.auth.kerberos.KerberosTicket;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// When a ticket is renewed, in virtual time.
+/// Tests the timing of ticket renewal, in virtual time.
 class KerberosLoginTest {
     private static final KerberosPrincipal NODE = new KerberosPrincipal("kafka/node1@HOME");
     private static final KerberosPrincipal KDC = new KerberosPrincipal("krbtgt/HOME@HOME");
@@ -24,7 +24,7 @@ class KerberosLoginTest {
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
 
-    /// A KDC, or a ticket cache that gives the same ticket until it is renewed.
+    /// Simulates a KDC, or a ticket cache that returns the same ticket until it is renewed.
     private final class Tickets implements KerberosLogin.Source {
         private final List<Long> givenSeconds = new ArrayList<>();
         private final long lifeMs;
@@ -40,7 +40,7 @@ class KerberosLoginTest {
         public Subject login() throws IOException {
             givenSeconds.add((clock.wallMs() - SimClock.WALL_START_MS) / 1000);
             if (isDown) {
-                throw new IOException("no KDC answers");
+                throw new IOException("no KDC is reachable");
             }
             if (cached != null && isCache) {
                 return cached;
@@ -68,7 +68,7 @@ class KerberosLoginTest {
 
         @Override
         public @Nullable String renewCache() {
-            return isCache ? "kinit -R says: KDC can't fulfill requested option" : null;
+            return isCache ? "kinit -R failed: KDC can't fulfill requested option" : null;
         }
     }
 
@@ -109,7 +109,8 @@ class KerberosLoginTest {
         assertThat(hasty.givenSeconds).containsExactly(0L, 80L);
     }
 
-    /// Also after the ticket's end: whoever repairs the KDC need not restart the node.
+    /// Retries continue after the ticket expires, so the node needs no restart once the KDC is
+    /// back.
     @Test
     void aFailedRenewalIsTriedUntilItWorks() throws IOException {
         var tickets = new Tickets(100_000);
@@ -137,7 +138,7 @@ class KerberosLoginTest {
         tasks.runForMs(85_000);
         assertThat(login.subject()).isSameAs(first);
 
-        // Somebody calls kinit.
+        // An operator runs kinit.
         tickets.cached = null;
         tasks.runForMs(10_000);
         assertThat(login.subject()).isNotSameAs(first);

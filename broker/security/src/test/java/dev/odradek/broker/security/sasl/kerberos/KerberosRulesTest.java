@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Names by the rules, beside those that Apache Kafka makes.
+/// Compares the short names that the rules produce with those of Apache Kafka.
 class KerberosRulesTest {
     private static final String REALM = "HOME";
     private static final List<String> PRINCIPALS =
@@ -30,7 +30,7 @@ class KerberosRulesTest {
                     "alice",
                     "kafka/host");
 
-    /// Separated by semicolons, which no rule here has.
+    /// Rules are separated by semicolons, which none of these rules contains.
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -56,7 +56,7 @@ class KerberosRulesTest {
             assertThat(ours.name(principal)).as(principal).isEqualTo(name(kafkas, principal));
         }
         assertThat(PRINCIPALS.stream().filter(each -> ours.name(each) != null).count())
-                .as("principals with a name, of which one needs no rule")
+                .as("principals that have a short name (one needs no rule)")
                 .isGreaterThan(1);
     }
 
@@ -89,18 +89,18 @@ class KerberosRulesTest {
         assertThatThrownBy(() -> new KerberosRules(List.of(rule), REALM))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("the rule " + rule)
-                .hasMessageContaining("for example, RULE:[2:$1@$0]");
+                .hasMessageContaining("of the form RULE:[2:$1@$0]");
     }
 
-    /// Kafka finds these out when somebody logs in.
+    /// Kafka detects these errors only when a client authenticates.
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             textBlock =
                     """
-                    RULE:[1:$2]            | refers to more than $0, the realm, and its 1 components
-                    RULE:[1:$x]            | refers to more than $0
-                    RULE:[1:$1]s/(a)/$2/   | has the replacement "$2": No group 2
+                    RULE:[1:$2]            | contains a reference other than $0 (the realm) and its 1 components
+                    RULE:[1:$x]            | contains a reference other than $0
+                    RULE:[1:$1]s/(a)/$2/   | has an invalid replacement "$2": No group 2
                     """)
     void aRuleThatCouldNeverWorkIsRefused(String rule, String reason) {
         assertThatThrownBy(() -> new KerberosRules(List.of(rule), REALM))

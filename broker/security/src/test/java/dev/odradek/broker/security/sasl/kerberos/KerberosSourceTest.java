@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A ticket cache is renewed by `kinit`, here a script.
+/// Tests the renewal of a ticket cache by `kinit`, which is replaced with a script.
 class KerberosSourceTest {
     @TempDir private Path folder;
 
@@ -43,7 +43,7 @@ class KerberosSourceTest {
         String kinit = kinit("echo 'kinit: Ticket expired while renewing credentials' >&2; exit 1");
 
         assertThat(source(kinit).renewCache())
-                .isEqualTo(kinit + " -R says: kinit: Ticket expired while renewing credentials");
+                .isEqualTo(kinit + " -R failed: kinit: Ticket expired while renewing credentials");
         assertThat(source("/not/there/kinit").renewCache())
                 .contains("/not/there/kinit", "correct sasl.kerberos.kinit.cmd");
     }

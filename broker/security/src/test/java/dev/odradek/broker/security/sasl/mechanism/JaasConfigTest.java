@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The text of `sasl.jaas.config`.
+/// Tests the parsing of `sasl.jaas.config`.
 class JaasConfigTest {
     private static final String SETTING = "listener.name.clients.plain.sasl.jaas.config";
     private static final String MODULE = "org.apache.kafka.common.security.plain.PlainLoginModule";
@@ -52,13 +52,13 @@ class JaasConfigTest {
             delimiter = '|',
             textBlock =
                     """
-                    ''                                  | begins with no login module
-                    MODULE                              | no flag such as required
-                    MODULE must;                        | no flag such as required
+                    ''                                  | does not start with a login module
+                    MODULE                              | no control flag, such as required
+                    MODULE must;                        | no control flag, such as required
                     MODULE required                     | does not end with a semicolon
                     MODULE required password;           | no value for the option password
                     MODULE required password=;          | no value for the option password
-                    MODULE required password=123secret; | needs double quotes
+                    MODULE required password=123secret; | must be in double quotes
                     MODULE required; MODULE required;   | more than one login module
                     com.sun.security.auth.module.JndiLoginModule required; | disallowed.login.modules
                     """)

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Redirects and TLS on the way to an OAuth provider.
+/// Tests redirects and TLS in requests to an OAuth provider.
 class OAuthHttpClientTest {
     private static final String PASSWORD = "secret";
     private static final Map<String, String> CREDENTIALS = Map.of("Authorization", "Basic abc");

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tokens of an issuer whose keys lie in a file, in virtual time.
+/// Tests OAUTHBEARER in virtual time, with the issuer's JWKS in a file.
 class OAuthTest {
     private static final long NOW = SimClock.WALL_START_MS / 1000;
     private static final String CLAIMS =
@@ -147,7 +147,8 @@ class OAuthTest {
         return exchange.next(("n,,\1auth=Bearer " + token + "\1\1").getBytes(UTF_8));
     }
 
-    /// What a client hears that shows a token: the two answers of a failure, or who it is.
+    /// Authenticates with a token. Returns the principal, or the error message and reason after the
+    /// two-step failure exchange.
     private static String outcome(OAuthServer server, String token) {
         ServerExchange exchange = server.begin();
         Outcome verdict = show(exchange, token);
@@ -239,7 +240,7 @@ class OAuthTest {
         assertThat(outcome(server, token)).isEqualTo("User:alice");
 
         Files.writeString(file, "no keys");
-        assertThat(outcome(server, token)).as("the old keys hold").isEqualTo("User:alice");
+        assertThat(outcome(server, token)).as("the previous keys stay in effect").isEqualTo("User:alice");
     }
 
     @Test

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The node's own token under the `sasl.login.*` settings, in virtual time.
+/// Tests the refresh of the node's own token according to the `sasl.login.*` settings, in virtual
+/// time.
 class RefreshingTokenTest {
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));

@@ -14,12 +14,12 @@ import java.util.TreeMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
 
-/// An endpoint for tokens on this machine that remembers what it was asked.
+/// A token endpoint on the loopback interface that records its requests.
 final class TokenProvider implements AutoCloseable {
     private final HttpServer server;
     private final LinkedBlockingQueue<Request> asked = new LinkedBlockingQueue<>();
 
-    /// @param authorization the header, or `null`
+    /// @param authorization the Authorization header, or the string `null` if there was none
     record Request(String authorization, String form) {
         Map<String, String> fields() {
             var fields = new TreeMap<String, String>();
@@ -67,7 +67,7 @@ final class TokenProvider implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort() + "/token";
     }
 
-    /// The oldest request that nobody has taken yet.
+    /// Removes and returns the oldest recorded request.
     Request request() {
         return asked.remove();
     }

@@ -47,7 +47,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// How this node gets tokens, by its settings, from a provider that checks signatures.
+/// Tests how the settings determine the way this node obtains tokens, against a provider that
+/// verifies assertion signatures.
 class TokenSetupTest {
     private static final String KAFKAS = "org.apache.kafka.common.security.oauthbearer.";
     private static final String OAUTH = "sasl.oauthbearer.";
@@ -101,7 +102,8 @@ class TokenSetupTest {
         System.clearProperty(FILES);
     }
 
-    /// A token whose text is the assertion itself, for assertions that one of the keys has signed.
+    /// Returns the assertion itself as the token if it is signed with one of the test keys, and an
+    /// error otherwise.
     private static Answer answer(Request request) {
         Map<String, String> fields = request.fields();
         String assertion =
@@ -147,7 +149,7 @@ class TokenSetupTest {
                 + "\n-----END ENCRYPTED PRIVATE KEY-----\n";
     }
 
-    /// Writes a file that the node may read.
+    /// Writes a file and adds it to the files that the node is allowed to read.
     private String written(String name, String text) {
         Path file = folder.resolve(name);
         try {
@@ -178,7 +180,7 @@ class TokenSetupTest {
         return client.begin("localhost").next(new byte[0]);
     }
 
-    /// What the other node sees of a login.
+    /// Returns the token that the client sends when it authenticates.
     private static Jwt shown(ClientMechanism client) {
         Step step = login(client);
         assertThat(step).isInstanceOf(Step.Send.class);
@@ -226,7 +228,7 @@ class TokenSetupTest {
         assertThat(provider.request().authorization()).isEqualTo("null");
     }
 
-    /// Kafka's own retrievers, with the same settings, ask the same provider.
+    /// Kafka's own retrievers send their requests to the same provider, with the same settings.
     @Test
     void theProviderIsAskedAsKafkaAsks() {
         settings.put(ASSERTION + "template.file", written("template", template()));
@@ -267,8 +269,8 @@ class TokenSetupTest {
         return typed;
     }
 
-    /// The fields, with the assertion's content in place of the assertion, and how long it is valid
-    /// in place of until when.
+    /// Returns the form fields with each assertion decoded, and with its timestamps made relative
+    /// to the issue time.
     private static Map<String, Object> comparable(Map<String, String> fields) {
         var comparable = new HashMap<String, Object>(fields);
         for (String name : List.of("assertion", "client_assertion")) {
@@ -306,7 +308,7 @@ class TokenSetupTest {
         assertThat(shown(client()).header()).containsEntry("alg", "ES256");
     }
 
-    /// As Kafka takes it.
+    /// Kafka accepts this format too.
     @Test
     void aKeyMayStandWithoutItsFrame() {
         String bare = Base64.getEncoder().encodeToString(rsa.getPrivate().getEncoded());
@@ -318,20 +320,20 @@ class TokenSetupTest {
     @Test
     void aKeyThatDoesNotFitTheAlgorithmIsRefusedAtTheStart() throws Exception {
         settings.put(ASSERTION + "algorithm", "ES256");
-        assertRefused(KEY, "key.pem", "its key is of type RSA", "ES256 needs an EC key");
+        assertRefused(KEY, "key.pem", "the key is of type RSA", "ES256 requires an EC key");
 
         settings.put(KEY, written("long.pem", pem(pair("EC", "secp384r1"))));
         assertRefused("long.pem", "P-256");
 
         settings.put(ASSERTION + "algorithm", "RS256");
-        assertRefused("long.pem", "its key is of type EC", "RS256 needs an RSA key");
+        assertRefused("long.pem", "the key is of type EC", "RS256 requires an RSA key");
     }
 
     @Test
     void aKeyThatCannotBeReadIsRefusedAtTheStart() throws Exception {
         Path file = Path.of(requireNonNull(settings.get(KEY)));
         Files.writeString(file, "no key");
-        assertRefused(KEY, file.toString(), "its private key is damaged");
+        assertRefused(KEY, file.toString(), "the private key is corrupt");
 
         Files.writeString(
                 file, "-----BEGIN RSA PRIVATE KEY-----\nAQ==\n-----END RSA PRIVATE KEY-----\n");
@@ -343,7 +345,7 @@ class TokenSetupTest {
         assertRefused(ASSERTION + "private.key.passphrase");
 
         Files.delete(file);
-        assertRefused(KEY, file.toString(), "there is no such file");
+        assertRefused(KEY, file.toString(), "the file does not exist");
 
         settings.remove(KEY);
         assertRefused("Missing configuration " + KEY);
@@ -379,8 +381,8 @@ class TokenSetupTest {
         Files.writeString(file, "no token");
         tasks.runForMs(300_000);
 
-        assertNoToken(client, ASSERTION + "file", "it has no token");
-        assertRefused(ASSERTION + "file", "it has no token");
+        assertNoToken(client, ASSERTION + "file", "it does not contain a valid JWT");
+        assertRefused(ASSERTION + "file", "it does not contain a valid JWT");
     }
 
     @Test

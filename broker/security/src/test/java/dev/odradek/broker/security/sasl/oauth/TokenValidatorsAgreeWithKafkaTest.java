@@ -49,11 +49,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The built-in validators and Kafka's callback handlers get the same settings and tokens.
+/// Compares the built-in validators with Kafka's callback handlers, given the same settings and
+/// tokens.
 class TokenValidatorsAgreeWithKafkaTest {
     private static final String INVALID = "invalid_token";
 
-    /// Kafka's handlers read the real clock. No token is valid or invalid by less than minutes.
+    /// Kafka's handlers use the system clock, so every token is valid or invalid by a margin of
+    /// several minutes.
     private final long now = System.currentTimeMillis() / 1000;
 
     private final Map<String, String> settings = new HashMap<>();
@@ -66,7 +68,7 @@ class TokenValidatorsAgreeWithKafkaTest {
         System.clearProperty(SaslNode.ALLOWED_URLS);
     }
 
-    /// Valid claims, and variations with one claim replaced, added or removed.
+    /// Returns variations of valid claims, each with one claim replaced, added or removed.
     private List<String> claimVariations() {
         List<String> changes =
                 List.of(

@@ -31,7 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Both sides of SCRAM, by the example of RFC 7677 and against Kafka's own.
+/// Tests the SCRAM client and server against the example in RFC 7677 and against Kafka's
+/// implementation.
 class ScramTest {
     private static final String OURS = "%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0";
     private static final String NONCE = "rOprNGfwEbeRWgbNEkqO" + OURS;
@@ -41,7 +42,7 @@ class ScramTest {
     private static final String FINAL = "c=biws,r=" + NONCE + ",p=" + PROOF;
     private static final String SERVER_FINAL = "v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=";
 
-    /// Users whose names need no escaping, and do.
+    /// User names with and without characters that need escaping.
     private static final String[] NAMES = {"alice", "a=b,c", "=2C"};
 
     private static ScramCredential credential(ScramMechanism mechanism, String password) {
@@ -63,7 +64,7 @@ class ScramTest {
         return switch (verdict) {
             case Challenge challenge -> new String(challenge.token(), UTF_8);
             case Accepted accepted -> new String(accepted.token(), UTF_8);
-            case Rejected refused -> "refused: " + refused.errorMessage();
+            case Rejected refused -> "rejected: " + refused.errorMessage();
         };
     }
 
@@ -124,7 +125,7 @@ class ScramTest {
                 FINAL
             })
     void aFirstMessageThatIsNoneIsRefused(String message) {
-        assertThat(text(say(server(), message))).isEqualTo("refused: null");
+        assertThat(text(say(server(), message))).isEqualTo("rejected: null");
     }
 
     @ParameterizedTest
@@ -145,18 +146,18 @@ class ScramTest {
         ServerExchange server = server();
         say(server, FIRST);
 
-        assertThat(text(say(server, message))).isEqualTo("refused: null");
+        assertThat(text(say(server, message))).isEqualTo("rejected: null");
     }
 
     @Test
     void nobodyLogsInForSomebodyElse() {
         assertThat(text(say(server(), "n,a=admin,n=user,r=rOprNGfwEbeRWgbNEkqO")))
                 .isEqualTo(
-                        "refused: Authentication failed: Client requested an authorization id that"
+                        "rejected: Authentication failed: Client requested an authorization id that"
                                 + " is different from username");
     }
 
-    /// Whoever asks for users learns nothing, however often.
+    /// Repeated attempts must not reveal whether a user exists.
     @Test
     void aUserWhoDoesNotExistIsAskedForAPasswordLikeAnyOther() {
         String first = text(say(server(), "n,,n=ghost,r=rOprNGfwEbeRWgbNEkqO"));
@@ -164,7 +165,7 @@ class ScramTest {
 
         assertThat(text(say(again, "n,,n=ghost,r=rOprNGfwEbeRWgbNEkqO"))).isEqualTo(first);
         assertThat(first).startsWith("r=" + NONCE + ",s=").endsWith(",i=4096");
-        assertThat(text(say(again, FINAL))).isEqualTo("refused: null");
+        assertThat(text(say(again, FINAL))).isEqualTo("rejected: null");
         assertThat(text(say(server(), "n,,n=other,r=rOprNGfwEbeRWgbNEkqO"))).isNotEqualTo(first);
     }
 

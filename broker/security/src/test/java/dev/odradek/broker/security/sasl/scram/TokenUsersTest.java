@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Logins by delegation tokens, against Kafka's own classes.
+/// Tests delegation token authentication against Kafka's own SCRAM classes.
 class TokenUsersTest {
     private static final String ID = "MRdOpAUpSsuVWPgpWHuZYw";
     private static final TokenSecret SECRET = requireNonNull(TokenSecret.of("secret"));
@@ -135,7 +135,7 @@ class TokenUsersTest {
                             assertThat(refused.errorMessage()).isNull();
                             assertThat(refused.reason()).contains(ID).doesNotContain(HMAC);
                         });
-        // Without the extension it is the name of a user, who does not exist.
+        // Without the tokenauth extension, the token ID is treated as the name of an unknown user.
         assertThat(logIn(server, mechanism, HMAC, "false")).isInstanceOf(Rejected.class);
 
         clock.skewWallMs(1_001);
