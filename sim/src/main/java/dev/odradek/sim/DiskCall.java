@@ -1,6 +1,6 @@
 package dev.odradek.sim;
 
-/// What a node asks of its disk.
+/// The kinds of calls that a node makes to its disk.
 public enum DiskCall {
     OPEN,
     READ,
@@ -16,7 +16,7 @@ public enum DiskCall {
     SYNC_FILE_SYSTEM,
     LOCK;
 
-    /// Whether the call waits until something is durable.
+    /// Returns whether the call waits for data to become durable.
     boolean isFlush() {
         return this == FORCE || this == SYNC_DIRECTORY || this == SYNC_FILE_SYSTEM;
     }

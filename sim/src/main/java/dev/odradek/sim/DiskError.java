@@ -3,7 +3,7 @@ package dev.odradek.sim;
 import java.io.IOException;
 import java.io.SyncFailedException;
 
-/// How a call fails, in the words of the JDK on Linux.
+/// The errors with which a disk call can fail, with the messages of the JDK on Linux.
 public enum DiskError {
     /// EIO.
     INPUT_OUTPUT("Input/output error"),
@@ -22,7 +22,7 @@ public enum DiskError {
         return new IOException(text);
     }
 
-    /// As a sync fails.
+    /// Returns the exception that a failed sync throws.
     IOException syncException() {
         var failure = new SyncFailedException(text);
         failure.initCause(exception());

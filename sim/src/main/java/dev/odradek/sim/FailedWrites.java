@@ -1,7 +1,8 @@
 package dev.odradek.sim;
 
-/// What Linux remembers of failed write-backs, for a file or for a file system (`errseq_t`): each
-/// descriptor is told of a failure once, and one that is opened after another was told never is.
+/// Models how Linux tracks failed write-backs for a file or file system (`errseq_t`). A failure is
+/// reported once to each descriptor, but never to one that was opened after the failure had been
+/// reported to another.
 final class FailedWrites {
     private int count;
     private boolean told = true;
@@ -11,19 +12,19 @@ final class FailedWrites {
         told = false;
     }
 
-    /// What a descriptor that is opened now counts as told.
+    /// Returns the failure count that a descriptor opened now is considered to have seen.
     int toldAtOpening() {
         return told ? count : count - 1;
     }
 
-    /// Whether a descriptor is to be told of a failure.
+    /// Returns whether there is a failure that a descriptor has not seen.
     boolean isNews(int toldBefore) {
         return toldBefore != count;
     }
 
-    /// Tells a descriptor.
+    /// Marks the failures as reported to a descriptor.
     ///
-    /// @return what it counts as told from now on
+    /// @return the failure count that the descriptor has now seen
     int tell() {
         told = true;
         return count;

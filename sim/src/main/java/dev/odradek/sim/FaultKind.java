@@ -3,37 +3,37 @@ package dev.odradek.sim;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// What [FaultSwarm] does to machines and links.
+/// The faults that [FaultSwarm] injects into machines and links.
 public enum FaultKind {
-    /// The process ends and is started again.
+    /// The process is killed and restarted.
     KILL,
 
-    /// The process ends within one of its next calls to the disk.
+    /// The process crashes during one of its next disk calls.
     CRASH_IN_CALL,
 
-    /// The node is asked to stop, does so in good order, and is started again.
+    /// The node shuts down gracefully and is restarted.
     SHUTDOWN,
 
-    /// One of the next calls to the disk fails.
+    /// One of the next disk calls fails.
     DISK_ERROR,
 
-    /// One machine loses its power and what it had not flushed, while all others have it too; until
-    /// it has caught up no other process ends.
+    /// One machine loses power and its unflushed data while all other machines have a copy. No
+    /// other process exits until it has caught up.
     LONE_POWER_CUT,
 
-    /// One machine loses its power.
+    /// One machine loses power.
     POWER_CUT,
 
-    /// All machines lose their power at once.
+    /// All machines lose power at the same time.
     POWER_CUT_OF_ALL,
 
-    /// The process stands still, and goes on.
+    /// The process pauses and later resumes.
     PAUSE,
 
     /// One machine is cut off from all others.
     ISOLATE,
 
-    /// The machines fall into two groups that do not hear each other.
+    /// The machines are partitioned into two groups that cannot reach each other.
     SPLIT,
 
     /// One direction between two machines is blocked.
@@ -45,13 +45,13 @@ public enum FaultKind {
     /// The flushes of a machine are slow, and sometimes its other disk calls too.
     SLOW_DISK,
 
-    /// All calls that need a machine's disk block, and return later.
+    /// All calls that need a machine's disk block until the stall ends.
     STALLED_DISK,
 
     /// A client, or a broker as a follower, reads its responses slowly.
     SLOW_READER;
 
-    /// The kinds that only delay.
+    /// Returns the kinds that only cause delays.
     public static Set<FaultKind> delays() {
         return EnumSet.of(SLOW_DISK, STALLED_DISK, SLOW_READER);
     }

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/// Trouble for the machines of one run: which kinds there are, how often they come and how long
-/// they last is drawn once, so that each seed tries another mixture.
+/// Injects faults into the machines of one run. The fault kinds, their frequency and their duration
+/// are drawn once per run, so that each seed tests a different mix.
 public final class FaultSwarm {
     private static final long CALLS_TO_CRASH_MAX = 40;
     private static final long JUMP_MS_MAX = 3_600_000;
@@ -24,7 +24,7 @@ public final class FaultSwarm {
     private final SimNetwork network;
     private final List<SimMachine> machines;
     private final Nodes nodes;
-    // Those that only links are cut of.
+    // Machines that are subject only to network faults.
     private List<SimMachine> bystanders = List.of();
     private final RandomGenerator random;
     private final TaskQueue queue;
@@ -32,29 +32,29 @@ public final class FaultSwarm {
     private final double meanGapMs;
     private final double meanDurationMs;
     private boolean over;
-    // One machine lacks what it had, and all others must keep it.
+    // Whether one machine has lost data that all others must keep.
     private boolean truce;
     private Consumer<String> notes = _ -> {};
 
-    /// What runs on the machines.
+    /// The nodes that run on the machines.
     public interface Nodes {
-        /// Starts the node of a machine again.
+        /// Restarts the node of a machine.
         void start(SimMachine machine);
 
-        /// Asks it to stop in good order, and ends its process then.
+        /// Shuts the node down gracefully, then ends its process.
         default void shutDown(SimMachine machine) {
             machine.kill();
         }
 
-        /// Whether any one machine may lose what it has not flushed.
+        /// Returns whether any single machine can safely lose its unflushed data.
         default boolean isWhole() {
             return false;
         }
     }
 
-    /// Nothing happens before [#begin].
+    /// Creates a swarm that injects no faults until [#begin] is called.
     ///
-    /// @param possible kinds that the run allows
+    /// @param possible the fault kinds that the run allows
     public FaultSwarm(
             SimTasks tasks,
             SimNetwork network,
@@ -89,17 +89,17 @@ public final class FaultSwarm {
                 random.nextInt(3) == 0 ? random.nextDouble() * 0.005 : 0);
     }
 
-    /// Whether this seed has faults of the kind.
+    /// Returns whether this run includes faults of the given kind.
     public boolean has(FaultKind kind) {
         return kinds.contains(kind);
     }
 
-    /// Tells of each fault from now on.
+    /// Sets the listener that receives a description of each subsequent fault.
     public void notes(Consumer<String> notes) {
         this.notes = notes;
     }
 
-    /// Machines of clients: they run on, but their links are cut like all others.
+    /// Sets the client machines. They keep running, but their links are subject to faults.
     public void bystanders(List<SimMachine> clients) {
         bystanders = List.copyOf(clients);
     }
@@ -110,7 +110,7 @@ public final class FaultSwarm {
         }
     }
 
-    /// Ends all trouble: links are open and good, everybody runs.
+    /// Ends all faults: restores all links and disks, and restarts or resumes all nodes.
     public void heal() {
         over = true;
         network.unblockAll();

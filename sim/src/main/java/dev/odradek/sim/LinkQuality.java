@@ -2,15 +2,16 @@ package dev.odradek.sim;
 
 import java.util.random.RandomGenerator;
 
-/// How one direction between two hosts behaves.
+/// The behavior of one direction of a link between two hosts.
 ///
-/// @param minDelayNanos that every frame takes
-/// @param meanExtraNanos mean of what comes on top, exponentially distributed
-/// @param lossProbability of a frame that has to be sent again, and so keeps all behind it waiting
-/// @param resetProbability of a frame that finds its connection cut
+/// @param minDelayNanos the minimum delay of every frame
+/// @param meanExtraNanos the mean of the additional, exponentially distributed delay
+/// @param lossProbability the probability that a frame is retransmitted, which delays all later
+///   frames
+/// @param resetProbability the probability that a frame causes a connection reset
 public record LinkQuality(
         long minDelayNanos, long meanExtraNanos, double lossProbability, double resetProbability) {
-    /// Hosts in one rack.
+    /// A link between hosts in the same rack.
     public static final LinkQuality GOOD = new LinkQuality(50_000, 50_000, 0, 0);
 
     private static final long RETRANSMIT_NANOS = 200_000_000;

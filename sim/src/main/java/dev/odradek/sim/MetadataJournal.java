@@ -9,12 +9,12 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// The tree of names, and its changes that are not on the device yet, oldest first.
+/// The directory tree, and its changes that are not yet durable, oldest first.
 final class MetadataJournal {
-    /// One name of a change.
+    /// A change to one directory entry.
     ///
-    /// @param before what it stood for; null for nothing
-    /// @param after what it stands for now; null for nothing
+    /// @param before the previous node, or null if the entry did not exist
+    /// @param after the new node, or null if the entry is removed
     private record Entry(
             SimDirectory directory,
             String name,
@@ -41,7 +41,7 @@ final class MetadataJournal {
         return root;
     }
 
-    /// Gives a name to a node, or takes it away.
+    /// Links a node under a name, or removes the name if `after` is null.
     void set(SimDirectory directory, String name, @Nullable SimNode after) {
         change(List.of(new Entry(directory, name, directory.live.get(name), after)));
     }
@@ -78,13 +78,13 @@ final class MetadataJournal {
         changes.addAll(left);
     }
 
-    /// Every change so far is on the device.
+    /// Makes all changes so far durable.
     void syncAll() {
         changes.forEach(MetadataJournal::write);
         changes.clear();
     }
 
-    /// The files that the running system has names for.
+    /// Returns the files that are reachable in the live directory tree.
     Collection<SimFile> files() {
         var files = new ArrayList<SimFile>();
         collect(root, files, new HashSet<>());
@@ -108,9 +108,9 @@ final class MetadataJournal {
         }
     }
 
-    /// The power is cut.
+    /// Simulates a power cut.
     ///
-    /// @return the files that are left
+    /// @return the surviving files
     Collection<SimFile> crash(RandomGenerator random) {
         switch (order) {
             case JOURNALLED -> {
@@ -135,7 +135,7 @@ final class MetadataJournal {
         return files();
     }
 
-    /// Brings the running system's names back to those on the device.
+    /// Resets the live directory entries to the durable ones.
     private static void revert(SimDirectory directory, Set<SimNode> seen) {
         if (!directory.live.equals(directory.durable)) {
             directory.version++;

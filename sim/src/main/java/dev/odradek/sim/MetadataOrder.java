@@ -1,11 +1,11 @@
 package dev.odradek.sim;
 
-/// Which of the directory changes that nobody has synced are there after a power cut.
+/// Determines which unsynced directory changes survive a power cut.
 public enum MetadataOrder {
-    /// The first ones, up to any point: what a journalling file system does (ext4, XFS), whose
-    /// journal is written in the order of the changes. A sync of any directory writes all of it.
+    /// Any prefix of the changes survives, as on a journaling file system (ext4, XFS), whose
+    /// journal is written in order. Syncing any directory writes the whole journal.
     JOURNALLED,
-    /// Any of them, each by itself: all that POSIX allows. A sync of a directory keeps the changes
-    /// of that directory alone.
+    /// Any subset of the changes survives, which is all that POSIX guarantees. Syncing a directory
+    /// persists only the changes to that directory.
     ANY
 }

@@ -1,7 +1,7 @@
 package dev.odradek.sim;
 
-/// The node is gone: thrown by every call that a crashed node still makes to its disk. An error, so
-/// that no code that deals with failures takes it for one that it could survive.
+/// Thrown by every disk call of a node that has crashed. It is an `Error` so that failure handling
+/// code does not treat it as recoverable.
 public final class NodeCrashed extends Error {
     private static final long serialVersionUID = 1;
 

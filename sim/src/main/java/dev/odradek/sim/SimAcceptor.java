@@ -4,11 +4,12 @@ import dev.odradek.base.net.PeerConnection;
 import dev.odradek.base.net.PeerEvents;
 import dev.odradek.base.task.TaskQueue;
 
-/// Who listens on a port.
+/// Accepts connections on a port.
 public interface SimAcceptor {
-    /// The loop that the next connection will belong to.
+    /// Returns the event loop that will own the next connection.
     TaskQueue loop();
 
-    /// Takes a connection; called on its loop. It is open already: `onOpen` is not called.
+    /// Accepts a connection, on its event loop. The connection is already open, so `onOpen` is not
+    /// called.
     PeerEvents accept(PeerConnection connection);
 }

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/// The speed of the device below one directory of a [SimMachine]. A task that calls a slow or
-/// stalled device blocks in virtual time and keeps its locks. Reads from the page cache do not
-/// block.
+/// Models the speed of the device that holds one directory of a [SimMachine]. A task that calls a
+/// slow or stalled device blocks in virtual time and keeps its locks. Reads from the page cache do
+/// not block.
 ///
-/// A call waits for a stall before it takes effect, and for its latency afterwards: a slow flush
-/// does not cover what is written while it runs.
+/// A call waits out a stall before it takes effect, and waits for its latency afterward. A slow
+/// flush therefore does not cover data that is written while it runs.
 public final class SimDevice {
     private final SimTasks tasks;
     private final RandomGenerator random;
@@ -24,9 +24,10 @@ public final class SimDevice {
         this.random = random;
     }
 
-    /// Sets the mean latencies; a call takes between half and one and a half times as long.
+    /// Sets the mean latencies. Each call takes between 0.5 and 1.5 times the mean.
     ///
-    /// @param meanCallMs of writes, cold reads, and calls on names such as open and rename
+    /// @param meanCallMs the mean latency of writes, cold reads, and metadata calls such as open
+    ///   and rename
     public void slowDown(long meanCallMs, long meanFlushMs) {
         callMs = meanCallMs;
         flushMs = meanFlushMs;

@@ -2,7 +2,7 @@ package dev.odradek.sim;
 
 import java.util.TreeMap;
 
-/// A directory: the names as the running system sees them, and those that are on the device.
+/// A directory, with both its live entries and its durable entries.
 final class SimDirectory extends SimNode {
     final TreeMap<String, SimNode> live = new TreeMap<>();
     final TreeMap<String, SimNode> durable = new TreeMap<>();

@@ -15,23 +15,24 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A device with a file system in memory, and the hand of the test on it. A node reaches it through
-/// [#mount]; the mount is dead once the node has crashed.
+/// An in-memory device and file system with fault injection. A node accesses it through [#mount],
+/// and the mount becomes unusable once the node has crashed.
 ///
 /// ```
 /// var disk = new SimDisk(random, clock, MetadataOrder.JOURNALLED);
 /// Disk mount = disk.mount();       // the node runs on this
-/// disk.crashIn(17);                // its 17th call from now is its last: NodeCrashed
-/// disk.cutPower();                 // what was not synced is there or not, by the seed
+/// disk.crashIn(17);                // its 17th call from now throws NodeCrashed
+/// disk.cutPower();                 // the seed decides which unsynced data survives
 /// mount = disk.mount();            // the node after its restart
 /// ```
 ///
-/// A power cut keeps, sector by sector, anything between the last sync and the last write; and of
-/// the directory changes what [MetadataOrder] says. A sync of a file says nothing about its name.
-/// All that is drawn comes from the generator given: the same calls after the same seed have the
-/// same outcome, and [#traceHash] tells whether the calls were the same.
+/// After a power cut, each sector can hold any state between the last sync and the last write, and
+/// directory changes survive according to [MetadataOrder]. Syncing a file does not persist its
+/// directory entry. All randomness comes from the given generator: the same calls with the same
+/// seed have the same outcome, and [#traceHash] shows whether the calls were the same.
 ///
-/// Thread-safe, for tests that run real threads; they repeat only as well as their threads do.
+/// Thread-safe, for tests that run real threads. Such tests are only as reproducible as their
+/// threads.
 public final class SimDisk {
     private static final long UNLIMITED = Long.MAX_VALUE;
 
@@ -60,7 +61,7 @@ public final class SimDisk {
     // Null for a disk without a machine, whose calls never block.
     private @Nullable SimDevices devices;
 
-    /// A call that is to fail.
+    /// A scheduled failure of a call.
     private static final class Fault {
         final DiskCall call;
         final Predicate<Path> where;
@@ -82,41 +83,42 @@ public final class SimDisk {
         this.mount = new SimMount(this);
     }
 
-    /// What the node that runs now sees; the same until the next [#kill] or [#cutPower].
+    /// Returns the disk as the current process sees it. The mount stays the same until the next
+    /// [#kill] or [#cutPower].
     public synchronized Disk mount() {
         return mount;
     }
 
-    // --- crashes ---------------------------------------------------------------------------------
+    // --- Crashes ---------------------------------------------------------------------------------
 
-    /// The node crashes in its n-th call from now on: before, within or after it.
+    /// Crashes the node before, during or after its n-th call from now.
     ///
     /// @param nth at least 1
     public synchronized void crashIn(long nth) {
         crashAtCall = calls + nth;
     }
 
-    /// Forgets what [#crashIn] has ordered.
+    /// Cancels the crash scheduled by [#crashIn].
     public synchronized void crashNever() {
         crashAtCall = UNLIMITED;
     }
 
-    /// Told when the node crashes in one of its calls, before that call throws.
+    /// Sets the listener that runs when the node crashes in a call, before that call throws.
     public synchronized void onCrash(Runnable listener) {
         onCrash = listener;
     }
 
-    /// Whether the node has crashed and not been started again.
+    /// Returns whether the node has crashed and has not been restarted.
     public synchronized boolean isCrashed() {
         return mount.dead;
     }
 
-    /// Ends the process; the page cache stays.
+    /// Kills the process. The page cache is preserved.
     public synchronized void kill() {
         endProcess("kill");
     }
 
-    /// Ends the process and cuts the machine's power.
+    /// Kills the process and cuts the machine's power.
     public synchronized void cutPower() {
         endProcess("cut power");
         powerCuts++;
@@ -128,12 +130,13 @@ public final class SimDisk {
         }
     }
 
-    /// Whether a node can learn that only its process had died; as by default.
+    /// Sets whether a node can detect that only its process died, not the machine. The default is
+    /// true.
     public synchronized void tellsIncarnation(boolean tells) {
         tellsIncarnation = tells;
     }
 
-    /// @return null when nobody can tell
+    /// Returns an identifier of the current boot, or null if it is unavailable.
     @Nullable String incarnation() {
         return tellsIncarnation ? "boot " + powerCuts : null;
     }
@@ -147,28 +150,30 @@ public final class SimDisk {
         faults.clear();
     }
 
-    // --- faults ----------------------------------------------------------------------------------
+    // --- Faults ----------------------------------------------------------------------------------
 
-    /// Lets the n-th such call from now on fail, once. A write gets a part of its bytes through. A
-    /// sync that fails writes any of what it should, and the rest counts as written from then on,
-    /// as on Linux: only a power cut brings to light that it is not there.
+    /// Fails the n-th matching call from now, once. A failed write stores part of its bytes. A
+    /// failed sync persists any subset of the dirty data and marks the rest as clean, as on Linux,
+    /// so only a power cut reveals the loss.
     public synchronized void fail(DiskCall call, Predicate<Path> where, int nth, DiskError error) {
         faults.add(new Fault(call, where, nth, error));
     }
 
-    /// Told of each call before it is made; what it throws, the call throws.
+    /// Sets the listener that runs before each call. An exception from the listener propagates from
+    /// the call.
     public synchronized void onCall(BiConsumer<DiskCall, Path> listener) {
         onCall = listener;
     }
 
-    /// Forgets what [#fail] has ordered.
+    /// Cancels the failures scheduled by [#fail].
     public synchronized void failNever() {
         faults.clear();
     }
 
-    /// The system writes back on its own what the node has not synced, and some of it fails: of
-    /// each file that is hurt any part comes through, and the rest counts as written. Who has the
-    /// file open is told at its next sync; who syncs the file system, if he had it open before.
+    /// Simulates a background write-back of unsynced data that partly fails. For each affected
+    /// file, any subset of the data is persisted and the rest is marked as clean. The failure is
+    /// reported by the next sync on an open descriptor of the file, and by a file system sync whose
+    /// descriptor was opened before the failure.
     public synchronized void failWriteBack() {
         note("write-back fails", 0);
         for (SimFile file : journal.files()) {
@@ -185,7 +190,8 @@ public final class SimDisk {
         }
     }
 
-    /// Another process syncs the file system, and is told of what has failed.
+    /// Simulates another process that syncs the file system and consumes the pending write-back
+    /// errors.
     public synchronized void syncByNeighbour() {
         note("another process syncs", 0);
         writeBack();
@@ -201,8 +207,8 @@ public final class SimDisk {
         return failedWrites;
     }
 
-    /// Whether a sync of the file system tells of failed write-backs, as by default; overlayfs and
-    /// old kernels do not.
+    /// Sets whether a file system sync reports failed write-backs. The default is true; overlayfs
+    /// and old kernels do not report them.
     public synchronized void reportsFailedWrites(boolean reports) {
         reportsFailedWrites = reports;
     }
@@ -211,12 +217,12 @@ public final class SimDisk {
         return reportsFailedWrites;
     }
 
-    /// From now on there is room for this much content; a write that does not fit is cut short.
+    /// Limits the total size of all files. A write that does not fit is partial and fails.
     public synchronized void capacityBytes(long bytes) {
         capacityBytes = bytes;
     }
 
-    /// Turns one bit of a file's content over, for good.
+    /// Permanently flips one bit of a file's content.
     public synchronized void flipBit(Path path, long bit) throws IOException {
         if (!(node(path) instanceof SimFile file) || bit >= file.sizeBytes() * 8L) {
             throw new NoSuchFileException(path + " bit " + bit);
@@ -225,10 +231,9 @@ public final class SimDisk {
         file.flip(bit);
     }
 
-    // --- the page cache --------------------------------------------------------------------------
+    // --- Page cache ------------------------------------------------------------------------------
 
-    /// Drops a file's pages from memory, as when they were not used for long: the next read of each
-    /// waits for the device.
+    /// Evicts a file's pages from memory, so that the next read of each page waits for the device.
     public synchronized void evict(Path path) throws IOException {
         if (!(node(path) instanceof SimFile file)) {
             throw new NoSuchFileException(path.toString());
@@ -236,7 +241,7 @@ public final class SimDisk {
         file.evict();
     }
 
-    /// Drops the pages of all files below a directory.
+    /// Evicts the pages of all files under a directory.
     public synchronized void evictAll(Path directory) {
         switch (node(directory)) {
             case null -> {}
@@ -246,18 +251,18 @@ public final class SimDisk {
         }
     }
 
-    /// Whoever waits for the device while `mayNot` holds, or opens a file that must exist, breaks
-    /// an invariant: for the threads that must not.
+    /// Makes it an invariant violation to wait for the device, or to open an existing file, while
+    /// `mayNot` returns true. Used for threads that must never block.
     public synchronized void forbidWaits(BooleanSupplier mayNot) {
         waitsForbidden = mayNot;
     }
 
-    /// From now on a look at the page cache finds everything there.
+    /// Makes every subsequent page cache probe report the data as resident.
     public synchronized void breakProbe() {
         probeBroken = true;
     }
 
-    /// Reads so far that had to wait for the device.
+    /// Returns the number of reads that had to wait for the device.
     public synchronized long waits() {
         return waits;
     }
@@ -271,48 +276,48 @@ public final class SimDisk {
         mayWait(path);
     }
 
-    /// A call that may have to wait, as it is for all that the caller knows.
+    /// Checks that the current thread is allowed to make a call that may block.
     void mayWait(Path path) {
         Invariant.check(
-                !waitsForbidden.getAsBoolean(), "a thread that must not waits for %s", path);
+                !waitsForbidden.getAsBoolean(), "a thread that must not block waits for %s", path);
     }
 
-    // --- what happened ---------------------------------------------------------------------------
+    // --- Inspection ------------------------------------------------------------------------------
 
-    /// Calls made so far.
+    /// Returns the number of calls so far.
     public synchronized long calls() {
         return calls;
     }
 
-    /// Content of all files, in bytes.
+    /// Returns the total size of all files, in bytes.
     public synchronized long usedBytes() {
         return usedBytes;
     }
 
-    /// A hash over all calls made so far and what they wrote.
+    /// Returns a hash of all calls so far and the data that they wrote.
     public synchronized long traceHash() {
         return traceHash;
     }
 
-    /// Keeps a line for each call from now on.
+    /// Starts recording a trace line for each call.
     public synchronized void keepTrace() {
         trace = new ArrayList<>();
     }
 
-    /// Adds a line of the test's own to the trace.
+    /// Adds a line from the test to the trace.
     public synchronized void note(String line) {
         note(line, 0);
     }
 
-    /// The lines since [#keepTrace].
+    /// Returns the lines recorded since [#keepTrace].
     public synchronized List<String> trace() {
         return trace == null ? List.of() : Collections.unmodifiableList(trace);
     }
 
-    /// The content of a file as the device has it: what is there if the power is cut now and
-    /// nothing more gets through.
+    /// Returns the durable content of a file: what would survive a power cut if no unsynced data
+    /// were persisted.
     ///
-    /// @return null when the device has no such name
+    /// @return null if the file has no durable directory entry
     public synchronized byte @Nullable [] durable(Path path) {
         SimNode node = journal.root();
         for (Path name : path.toAbsolutePath()) {
@@ -321,27 +326,29 @@ public final class SimDisk {
         return node instanceof SimFile file ? file.durableContent() : null;
     }
 
-    // --- for the mount ---------------------------------------------------------------------------
+    // --- Internal methods for the mount ----------------------------------------------------------
 
     void devices(SimDevices ofMachine) {
         devices = ofMachine;
     }
 
-    /// Called before a call that needs the device, without this object's monitor: it may block.
+    /// Called before a call that needs the device. May block, so the caller must not hold this
+    /// object's monitor.
     void beforeAccess(DiskCall call, Path path) {
         if (devices != null) {
             devices.beforeAccess(call, path);
         }
     }
 
-    /// Called after such a call has taken effect, without this object's monitor: it may block.
+    /// Called after such a call has taken effect. May block, so the caller must not hold this
+    /// object's monitor.
     void afterAccess(DiskCall call, Path path) {
         if (devices != null) {
             devices.afterAccess(call, path);
         }
     }
 
-    /// A number for a new file or directory; the root has 0.
+    /// Returns an ID for a new file or directory. The root has ID 0.
     long nextId() {
         return ++ids;
     }
@@ -362,10 +369,10 @@ public final class SimDisk {
         return capacityBytes;
     }
 
-    /// Every call begins here.
+    /// Called at the start of every disk call.
     ///
-    /// @param detail what tells the call from others on the same path
-    /// @return how it is to fail; null when it is not
+    /// @param detail distinguishes the call from others on the same path
+    /// @return the error with which the call must fail, or null if it succeeds
     @Nullable DiskError begin(SimMount caller, DiskCall call, Path path, long detail) {
         if (caller.dead) {
             throw new NodeCrashed(call + " " + path);
@@ -389,7 +396,7 @@ public final class SimDisk {
         return null;
     }
 
-    /// Every call ends here.
+    /// Called at the end of every disk call.
     void end(SimMount caller, DiskCall call, Path path) {
         if (crashAfterCall) {
             crash(caller, call, path);
@@ -405,15 +412,16 @@ public final class SimDisk {
         throw new NodeCrashed(call + " " + path);
     }
 
-    /// How many of the bytes of a write get through, given that the node may crash within it.
+    /// Returns how many bytes of a write are stored, given that it may fail or the node may crash
+    /// during it.
     int bytesOfWrite(int wanted, @Nullable DiskError error) {
         boolean torn = error != null || (crashAfterCall && random.nextBoolean());
         return torn ? random.nextInt(wanted + 1) : wanted;
     }
 
-    /// Takes room for content, or gives it back.
+    /// Allocates space, or frees it if `bytes` is negative.
     ///
-    /// @return how much of it there was
+    /// @return the number of bytes allocated
     long takeRoom(long bytes) {
         long taken = Math.min(bytes, Math.max(0, capacityBytes - usedBytes));
         usedBytes += bytes < 0 ? bytes : taken;
@@ -438,7 +446,7 @@ public final class SimDisk {
         }
     }
 
-    /// @return null when there is nothing of that name
+    /// Returns the node at `path`, or null if there is none.
     @Nullable SimNode node(Path path) {
         SimNode node = journal.root();
         for (Path name : path.toAbsolutePath()) {

@@ -8,17 +8,17 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// The content of a file: as the page cache has it, and as the device has it.
+/// The content of a file, both in the page cache and on the device.
 ///
-/// The device takes whole sectors, each in its own time. So after a power cut every sector is as it
-/// was at the last sync or after any of the writes since, whatever became of its neighbours, and
-/// the length is that of any of those moments; bytes that were never written read as zero.
+/// The device writes whole sectors independently. After a power cut, each sector therefore holds
+/// its state at the last sync or after any later write, regardless of its neighbors, and the file
+/// length is that of any of those moments. Bytes that were never written read as zero.
 final class SimFile extends SimNode {
     static final int SECTOR_BYTES = 512;
     static final int PAGE_BYTES = 4096;
 
-    /// Something done to the file since the last sync: `bytes` were written at `position`, or, when
-    /// there are none, the file was cut there.
+    /// A change since the last sync: either a write of `bytes` at `position`, or a truncation at
+    /// `position`.
     private record Change(int position, byte[] bytes, boolean cut) {}
 
     private byte[] live = new byte[0];
@@ -26,11 +26,11 @@ final class SimFile extends SimNode {
     private byte[] durable = new byte[0];
     private int durableBytes;
     private final List<Change> changes = new ArrayList<>();
-    // Pages that are on the device only.
+    // Pages that are not in the page cache.
     private final BitSet absent = new BitSet();
     final FailedWrites failedWrites = new FailedWrites();
     long modifiedMs;
-    // Names that the running system has for it: 0 or 1.
+    // The number of live directory entries for this file: 0 or 1.
     int links;
 
     SimFile(long id) {
@@ -49,7 +49,7 @@ final class SimFile extends SimNode {
         return !changes.isEmpty();
     }
 
-    /// Forgets the content's copy in memory, all of it.
+    /// Evicts all pages from the page cache.
     void evict() {
         absent.set(0, (liveBytes + PAGE_BYTES - 1) / PAGE_BYTES);
     }
@@ -62,15 +62,15 @@ final class SimFile extends SimNode {
         return page < 0 || page > (position + sizeBytes - 1) / PAGE_BYTES;
     }
 
-    /// Whether a read of the range, as far as the file reaches, needs the device.
+    /// Returns whether reading the range, up to the end of the file, needs the device.
     boolean isCold(long position, long sizeBytes) {
         long end = Math.min(position + sizeBytes, liveBytes);
         return position < end && !isResident(position, end - position);
     }
 
-    /// Brings the pages of the range into memory.
+    /// Loads the pages of the range into memory.
     ///
-    /// @return whether any was missing
+    /// @return whether any page was missing
     boolean load(long position, long sizeBytes) {
         if (!isCold(position, sizeBytes)) {
             return false;
@@ -91,7 +91,7 @@ final class SimFile extends SimNode {
     void write(byte[] bytes, long position) {
         Invariant.check(
                 position + bytes.length <= Integer.MAX_VALUE / 2,
-                "a simulated file of %d bytes",
+                "a simulated file of %d bytes is too large",
                 position + bytes.length);
         if (bytes.length == 0) {
             return;
@@ -122,8 +122,8 @@ final class SimFile extends SimNode {
         }
     }
 
-    /// All that was changed is on the device. What a failed sync left out stays out, unless it
-    /// shares a sector with a change.
+    /// Makes all changes durable. Data that a failed sync dropped stays lost, unless it shares a
+    /// sector with a change.
     void force() {
         if (!changes.isEmpty()) {
             durable = grown(durable, liveBytes);
@@ -137,15 +137,15 @@ final class SimFile extends SimNode {
         }
     }
 
-    /// A sync that fails: any of the sectors came through, and as on Linux the others count as
-    /// written from now on.
+    /// Simulates a failed sync: any subset of the sectors is persisted and, as on Linux, the others
+    /// are marked as clean.
     void failForce(RandomGenerator random) {
         settle(random);
         changes.clear();
         failedWrites.add();
     }
 
-    /// The power is cut.
+    /// Simulates a power cut.
     void crash(RandomGenerator random) {
         settle(random);
         version += changes.isEmpty() ? 0 : 1;
@@ -177,8 +177,8 @@ final class SimFile extends SimNode {
         Arrays.fill(durable, durableBytes, durable.length, (byte) 0);
     }
 
-    /// How many of the changes a sector has seen: none, all, about as many as the others, or any
-    /// number.
+    /// Returns how many of the changes reached a sector: none, all, about as many as the other
+    /// sectors, or any number.
     private static int moment(int style, int common, int count, RandomGenerator random) {
         return switch (style) {
             case 0, 1 -> common;

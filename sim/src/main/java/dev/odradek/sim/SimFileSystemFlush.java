@@ -3,7 +3,7 @@ package dev.odradek.sim;
 import dev.odradek.base.disk.FileSystemFlush;
 import java.nio.file.Path;
 
-/// A descriptor that `syncfs` is called on, and what is made of its answers.
+/// Simulates a descriptor for `syncfs` and the interpretation of its results.
 final class SimFileSystemFlush implements FileSystemFlush {
     private final SimDisk disk;
     private final SimMount mount;

@@ -12,12 +12,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A machine on a [SimNetwork], with its system's view of ports and connections.
+/// A machine on a [SimNetwork], with the operating system's view of its ports and connections.
 public final class SimHost {
     private final SimNetwork network;
     private final String name;
     private final TreeMap<Integer, Port> ports = new TreeMap<>();
-    // In the order they were made.
+    // In creation order.
     private final Set<SimSocket> sockets = new LinkedHashSet<>();
     private boolean up = true;
     private long readDelayMs;
@@ -29,27 +29,27 @@ public final class SimHost {
         this.name = name;
     }
 
-    /// What other hosts reach it by.
+    /// Returns the host name that other hosts connect to.
     public String name() {
         return name;
     }
 
-    /// Binds a port for a process of this host, until that ends.
+    /// Binds a port for a process on this host until that process exits.
     public void listen(SimProcess process, int port, SimAcceptor acceptor) {
         if (!process.hasEnded()) {
             Port before = ports.putIfAbsent(port, new Port(process, acceptor));
-            Invariant.check(before == null, "port %d of %s is taken", port, name);
+            Invariant.check(before == null, "port %d of %s is already in use", port, name);
         }
     }
 
-    /// Stops listening; connections stay.
+    /// Stops listening. Existing connections stay open.
     public void unlisten(int port) {
         ports.remove(port);
     }
 
-    /// The way to other hosts for a process of this one.
+    /// Returns the connector that a process on this host uses to reach other hosts.
     ///
-    /// @param loops that may own connections
+    /// @param loops the event loops that may own connections
     public Peers peers(SimProcess process, List<TaskQueue> loops) {
         return new Peers() {
             @Override
@@ -70,18 +70,18 @@ public final class SimHost {
         };
     }
 
-    /// From now on this host takes so long to read each response; 0 for no time.
+    /// Sets how long this host takes to read each response, or 0 for no delay.
     public void readDelayMs(long delayMs) {
         readDelayMs = delayMs;
     }
 
-    /// How long a server has to keep each response until the other side of `connection` reads it.
+    /// Returns how long a server must hold each response before the peer of `connection` reads it.
     public static long peerReadDelayMs(PeerConnection connection) {
         SimHost peer = connection instanceof SimSocket socket ? socket.far() : null;
         return peer == null ? 0 : peer.readDelayMs;
     }
 
-    /// A process is gone: its ports are free, and whoever was connected to it will notice.
+    /// Frees the ports of a process that has exited and resets its connections.
     public void onProcessEnded(SimProcess process) {
         ports.values().removeIf(port -> port.process.equals(process));
         for (SimSocket socket : List.copyOf(sockets)) {
@@ -91,14 +91,14 @@ public final class SimHost {
         }
     }
 
-    /// The machine is dark: nobody is told, and nothing gets in or out.
+    /// Cuts the power. No packet gets in or out, and peers are not notified.
     public void powerOff() {
         up = false;
         ports.clear();
         List.copyOf(sockets).forEach(SimSocket::vanish);
     }
 
-    /// The machine runs again, and remembers no connection.
+    /// Restores the power. The host remembers no connection.
     public void powerOn() {
         up = true;
     }

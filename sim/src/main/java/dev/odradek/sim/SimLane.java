@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Tasks that start in order, and never while their process is paused or after its end. While as
-/// many of them are blocked as the lane has threads, the others wait.
+/// A sequence of tasks that start in order, and never while their process is paused or after it has
+/// ended. While all threads of the lane are blocked, the remaining tasks wait.
 abstract sealed class SimLane permits SimQueue, SimPool {
     static final int NOT_READY = -1;
 
@@ -22,7 +22,7 @@ abstract sealed class SimLane permits SimQueue, SimPool {
     // Tasks that wait for the lane to finish.
     private final List<StartedTask> closers = new ArrayList<>();
     boolean closed;
-    // Place among the lanes that have something to do.
+    // The index in the scheduler's list of ready lanes.
     int readyAt = NOT_READY;
 
     SimLane(SimProcess process, String name, int threads) {
@@ -46,7 +46,7 @@ abstract sealed class SimLane permits SimQueue, SimPool {
     /// Closes the lane and returns when its tasks have finished. A caller that cannot block runs
     /// them itself.
     ///
-    /// @param patienceNanos how long to wait for blocked tasks; `Long.MAX_VALUE` for no limit
+    /// @param patienceNanos how long to wait for blocked tasks, or `Long.MAX_VALUE` for no limit
     void finish(long patienceNanos) {
         closed = true;
         StartedTask closer = process.scheduler().runner().running();
@@ -111,7 +111,7 @@ abstract sealed class SimLane permits SimQueue, SimPool {
         return task;
     }
 
-    /// Its process is gone.
+    /// Discards the pending tasks after the process has ended.
     void drop() {
         closed = true;
         waiting.clear();

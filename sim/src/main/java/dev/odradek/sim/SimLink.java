@@ -7,7 +7,7 @@ import java.util.List;
 final class SimLink {
     LinkQuality quality;
     private boolean blocked;
-    // Streams whose next frame came while the link was blocked, in that order.
+    // Streams whose next frame was due while the link was blocked, in that order.
     private final List<SimStream> stalled = new ArrayList<>();
 
     SimLink(LinkQuality quality) {
@@ -22,7 +22,7 @@ final class SimLink {
         blocked = true;
     }
 
-    /// What got stuck is sent again, each stream in its own time.
+    /// Unblocks the link. Each stalled stream retransmits after its own delay.
     void unblock() {
         blocked = false;
         List<SimStream> again = List.copyOf(stalled);

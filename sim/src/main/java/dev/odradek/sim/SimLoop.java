@@ -7,8 +7,9 @@ import dev.odradek.base.task.ScheduledTask;
 import dev.odradek.base.task.TaskQueue;
 import java.util.ArrayDeque;
 
-/// An event loop of [SimTasks]. A detached call runs some tasks after the one that submitted it. If
-/// it blocks, the loop waits for 20 to 40 ms, reports it as overdue, and continues without it.
+/// An event loop of [SimTasks]. A detached call runs a few tasks after the task that submitted it.
+/// If the call blocks, the loop waits for 20 to 40 ms, reports it as overdue, and continues without
+/// it.
 public final class SimLoop extends SimQueue {
     /// The invariant that a loop never flushes, and outside a detached call waits neither for a
     /// disk nor for a lock that is held during disk I/O.

@@ -5,17 +5,17 @@ import dev.odradek.base.time.Clock;
 import java.nio.file.Path;
 import java.util.random.RandomGenerator;
 
-/// A machine that one process runs on at a time: its disk, its place on the network, its clock.
+/// A machine that runs one process at a time, with its disk, network host and clock.
 ///
 /// ```
 /// SimProcess node = machine.start();   // queues and pools of the node
 /// Disk disk = machine.disk().mount();  // its files
-/// machine.kill();                      // what was written is in the page cache
-/// machine.cutPower();                  // what was not synced may be gone
+/// machine.kill();                      // written data stays in the page cache
+/// machine.cutPower();                  // unsynced data may be lost
 /// ```
 ///
-/// After its end no code of a process reaches disk, network or timers any more, `finally` blocks
-/// included.
+/// After a process has ended, none of its code can reach the disk, network or timers, not even in
+/// `finally` blocks.
 public final class SimMachine {
     private final SimTasks tasks;
     private final SimHost host;
@@ -41,9 +41,9 @@ public final class SimMachine {
         disk.onCrash(this::processEnded);
     }
 
-    /// Begins a new process.
+    /// Starts a new process.
     public SimProcess start() {
-        Invariant.check(!isRunning(), "%s runs a process already", host);
+        Invariant.check(!isRunning(), "%s is already running a process", host);
         if (disk.isCrashed()) {
             disk.kill();
         }
@@ -59,23 +59,23 @@ public final class SimMachine {
         return !process.hasEnded();
     }
 
-    /// The process that runs, or was the last.
+    /// Returns the running process, or the most recent one.
     public SimProcess process() {
         return process;
     }
 
-    /// Ends the process at once; the machine runs on.
+    /// Kills the process. The machine keeps running.
     public void kill() {
         disk.kill();
         processEnded();
     }
 
-    /// The process has stopped by itself, in good order.
+    /// Records that the process has exited after a graceful shutdown.
     public void exited() {
         kill();
     }
 
-    /// Ends everything at once; [#start] finds what the device has.
+    /// Cuts the power. The next [#start] finds only the data that reached the device.
     public void cutPower() {
         process.end();
         host.powerOff();
@@ -91,7 +91,8 @@ public final class SimMachine {
         return disk;
     }
 
-    /// The device that holds `directory` and everything below it, to slow it down or stall it.
+    /// Returns the device that holds `directory` and everything under it, so that it can be slowed
+    /// or stalled.
     public SimDevice device(Path directory) {
         process.allowBlocking();
         return devices.of(directory);
@@ -110,7 +111,7 @@ public final class SimMachine {
         return clock;
     }
 
-    /// Sets this machine's wall clock off; monotonic time does not notice.
+    /// Offsets this machine's wall clock. Monotonic time is not affected.
     public void skewWallMs(long skewMs) {
         clock.skewMs = skewMs;
     }

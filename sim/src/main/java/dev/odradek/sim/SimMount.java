@@ -17,18 +17,18 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A [SimDisk] as one life of a node sees it.
+/// A [SimDisk] as one process sees it.
 final class SimMount implements Disk {
     private final SimDisk disk;
     private final Set<Path> locks = new HashSet<>();
-    // Under the disk's monitor, as all that is reached from here.
+    // Guarded by the disk's monitor, like all state reachable from here.
     boolean dead;
 
     SimMount(SimDisk disk) {
         this.disk = disk;
     }
 
-    /// Something done to the file system.
+    /// An operation on the file system.
     interface Action<T> {
         T run() throws IOException;
     }
@@ -54,7 +54,7 @@ final class SimMount implements Disk {
         }
     }
 
-    /// Makes a call that cannot fail.
+    /// Makes a metadata lookup that throws no checked exception.
     private <T> T look(Path path, Action<T> action) {
         try {
             return call(DiskCall.LOOK, path, 0, action);

@@ -8,17 +8,17 @@ import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Hosts, and a link in each direction between any two of them. Connections are TCP's: what is sent
-/// arrives in order or not at all, and the end of a connection may go unnoticed.
+/// A set of hosts with a link in each direction between any two. Connections behave like TCP: data
+/// arrives in order or not at all, and a closed connection may go unnoticed.
 ///
 /// ```
 /// process killed, host runs    connections reset, new ones refused
 /// host without power           silence; new connections time out; reset once it runs again
-/// link blocked                 silence; what was sent arrives when the link is open again
-/// process paused               its system takes connections and frames for it
+/// link blocked                 silence; sent data arrives when the link is unblocked
+/// process paused               the OS accepts connections and buffers frames for it
 /// ```
 ///
-/// All that is drawn comes from the generator given.
+/// All randomness comes from the given generator.
 public final class SimNetwork {
     private static final long CONNECT_TIMEOUT_NANOS = 10_000_000_000L;
 
@@ -35,23 +35,23 @@ public final class SimNetwork {
         this.random = random;
     }
 
-    /// The host of that name; made when there is none.
+    /// Returns the host with the given name, creating it if necessary.
     public SimHost host(String name) {
         return hosts.computeIfAbsent(name, _ -> new SimHost(this, name));
     }
 
-    /// Sets how all links are from now on.
+    /// Sets the quality of all links.
     public void quality(LinkQuality quality) {
         this.quality = quality;
         links.values().forEach(link -> link.quality = quality);
     }
 
-    /// Sets how one direction is from now on.
+    /// Sets the quality of one direction.
     public void quality(SimHost from, SimHost to, LinkQuality quality) {
         link(from, to).quality = quality;
     }
 
-    /// Lets nothing through in one direction.
+    /// Blocks all traffic in one direction.
     public void block(SimHost from, SimHost to) {
         link(from, to).block();
     }
@@ -60,22 +60,22 @@ public final class SimNetwork {
         link(from, to).unblock();
     }
 
-    /// Opens all links.
+    /// Unblocks all links.
     public void unblockAll() {
         links.values().forEach(SimLink::unblock);
     }
 
-    /// A hash over all that has arrived: when, where, what.
+    /// Returns a hash of the time, destination and content of all delivered packets.
     public long traceHash() {
         return traceHash;
     }
 
-    /// Tells of each arrival from now on.
+    /// Sets the listener that receives a line for each delivered packet.
     public void trace(Consumer<String> lines) {
         trace = lines;
     }
 
-    // ---- for hosts, sockets and streams ----
+    // --- Internal methods for hosts, sockets and streams -----------------------------------------
 
     SimStream stream(SimHost from, SimHost to, SimSocket target) {
         return new SimStream(this, link(from, to), target);

@@ -1,10 +1,10 @@
 package dev.odradek.sim;
 
-/// What a name in a directory stands for.
+/// An inode: the file or directory that a directory entry refers to.
 abstract sealed class SimNode permits SimFile, SimDirectory {
-    // Unlike that of any other.
+    // Unique on its disk.
     final long id;
-    // Counts what the running system did to the content, or to the names in a directory.
+    // Counts the changes to the live content, or to the entries of a directory.
     long version;
 
     SimNode(long id) {

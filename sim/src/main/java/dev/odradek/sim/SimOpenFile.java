@@ -9,7 +9,7 @@ import java.nio.channels.NonWritableChannelException;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
-/// A file that a node has open; it stays readable when its name is gone.
+/// An open file. It stays readable after it has been unlinked.
 final class SimOpenFile implements DiskFile {
     private final SimDisk disk;
     private final SimMount mount;
@@ -188,7 +188,7 @@ final class SimOpenFile implements DiskFile {
                 });
     }
 
-    /// A crashed node's files are closed for it.
+    /// Does not throw after a crash, because the files of a crashed node are closed anyway.
     @Override
     public void close() {
         synchronized (disk) {

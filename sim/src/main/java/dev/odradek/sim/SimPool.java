@@ -12,7 +12,7 @@ final class SimPool extends SimLane implements WorkerPool {
         super(process, name, threads);
     }
 
-    /// A caller that cannot block runs the task itself; the task cannot block then either.
+    /// A caller that cannot block runs the task itself, and the task then cannot block either.
     @Override
     public boolean runAndWait(Runnable task, long intervalMs, BooleanSupplier keepsWaiting) {
         StartedTask caller = process.scheduler().runner().running();

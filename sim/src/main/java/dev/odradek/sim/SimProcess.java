@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// The threads of one process among several under the same [SimTasks]: they stop together, and end
-/// together, in the middle of whatever they do.
+/// The threads of one of several processes under the same [SimTasks]. They pause together and end
+/// together, in the middle of whatever they are doing.
 public final class SimProcess implements Tasks {
     private final SimTasks scheduler;
     private final List<SimLane> lanes = new ArrayList<>();
@@ -34,15 +34,16 @@ public final class SimProcess implements Tasks {
         return pool;
     }
 
-    /// An event loop: a queue that runs detached calls, and whose other tasks must not block.
+    /// Creates an event loop: a queue that runs detached calls, and whose other tasks must not
+    /// block.
     public TaskQueue loop(String name) {
         var loop = new SimLoop(this, name);
         add(loop);
         return loop;
     }
 
-    /// Runs a part of the current task for which the disk is always fast: a stand-in for production
-    /// code that would wait elsewhere.
+    /// Runs part of the current task without disk delays, as a stand-in for production code that
+    /// would block on another thread.
     public void withoutBlocking(Runnable part) {
         StartedTask task = Objects.requireNonNull(scheduler.runner().running(), "not in a task");
         task.skipsWaits = true;
@@ -61,13 +62,12 @@ public final class SimProcess implements Tasks {
         }
     }
 
-    /// Stops all threads where they are between two tasks, as SIGSTOP or a long pause of the
-    /// collector does; time goes on.
+    /// Pauses all threads between two tasks, like SIGSTOP or a long GC pause. Time keeps advancing.
     public void pause() {
         setPaused(true);
     }
 
-    /// Goes on; timers that came due meanwhile fire now.
+    /// Resumes all threads. Timers that became due during the pause fire now.
     public void resume() {
         setPaused(false);
     }
@@ -77,8 +77,9 @@ public final class SimProcess implements Tasks {
         lanes.forEach(scheduler::update);
     }
 
-    /// Ends all threads: nothing that waits is run. What still runs, for the end may come from
-    /// within, can no longer start anything here, and what it throws is nobody's concern.
+    /// Ends all threads and discards pending tasks. The process may be ended from one of its own
+    /// tasks. That task can no longer submit work to the process, and anything it throws is
+    /// ignored.
     public void end() {
         ended = true;
         for (SimLane lane : lanes) {
@@ -91,7 +92,7 @@ public final class SimProcess implements Tasks {
         }
     }
 
-    /// From now on its tasks run on threads that can block, which costs a little for each task.
+    /// Runs subsequent tasks on threads that can block, which adds a small cost per task.
     void allowBlocking() {
         mayBlock = true;
     }

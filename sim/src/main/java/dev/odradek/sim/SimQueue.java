@@ -8,12 +8,12 @@ import java.util.ArrayDeque;
 /// A queue of [SimTasks].
 sealed class SimQueue extends SimLane implements TaskQueue permits SimLoop {
     private final int capacity;
-    // Timers that are due go before tasks, as on a thread.
+    // Due timers run before tasks, as on a real thread.
     private final ArrayDeque<Runnable> due = new ArrayDeque<>();
 
     SimQueue(SimProcess process, String name, int capacity) {
         super(process, name, 1);
-        Invariant.check(capacity > 0, "queue %s needs a capacity, not %d", name, capacity);
+        Invariant.check(capacity > 0, "capacity of queue %s must be positive, but is %d", name, capacity);
         this.capacity = capacity;
     }
 

@@ -12,20 +12,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One side of a connection: what its system knows of it, and the way to its owner.
+/// One end of a connection: its state in the operating system, and the callbacks to its owner.
 final class SimSocket implements PeerConnection {
     private final SimHost host;
     private final int port;
-    // Set when the owner is known: at once for who connects, later for who is asked.
+    // Set once the owner is known: immediately for a client, and on accept for a server.
     private @Nullable SimProcess process;
     private @Nullable TaskQueue loop;
     private @Nullable PeerEvents events;
     private @Nullable SimSocket other;
     private @Nullable SimStream out;
     private boolean open;
-    // The system's view: nothing comes or goes any more.
+    // Whether the operating system has closed the connection.
     private boolean ended;
-    // The owner's view: it wants to hear nothing any more.
+    // Whether the owner has closed the connection and wants no further events.
     private boolean closed;
     private final List<byte[]> early = new ArrayList<>();
 
@@ -61,12 +61,12 @@ final class SimSocket implements PeerConnection {
         return host;
     }
 
-    /// The host on the other side; null before there is one.
+    /// Returns the host at the other end, or null if the socket is not connected yet.
     @Nullable SimHost far() {
         return other == null ? null : other.host;
     }
 
-    // ---- the owner ----
+    // --- Owner side ------------------------------------------------------------------------------
 
     @Override
     public void send(ByteBuf frame) {
@@ -98,9 +98,9 @@ final class SimSocket implements PeerConnection {
         return process != null && process.hasEnded();
     }
 
-    // ---- the system ----
+    // --- Operating system side -------------------------------------------------------------------
 
-    /// Nobody took the connection in time.
+    /// Fails a connection attempt that was not accepted in time.
     void giveUp() {
         if (!open && !ended) {
             out().silence();
@@ -147,7 +147,7 @@ final class SimSocket implements PeerConnection {
         onLoop(() -> events = acceptor.accept(this));
     }
 
-    /// Something came for a connection that this system does not know any more.
+    /// Sends a reset for a packet on a connection that this host no longer knows.
     private void refuse() {
         SimSocket sender = other;
         if (sender != null) {
@@ -156,7 +156,7 @@ final class SimSocket implements PeerConnection {
         }
     }
 
-    /// Something on the way cuts the connection; the other side may notice only when it sends.
+    /// Simulates a reset by the network. The other end may notice only when it sends.
     void reset() {
         out().silence();
         tellOfEnd(DisconnectCause.RESET);
@@ -167,7 +167,7 @@ final class SimSocket implements PeerConnection {
         }
     }
 
-    /// The owner is gone, and the system ends its connections.
+    /// Closes the connection after its owning process has exited.
     void orphan() {
         if (!ended) {
             end();
@@ -175,7 +175,7 @@ final class SimSocket implements PeerConnection {
         }
     }
 
-    /// The system is gone, too.
+    /// Drops the connection silently after the host has lost power.
     void vanish() {
         end();
         out().silence();
@@ -213,7 +213,7 @@ final class SimSocket implements PeerConnection {
             return;
         }
         if (!owner.tryExecute(task)) {
-            // The process is stopping, and its loops have closed before their connections.
+            // The process is shutting down, and its loops have closed before their connections.
             orphan();
         }
     }

@@ -3,15 +3,15 @@ package dev.odradek.sim;
 import dev.odradek.base.net.PeerEvents.DisconnectCause;
 import java.util.ArrayDeque;
 
-/// What one side of a connection has sent and the other has not got yet: arrives in order, or ends
-/// at any point.
+/// The packets in flight in one direction of a connection. They arrive in order, but the stream can
+/// end at any point.
 final class SimStream {
-    /// Something on its way.
+    /// A packet in flight.
     sealed interface Packet {
-        /// The client asks for a connection.
+        /// The client requests a connection.
         record Hello() implements Packet {}
 
-        /// The server took it.
+        /// The server accepts the connection.
         record Welcome() implements Packet {}
 
         record Frame(byte[] bytes) implements Packet {}
@@ -44,24 +44,24 @@ final class SimStream {
         }
     }
 
-    /// All that was sent arrives, then the other side hears of the end.
+    /// Delivers all packets in flight, then notifies the other end of the close.
     void finish(DisconnectCause how) {
         send(new Packet.End(how));
         cut = true;
     }
 
-    /// The connection breaks: of what is on its way any number of the first frames get through,
-    /// then the other side notices.
+    /// Aborts the connection: a random prefix of the packets in flight arrives, then the other end
+    /// is notified.
     void breakOff(DisconnectCause how) {
         int through = flights.isEmpty() ? 0 : network.random().nextInt(flights.size() + 1);
-        // The first one's arrival is under way already; it may as well get there.
+        // The arrival of the first packet is already scheduled, so it is always delivered.
         while (flights.size() > Math.max(1, through)) {
             flights.removeLast();
         }
         finish(how);
     }
 
-    /// Nothing more arrives, and nobody is told.
+    /// Drops all current and future packets without notifying the other end.
     void silence() {
         cut = true;
         flights.clear();

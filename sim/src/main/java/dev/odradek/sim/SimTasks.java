@@ -12,16 +12,16 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Queues and pools whose tasks all run on the caller's thread, one at a time, in virtual time.
-/// Which of several owners with something to do goes next is drawn from the seed; each queue keeps
-/// its own order. What a task throws comes out of the method that ran it. A task takes no time
-/// unless it blocks on a [SimDevice].
+/// Queues and pools whose tasks all run on the caller's thread, one at a time, in virtual time. The
+/// seed decides which ready owner runs next, and each queue keeps its own order. An exception from
+/// a task propagates from the method that ran it. A task takes no time unless it blocks on a
+/// [SimDevice].
 ///
-/// Queues and pools made here are those of the test itself, or of its only node. A node that is to
-/// die while others live has a [SimProcess].
+/// Queues and pools created here belong to the test itself, or to its only node. A node that must
+/// be able to crash independently needs its own [SimProcess].
 public final class SimTasks implements Tasks {
     private static final long NANOS_PER_MS = 1_000_000;
-    // A task that always begets another one would keep time from moving.
+    // A task that always submits another would keep time from advancing.
     private static final long STEPS_WITHOUT_TIME_MAX = 1_000_000;
 
     private final SimClock clock;
@@ -48,14 +48,14 @@ public final class SimTasks implements Tasks {
         return own.pool(name, threads);
     }
 
-    /// The threads of a process of its own, under the same time.
+    /// Creates a separate process that shares this virtual time.
     public SimProcess process() {
         return new SimProcess(this);
     }
 
     /// Runs one task that is due.
     ///
-    /// @return false when there is none at this moment of virtual time
+    /// @return false if no task is due at the current virtual time
     public boolean runOne() {
         fireDueTimers();
         if (ready.isEmpty()) {
@@ -65,13 +65,13 @@ public final class SimTasks implements Tasks {
         return true;
     }
 
-    /// Runs all that is due now, and what that brings about, without moving time.
+    /// Runs all tasks that are due, including those that they submit, without advancing time.
     public void runDue() {
         long begun = steps;
         while (runOne()) {
             Invariant.check(
                     steps - begun < STEPS_WITHOUT_TIME_MAX,
-                    "tasks beget tasks and time stands still");
+                    "tasks keep submitting tasks, so virtual time cannot advance");
         }
     }
 
@@ -86,9 +86,9 @@ public final class SimTasks implements Tasks {
         runDue();
     }
 
-    /// Runs until `condition` holds, looked at after each task.
+    /// Runs until `condition` holds, checking it after each task.
     ///
-    /// @return false when it does not hold within `withinMs` of virtual time
+    /// @return false if it does not hold within `withinMs` of virtual time
     public boolean runUntil(BooleanSupplier condition, long withinMs) {
         long end = clock.nanoTime() + withinMs * NANOS_PER_MS;
         while (!condition.getAsBoolean()) {
@@ -99,20 +99,20 @@ public final class SimTasks implements Tasks {
         return true;
     }
 
-    /// Tasks run so far.
+    /// Returns the number of tasks run so far.
     public long steps() {
         return steps;
     }
 
-    /// Ends the tasks that are still blocked, with their processes. A simulation that has slowed a
-    /// [SimDevice] calls this last; otherwise its threads stay in memory.
+    /// Ends the tasks that are still blocked, and their processes. A simulation that has slowed a
+    /// [SimDevice] must call this last, or its threads leak.
     public void endBlockedTasks() {
         runner.close();
     }
 
-    /// Lets something happen in the world outside all processes.
+    /// Schedules an event that belongs to no process.
     ///
-    /// @param atNanos on the clock's monotonic time, not before now
+    /// @param atNanos the monotonic time of the event, which must not be in the past
     void at(long atNanos, Runnable event) {
         timers.add(new Timer(atNanos, timersMade++, null, event));
     }
@@ -123,8 +123,8 @@ public final class SimTasks implements Tasks {
         runner.step(lane);
     }
 
-    /// Blocks the running task, which must be able to, until `isDone` or for `nanos`. Whoever makes
-    /// `isDone` true wakes the task.
+    /// Blocks the running task until `isDone` returns true or `nanos` have passed. The task must be
+    /// able to block. The code that makes `isDone` true must wake the task.
     ///
     /// @param nanos `Long.MAX_VALUE` for no limit
     void block(StartedTask task, BooleanSupplier isDone, long nanos) {
@@ -137,7 +137,7 @@ public final class SimTasks implements Tasks {
         }
     }
 
-    /// Notes whether a lane has something to do.
+    /// Adds a lane to the ready list or removes it, according to its state.
     void update(SimLane lane) {
         boolean isReady = lane.isReady();
         if (isReady && lane.readyAt == SimLane.NOT_READY) {
@@ -171,7 +171,7 @@ public final class SimTasks implements Tasks {
     }
 
     ScheduledTask schedule(SimQueue queue, long delayMs, Runnable task) {
-        Invariant.check(delayMs >= 0, "delay of %d ms on queue %s", delayMs, queue.name());
+        Invariant.check(delayMs >= 0, "negative delay of %d ms on queue %s", delayMs, queue.name());
         long delayNanos =
                 delayMs > Long.MAX_VALUE / 4 / NANOS_PER_MS
                         ? Long.MAX_VALUE / 4
@@ -210,7 +210,7 @@ public final class SimTasks implements Tasks {
     private static final class Timer implements ScheduledTask, Comparable<Timer> {
         private final long deadlineNanos;
         private final long number;
-        // Null for what belongs to no process.
+        // Null for an event that belongs to no process.
         private final @Nullable SimQueue queue;
         private @Nullable Runnable task;
 

@@ -5,15 +5,16 @@ import org.jspecify.annotations.Nullable;
 /// A task that has started and not finished.
 final class StartedTask {
     final SimLane lane;
-    // Null when it runs on the simulation's own stack, where it cannot block.
+    // Null if the task runs on the simulation's own stack, where it cannot block.
     final @Nullable SteppedThread thread;
-    // Whether it counts against the threads of its lane; false once a detached call is overdue.
+    // Whether the task counts against the threads of its lane. False once a detached call is
+    // overdue.
     boolean occupiesLane;
-    // Whether it is inside a detached call of an event loop.
+    // Whether the task is inside a detached call of an event loop.
     boolean isDetached;
-    // Whether it is inside SimProcess.withoutBlocking.
+    // Whether the task is inside SimProcess.withoutBlocking.
     boolean skipsWaits;
-    // Whether it waits for a wake-up by the simulation.
+    // Whether the task is waiting for a wake-up by the simulation.
     boolean isAsleep;
     @Nullable Throwable failure;
 
@@ -26,14 +27,15 @@ final class StartedTask {
         return thread != null && !skipsWaits;
     }
 
-    /// Whether all connections of an event loop wait for it.
+    /// Returns whether the task occupies an event loop, so that all its connections wait.
     boolean ownsLoop() {
         return lane instanceof SimLoop && !isDetached;
     }
 
-    /// Blocks until [#wake], which may come early: the caller checks its condition again.
+    /// Blocks until [#wake]. The wake-up may be spurious, so the caller must check its condition
+    /// again.
     ///
-    /// @throws NodeCrashed when its process has ended
+    /// @throws NodeCrashed if the task's process has ended
     void sleep() {
         if (thread != null && !lane.process.hasEnded()) {
             isAsleep = true;

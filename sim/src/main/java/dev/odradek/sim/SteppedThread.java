@@ -74,21 +74,21 @@ public final class SteppedThread {
         return task != null;
     }
 
-    /// Whether it waits without a time limit for a lock or a monitor.
+    /// Returns whether the thread is waiting for a lock or monitor without a timeout.
     boolean waitsForLock() {
         Thread.State state = thread.getState();
         return !isPaused && (state == Thread.State.BLOCKED || state == Thread.State.WAITING);
     }
 
-    /// Whether the lock that it waited for has been released.
+    /// Returns whether the lock that the thread waited for has been released.
     boolean canAdvance() {
         return !runnable.isEmpty();
     }
 
-    /// Lets a thread that waits for a monitor try again. The JDK does that too, but on a thread of
-    /// its own, at a moment that the seed does not decide.
+    /// Lets a thread that waits for a monitor try again. The JDK also does this, but on its own
+    /// thread and at a moment that the seed does not control.
     ///
-    /// @return false when it waits for something else
+    /// @return false if the thread waits for something other than a monitor
     boolean retryMonitor() {
         if (thread.getState() == Thread.State.WAITING) {
             return false;
@@ -125,7 +125,7 @@ public final class SteppedThread {
         }
     }
 
-    /// The two internal members of the JDK that are needed.
+    /// Accesses the two required internal members of the JDK.
     private static final class Jdk {
         private static final Constructor<?> BUILDER;
         private static final Method UNBLOCK;

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Runs tasks, and keeps those that are blocked.
+/// Runs tasks and tracks those that are blocked.
 ///
 /// A task of a process that may block runs on a [SteppedThread]. It stops in the middle of a disk
-/// call with all its locks, and other tasks run meanwhile; those that need one of these locks stop
-/// too. Only one task runs at any moment, so the seed still decides everything.
+/// call with all its locks held, and other tasks run in the meantime. Tasks that need one of these
+/// locks stop too. Only one task runs at any moment, so the run stays deterministic.
 final class TaskRunner {
     // Static monitors that simulations on other threads of the JVM hold as well.
     private static final List<String> SHARED_CLASSES =
@@ -31,7 +31,7 @@ final class TaskRunner {
 
     private final ArrayDeque<SteppedThread> idle = new ArrayDeque<>();
     private final List<StartedTask> blocked = new ArrayList<>();
-    // Those of them that wait for a lock, and where.
+    // The blocked tasks that wait for a lock, with the location of the wait.
     private final Map<StartedTask, StackTraceElement> lockWaiters = new LinkedHashMap<>();
     private @Nullable StartedTask running;
     private @Nullable ViolationException violation;
@@ -40,15 +40,15 @@ final class TaskRunner {
         return running;
     }
 
-    /// Fails the simulation after this step, whatever the running task catches.
+    /// Fails the simulation after this step, even if the running task catches exceptions.
     void report(ViolationException found) {
         if (violation == null) {
             violation = found;
         }
     }
 
-    /// Continues a blocked task of the lane, or starts its next one. Nothing is thrown for a
-    /// process that has ended, even within this task.
+    /// Resumes a blocked task of the lane, or starts its next task. Exceptions are ignored if the
+    /// process has ended, even if it ended during this task.
     void step(SimLane lane) {
         boolean isOutermost = running == null;
         StartedTask woken = isOutermost ? lane.takeWoken() : null;
@@ -77,7 +77,7 @@ final class TaskRunner {
         } catch (VirtualMachineError e) {
             throw e;
         } catch (Throwable e) {
-            // The caller may be a task of that process, too: that one is over as well.
+            // The caller may be another task of the ended process, which must unwind as well.
             if (!lane.process.hasEnded() || before != null) {
                 throw e;
             }
@@ -141,8 +141,8 @@ final class TaskRunner {
         }
     }
 
-    /// Whether the task needs a lock of another one. It may instead wait briefly for a real thread,
-    /// for example to log, which takes no virtual time.
+    /// Returns whether the task needs a lock that another task holds. It may instead be waiting
+    /// briefly for a real thread, for example to log, which takes no virtual time.
     private boolean waitsForBlockedTask(StartedTask task, SteppedThread thread) {
         if (!thread.waitsForLock() || blockedIn(task.lane.process).size() < 2) {
             return false;
@@ -185,7 +185,7 @@ final class TaskRunner {
         return prefixes.stream().anyMatch(frame.getClassName()::startsWith);
     }
 
-    /// @param resumed a process in which a blocked task has run, and may have released locks
+    /// @param resumed a process in which a blocked task has run and may have released locks
     private void continueLockWaiters(SimProcess resumed) {
         boolean hasMoved = !lockWaiters.isEmpty();
         while (hasMoved) {

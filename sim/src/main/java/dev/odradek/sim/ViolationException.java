@@ -3,20 +3,20 @@ package dev.odradek.sim;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// What a simulated run must never show: an invariant of the whole, by name.
+/// Reports that a simulated run violated a named system-wide invariant.
 public final class ViolationException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final String invariant;
 
-    /// @param invariant its name, the same for every violation
-    /// @param format what was seen instead, for [String#format]
+    /// @param invariant the name of the invariant, identical for all its violations
+    /// @param format a description of the observed state, for [String#format]
     public ViolationException(String invariant, String format, @Nullable Object... values) {
         super(invariant + ": " + String.format(Locale.ROOT, format, values));
         this.invariant = invariant;
     }
 
-    /// A violation that an assertion or an exception has revealed.
+    /// Returns a violation that an assertion or an exception has revealed.
     public static ViolationException causedBy(String invariant, Throwable cause) {
         var violation = new ViolationException(invariant, "%s", cause.getMessage());
         violation.initCause(cause);
@@ -27,7 +27,7 @@ public final class ViolationException extends RuntimeException {
         return invariant;
     }
 
-    /// @throws ViolationException when it does not hold
+    /// @throws ViolationException if `holds` is false
     public static void check(
             boolean holds, String invariant, String format, @Nullable Object... values) {
         if (!holds) {

@@ -1,7 +1,8 @@
-/// A world in the hand of a test: virtual time, tasks of many owners interleaved on one thread by a
-/// seed, a disk in memory that fails and forgets. The same seed gives the same run.
+/// Deterministic simulation for tests: virtual time, tasks of many owners interleaved on one thread
+/// by a seed, and an in-memory disk that can fail and lose unflushed data. The same seed produces
+/// the same run.
 ///
-/// Threads: one, the test's; the disk may be shared by more.
+/// Threads: only the test thread, except that the disk may be shared between threads.
 @NullMarked
 package dev.odradek.sim;
 

@@ -29,7 +29,7 @@ class SimDiskTest {
         return new SimDisk(new SplittableRandom(seed), new SimClock(), order);
     }
 
-    /// A disk with a directory and an empty file in it, both durable.
+    /// Returns a disk with a directory that contains an empty file, both durable.
     private static SimDisk prepared(long seed, MetadataOrder order) throws IOException {
         SimDisk disk = disk(seed, order);
         Disk mount = disk.mount();
@@ -60,7 +60,7 @@ class SimDiskTest {
         void run(SimDisk disk) throws IOException;
     }
 
-    /// What 300 seeds make of the same steps.
+    /// Returns the distinct outcomes of the same steps and a power cut over 300 seeds.
     private static Set<String> outcomes(
             MetadataOrder order, Step step, Function<Disk, String> outcome) throws IOException {
         var outcomes = new TreeSet<String>();
@@ -101,7 +101,7 @@ class SimDiskTest {
                                     write(disk.mount(), FILE, "+two", 10);
                                 },
                                 SimDiskTest::content))
-                // Length and sector may be of different moments: zeros where it was not written.
+                // The length may be newer than the sector, so unwritten bytes read as zero.
                 .contains("forced", "forced+one", "forced+one+two")
                 .contains("forced\0\0\0\0", "forced+one\0\0\0\0")
                 .allMatch(text -> text.matches("forced(\0\0\0\0|\\+one)?(\0{4,8}|\\+two)?"));

@@ -56,7 +56,7 @@ class SimNetworkTest {
                 .connect(new PeerAddress("server", PORT), loop, new Seen(seenByClient, null));
     }
 
-    /// Notes what happens, and answers each frame when it has something to answer on.
+    /// Records events, and responds to each frame if it has a connection to respond on.
     private record Seen(
             List<String> lines, @org.jspecify.annotations.Nullable PeerConnection answerOn)
             implements PeerEvents {

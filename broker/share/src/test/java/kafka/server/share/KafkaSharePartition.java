@@ -39,13 +39,13 @@ import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.server.util.timer.TimerTask;
 import org.apache.kafka.server.util.timer.TimerTaskEntry;
 
-/// Kafka's own share-partition, with the caller's time and a share coordinator that answers when
-/// the caller says so. In Kafka's package, whose constructor is for neighbours only.
+/// Wraps Kafka's own share-partition with a clock and a share coordinator that the caller controls.
+/// Declared in Kafka's package because the constructor is package-private.
 public final class KafkaSharePartition {
     private static final TopicIdPartition PARTITION =
             new TopicIdPartition(new Uuid(11, 12), 0, "orders");
 
-    /// No group has settings of its own.
+    /// No group has config overrides.
     private static final GroupConfigManager GROUPS = groups();
 
     private final ManualTimer timer = new ManualTimer();
@@ -53,7 +53,7 @@ public final class KafkaSharePartition {
     private final SharePartition partition;
     private long nowMs;
 
-    /// What the share coordinator is asked to keep.
+    /// A pending write to the share coordinator.
     public record Write(
             PartitionStateBatchData data, CompletableFuture<WriteShareGroupStateResult> answer) {
         public void answer(Errors error) {
@@ -93,8 +93,8 @@ public final class KafkaSharePartition {
                                         method.getName().equals("readState")
                                                 ? loaded(startOffset, written)
                                                 : write(arguments[0]));
-        // Without a replica manager nobody can be told that there is more to fetch: the last thing
-        // that it does fails, after all that counts here.
+        // Without a replica manager, notifying delayed fetches fails. That is the last step of an
+        // operation, after all effects that matter here.
         partition =
                 new SharePartition(
                         "group",
@@ -158,7 +158,7 @@ public final class KafkaSharePartition {
         return answer;
     }
 
-    /// Those since the last call.
+    /// Returns the writes since the previous call.
     public List<Write> takeWrites() {
         List<Write> taken = List.copyOf(writes);
         writes.clear();
@@ -233,7 +233,7 @@ public final class KafkaSharePartition {
         partition.updateCacheAndOffsets(logStartOffset);
     }
 
-    /// Lets time go by, and locks expire.
+    /// Advances the clock and expires locks.
     public void advance(long nowMs) {
         this.nowMs = nowMs;
         timer.runDue();
@@ -244,7 +244,7 @@ public final class KafkaSharePartition {
         return partition.cachedState().toString();
     }
 
-    /// Runs tasks when it is told to, the earliest first.
+    /// A timer that runs due tasks on demand, earliest first.
     private final class ManualTimer implements Timer {
         private final List<Entry> entries = new ArrayList<>();
 
@@ -268,7 +268,7 @@ public final class KafkaSharePartition {
                     try {
                         each.task().run();
                     } catch (NullPointerException expected) {
-                        // Nobody to tell: see above.
+                        // There is no replica manager to notify; see the constructor.
                     }
                 }
             }

@@ -15,15 +15,15 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.util.List;
 
-/// A change to the byte code of one method, which makes a planted bug of it. Members stay as they
-/// are, so that a class may be edited while it is in use.
+/// A bytecode change to one method that plants a bug. It adds and removes no members, so a class
+/// can be edited while it is in use.
 ///
-/// @param type its class, under `dev.odradek`
-/// @param method its name; lambdas in it count as parts of it
-/// @param member the called method, or the field
-/// @param owner of that member, with its package; empty for any
+/// @param type the class, relative to `dev.odradek`
+/// @param method the method name; lambdas in the method count as part of it
+/// @param member the called method or the accessed field
+/// @param owner the qualified class of `member`, or empty for any class
 /// @param instead a static method that takes the receiver and the arguments, as
-///   `package.Class#method` under `dev.odradek`; empty for 0, false or null
+///   `package.Class#method` relative to `dev.odradek`; or empty to substitute 0, false or null
 public record CodeEdit(
         Kind kind, String type, String method, String member, String owner, String instead) {
     private static final String ROOT = "dev.odradek.";
@@ -56,14 +56,14 @@ public record CodeEdit(
         return new CodeEdit(Kind.LOAD, type, method, field, "", "");
     }
 
-    /// The class to edit.
+    /// Returns the class to edit.
     ///
     /// @throws InvalidEditException if it does not exist
     Class<?> target() {
         return load(type);
     }
 
-    /// The class file with this edit in it.
+    /// Returns the class file with this edit applied.
     ///
     /// @throws InvalidEditException if nothing matches, or the result would not link
     byte[] applyTo(byte[] bytes) {
@@ -91,8 +91,8 @@ public record CodeEdit(
         }
     }
 
-    /// Resolves the method now: at run time, production code could catch the [LinkageError], and go
-    /// on to violate an invariant for the wrong reason.
+    /// Resolves the method eagerly. At run time, production code could catch the [LinkageError] and
+    /// then violate an invariant for the wrong reason.
     private void callInstead(CodeBuilder builder, MethodTypeDesc signature) {
         int separator = instead.indexOf('#');
         Class<?> holder = load(instead.substring(0, separator));

@@ -1,6 +1,6 @@
 package dev.odradek.sim.planted;
 
-/// A [CodeEdit] does not fit the code any more, usually after a rename or a move.
+/// Thrown if a [CodeEdit] no longer matches the code, usually after a rename or a move.
 final class InvalidEditException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -1,6 +1,6 @@
 package dev.odradek.sim.planted;
 
-/// Stands for production code in [PlantedBugSuiteTest].
+/// Stands in for production code in [PlantedBugSuiteTest].
 final class Account {
     private long balance;
 

@@ -10,8 +10,8 @@ import dev.odradek.sim.planted.PlantedBug.Tier;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A suite for [PlantedBugSuiteTest]. Its tier `BUILD` passes, and each bug of `LONG` fails for
-/// another reason.
+/// A suite for [PlantedBugSuiteTest]. Its `BUILD` tier passes, and each bug of the `LONG` tier
+/// fails for a different reason.
 final class AccountBugs extends PlantedBugSuite {
     private static final String ACCOUNT = "sim.planted.Account";
     private static final String DEPOSITS_KEPT = "DepositsKept";

@@ -32,8 +32,7 @@ import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/// Broker 1 in virtual time; nodes 2 and 3 are played by the test, the leadership goes where it
-/// says.
+/// Runs broker 1 in virtual time. The test acts as nodes 2 and 3 and chooses the quorum leader.
 class ActiveControllerTest {
     private static final int SESSION_MS = 9000;
 
@@ -49,7 +48,7 @@ class ActiveControllerTest {
     private final ControllerChannel local =
             new ControllerChannel() {
                 @Override
-                @SuppressWarnings("unchecked") // the test answers what it is asked
+                @SuppressWarnings("unchecked") // the test supplies a response of the matching type
                 public <Q extends Message, R extends Message> void send(
                         Api<Q, R> api, ControllerContext context, Q request, Consumer<R> reply) {
                     localContexts.add(context);

@@ -26,7 +26,7 @@ import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuild
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Envelopes beside those that Apache Kafka's own classes make.
+/// Compares envelopes with those that Apache Kafka's own classes build.
 class EnvelopeTest {
     @ParameterizedTest
     @CsvSource({"192.168.1.7, false", "::1, true"})

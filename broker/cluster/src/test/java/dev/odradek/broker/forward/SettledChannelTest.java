@@ -17,7 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/// Answers that wait until this broker has applied what they tell of.
+/// Tests that a response is delayed until this broker has applied the metadata change that it
+/// reports.
 class SettledChannelTest {
     private static final long PATIENCE_MS = 1_000;
 

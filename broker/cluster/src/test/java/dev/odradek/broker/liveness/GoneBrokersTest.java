@@ -41,8 +41,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The controller's node in virtual time; brokers, and what becomes of them, are played by the
-/// test.
+/// Runs the controller node in virtual time. The test acts as the brokers and simulates their
+/// failures.
 class GoneBrokersTest {
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
@@ -76,7 +76,7 @@ class GoneBrokersTest {
         connection.software(new ClientSoftware("odradek", "0.1.0"));
     }
 
-    /// Broker 4, which is reached where it says it is.
+    /// Registers broker 4, which is reachable at its advertised address.
     @BeforeEach
     void registerWhoCanBeReached() {
         register(4, 70, Map.of("PLAINTEXT", "broker4"));
@@ -86,7 +86,8 @@ class GoneBrokersTest {
         searches = peers.tries();
     }
 
-    /// How often it was looked after a broker.
+    /// Returns the number of exit probes, excluding connections that searched for a reachable
+    /// address.
     private int looks() {
         return peers.tries() - searches;
     }
@@ -94,7 +95,7 @@ class GoneBrokersTest {
     private ControllerChannel controller() {
         return new ControllerChannel() {
             @Override
-            @SuppressWarnings("unchecked") // there are two kinds of requests here
+            @SuppressWarnings("unchecked") // only two request types are sent
             public <Q extends Message, R extends Message> void send(
                     Api<Q, R> api, ControllerContext context, Q request, Consumer<R> reply) {
                 reply.accept(
@@ -106,7 +107,8 @@ class GoneBrokersTest {
         };
     }
 
-    /// Found by a simulated cluster: the end of a connection, in a node that stops, threw.
+    /// Regression test from the cluster simulation: a connection that closed during shutdown caused
+    /// an exception.
     @Test
     void aNodeThatStopsWatchesNobody() {
         loop.close();
@@ -116,7 +118,7 @@ class GoneBrokersTest {
         assertThat(gone).isEmpty();
     }
 
-    /// The cluster learns of a broker that is not fenced.
+    /// Registers an unfenced broker in the metadata image.
     private void register(int id, long epoch, Map<String, String> hosts) {
         var record = new RegisterBrokerRecord().brokerId(id).brokerEpoch(epoch).fenced(false);
         hosts.forEach((listener, host) ->
@@ -141,7 +143,7 @@ class GoneBrokersTest {
         ask(Apis.BROKER_HEARTBEAT, new BrokerHeartbeatRequest().brokerId(4).brokerEpoch(epoch));
     }
 
-    @SuppressWarnings("unchecked") // found by the API
+    @SuppressWarnings("unchecked") // the handler is selected by its API
     private <Q extends Message, R extends Message> void ask(Api<Q, R> api, Q request) {
         var handler =
                 (RequestHandler<Q, R>)
@@ -237,11 +239,11 @@ class GoneBrokersTest {
         answer = ErrorCode.NONE;
         heartbeat(60);
         endConnection();
-        assertThat(looks()).as("registered anew").isZero();
+        assertThat(looks()).as("the broker registered again").isZero();
 
         connection.software(new ClientSoftware("apache-kafka-java", "4.3.1"));
         heartbeat(70);
-        assertThat(looks()).as("of another make").isZero();
+        assertThat(looks()).as("the broker is another implementation").isZero();
     }
 
     @Test
@@ -257,7 +259,8 @@ class GoneBrokersTest {
         assertThat(looks()).isEqualTo(1);
     }
 
-    /// `localhost` is for clients beside the broker: here it is another host.
+    /// `localhost` is meant for clients on the broker's host. On the controller it refers to a
+    /// different host.
     @Test
     void anAddressThatIsMeantForOthersSaysNothing() {
         register(4, 71, Map.of("HOST", "localhost"));
@@ -282,7 +285,7 @@ class GoneBrokersTest {
         hosts.put("INTERNAL", "away");
         hosts.put("OUTSIDE", "outer");
         register(4, 71, hosts);
-        assertThat(peers.last().address().host()).as("brokers' own").isEqualTo("away");
+        assertThat(peers.last().address().host()).as("inter-broker listener").isEqualTo("away");
         end(DisconnectCause.UNREACHABLE);
         assertThat(peers.last().address().host()).isEqualTo("localhost");
         end(DisconnectCause.REFUSED);

@@ -114,7 +114,7 @@ class BrokerLifecycleTest {
         heard(ErrorCode.NONE, true, false);
         assertThat(running).isNotCompleted();
 
-        // It does not wait for the next heartbeat to ask again.
+        // The broker retries without waiting for the next heartbeat interval.
         tasks.runForMs(50);
         heard(ErrorCode.NONE, false, false);
         assertThat(running).isCompleted();
@@ -269,8 +269,7 @@ class BrokerLifecycleTest {
                 .failsWithin(java.time.Duration.ZERO)
                 .withThrowableThat()
                 .withMessageContaining(
-                        "does not know all that the cluster has agreed on:"
-                                + " group.version=2 (this release: up to 1); lower that with kafka-features.sh");
+                        "does not support all finalized feature levels: group.version=2 (this" + " release supports up to 1); downgrade them with" + " kafka-features.sh");
         tasks.runForMs(10_000);
         assertThat(registrations).isEmpty();
     }

@@ -66,11 +66,11 @@ class ClusterChangesTest {
                                 partition(1, 2),
                                 config(2, "orders", "retention.ms", "5")))
                 .containsExactly(
-                        "log: Topic orders is created with 2 partitions and settings {retention.ms=5}");
+                        "log: Created topic orders with 2 partitions and configs" + " {retention.ms=5}");
         assertThat(apply(partition(2, 1)))
-                .containsExactly("log: Topic orders has 3 partitions, before 2");
+                .containsExactly("log: Increased the partition count of topic orders from 2 to 3");
         assertThat(apply(new RemoveTopicRecord().topicId(ORDERS)))
-                .containsExactly("log: Topic orders is deleted");
+                .containsExactly("log: Deleted topic orders");
     }
 
     @Test
@@ -78,17 +78,16 @@ class ClusterChangesTest {
         apply(topic(), partition(0, 1), partition(1, 2));
 
         assertThat(apply(change(0).isr(List.of(1)), change(1).isr(List.of(2))))
-                .containsExactly("log: orders-0: in-sync replicas [1, 2] are now [1]");
+                .containsExactly("log: orders-0: ISR updated to [1] (was [1, 2])");
         assertThat(apply(change(1).leader(1).isr(List.of(1))))
                 .containsExactly(
-                        "states: orders-1: led by broker 1, before by 2; in-sync replicas: [1]");
+                        "states: orders-1: leader changed to broker 1 (previous leader: 2), ISR" + " [1]");
         assertThat(apply(change(1).leader(-1)))
                 .containsExactly(
-                        "states: orders-1: without a leader, so that nobody is served, before by 1;"
-                                + " in-sync replicas: [1]");
+                        "states: orders-1: offline with no leader (previous leader: 1), ISR [1]");
         assertThat(apply(change(1).leader(2).isr(List.of(2))))
                 .containsExactly(
-                        "states: orders-1: led by broker 2, before by none; in-sync replicas: [2]");
+                        "states: orders-1: leader changed to broker 2 (previous leader: none)," + " ISR [2]");
     }
 
     @Test
@@ -102,8 +101,7 @@ class ClusterChangesTest {
                                         .mapToObj(id -> change(id).leader(1).isr(List.of(1)))
                                         .toArray(Message[]::new)))
                 .containsExactly(
-                        "states: orders-0, orders-1, orders-2, orders-3, orders-4 and 15 more:"
-                                + " led by broker 1, before by 2; in-sync replicas: [1]");
+                        "states: orders-0, orders-1, orders-2, orders-3, orders-4 and 15 more:" + " leader changed to broker 1 (previous leader: 2), ISR [1]");
     }
 
     @Test
@@ -111,21 +109,19 @@ class ClusterChangesTest {
         apply(topic(), partition(0, 1));
 
         assertThat(apply(config(2, "orders", "retention.ms", "5")))
-                .containsExactly("log: Settings of topic orders changed: {retention.ms=5}");
+                .containsExactly("log: Updated configs of topic orders: {retention.ms=5}");
         assertThat(apply(config(2, "orders", "retention.ms", null)))
-                .containsExactly("log: Settings of topic orders changed: {retention.ms=(default)}");
+                .containsExactly("log: Updated configs of topic orders: {retention.ms=(default)}");
         assertThat(
                         apply(
                                 config(4, "", "log.cleaner.threads", "2"),
                                 config(4, "", "ssl.keystore.password", "secret"),
                                 config(4, "", "listener.name.x.ssl.key.password", "secret")))
                 .containsExactly(
-                        "log: Settings of all brokers changed:"
-                                + " {listener.name.x.ssl.key.password=[hidden],"
-                                + " log.cleaner.threads=2, ssl.keystore.password=[hidden]}");
+                        "log: Updated configs of all brokers:" + " {listener.name.x.ssl.key.password=[hidden]," + " log.cleaner.threads=2, ssl.keystore.password=[hidden]}");
         assertThat(apply(config(4, "1", "log.cleaner.threads", "3\n4")))
                 .containsExactly(
-                        "log: Settings of broker 1 changed: {log.cleaner.threads=3\\u000a4}");
+                        "log: Updated configs of broker 1: {log.cleaner.threads=3\\u000a4}");
     }
 
     private static TopicRecord topic() {
@@ -146,7 +142,7 @@ class ClusterChangesTest {
         return new PartitionChangeRecord().topicId(ORDERS).partitionId(id);
     }
 
-    /// @param value null to have the default again
+    /// @param value the new value, or null to restore the default
     private static ConfigRecord config(int type, String name, String key, @Nullable String value) {
         return new ConfigRecord()
                 .resourceType((byte) type)
@@ -155,7 +151,7 @@ class ClusterChangesTest {
                 .value(value);
     }
 
-    /// @return what was said of it
+    /// Applies the records and returns the resulting log lines.
     private List<String> apply(Message... records) {
         var delta = new ImageDelta(image);
         for (Message record : records) {

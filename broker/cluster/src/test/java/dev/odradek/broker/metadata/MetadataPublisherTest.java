@@ -72,7 +72,7 @@ class MetadataPublisherTest {
         assertThat(publisher.first()).isCompleted();
     }
 
-    /// Without snapshots the log of a node without a controller would grow for ever.
+    /// Without snapshots, the metadata log of a broker-only node would grow without bound.
     @Test
     void theLogIsSnapshottedWhenItHasGrownAndThePastIsRead() {
         committedEnd = 4;

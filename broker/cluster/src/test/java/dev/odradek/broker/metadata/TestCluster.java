@@ -14,7 +14,7 @@ import dev.odradek.wire.metadata.TopicRecord;
 import java.util.List;
 import java.util.Objects;
 
-/// Images of a cluster of a test's own.
+/// Builds metadata images for a test.
 public final class TestCluster {
     private final MetadataCache view = new MetadataCache();
     private ClusterImage image = ClusterImage.EMPTY;
@@ -24,7 +24,7 @@ public final class TestCluster {
         return view;
     }
 
-    /// A broker that is unfenced, reached at port 9092 through `listener`.
+    /// Registers an unfenced broker that advertises `listener` on port 9092.
     public TestCluster broker(int id, String listener) {
         var record = new RegisterBrokerRecord().brokerId(id).brokerEpoch(offset).fenced(false);
         record.endPoints()

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/// The coordinator is another broker, played by the test.
+/// The test acts as the transaction coordinator on another broker.
 class AddPartitionsToTxnSenderTest {
     private static final Uuid TOPIC_ID = new Uuid(1, 2);
     private static final TopicPartition ORDERS = new TopicPartition("orders", 3);
@@ -43,7 +43,7 @@ class AddPartitionsToTxnSenderTest {
                     new PeerChannels(peers, clock, 1),
                     1_000,
                     (_, _) -> {
-                        throw new AssertionError("the coordinator is elsewhere");
+                        throw new AssertionError("the coordinator is not local");
                     });
 
     private void coordinate() {
@@ -51,7 +51,7 @@ class AddPartitionsToTxnSenderTest {
                 .partition(TOPIC_ID, 0, 2, List.of(2));
     }
 
-    /// Where the answer shows up.
+    /// Submits a request and returns the list that receives its result.
     private List<Map<TopicPartition, ErrorCode>> ask(String id, TransactionSupport support) {
         var answers = new ArrayList<Map<TopicPartition, ErrorCode>>();
         sender.submit(

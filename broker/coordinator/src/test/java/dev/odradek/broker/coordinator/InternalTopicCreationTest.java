@@ -47,7 +47,7 @@ class InternalTopicCreationTest {
                     },
                     1_000);
 
-    /// @return what the member is told
+    /// Simulates a heartbeat that needs the topics, and returns the status detail for the member.
     private String heartbeat(String... names) {
         var told = new ArrayList<String>();
         creation.create(

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// This is broker 1; broker 2 is played by the test, and 3 is not there.
-@SuppressWarnings("NullAway.Init") // open() sets them
+/// Runs as broker 1. The test acts as broker 2, and broker 3 is not registered.
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class LeaderOffsetsTest {
     private static final String LISTENER = "PLAINTEXT";
     private static final int TIMEOUT_MS = 30_000;

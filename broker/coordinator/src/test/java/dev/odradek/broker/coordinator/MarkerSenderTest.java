@@ -34,8 +34,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// This is broker 1; broker 2 is played by the test, and 3 is not there.
-@SuppressWarnings("NullAway.Init") // open() sets them
+/// Runs as broker 1. The test acts as broker 2, and broker 3 is not registered.
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class MarkerSenderTest {
     private static final String LISTENER = "PLAINTEXT";
     private static final int TIMEOUT_MS = 30_000;
@@ -99,7 +99,7 @@ class MarkerSenderTest {
         return Apis.WRITE_TXN_MARKERS.errorReply(request, (short) 2, error);
     }
 
-    /// Where the answers show up.
+    /// Writes markers and returns the map that receives the results.
     private Map<TopicPartition, ErrorCode> write(long producerId, TopicPartition... partitions) {
         var answers = new HashMap<TopicPartition, ErrorCode>();
         sender.write(

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A partition in memory, whose high watermark follows by hand or by itself.
+/// An in-memory partition whose high watermark advances either automatically or under test control.
 final class MemoryLog implements CoordinatorLog {
     private final int partition;
     private final int leaderEpoch;
@@ -32,7 +32,7 @@ final class MemoryLog implements CoordinatorLog {
         this.leaderEpoch = leaderEpoch;
     }
 
-    /// The same log, led in a later epoch.
+    /// Returns the same log in the next leader epoch.
     MemoryLog next() {
         var next = new MemoryLog(partition, leaderEpoch + 1);
         next.batches.addAll(batches);
@@ -50,13 +50,14 @@ final class MemoryLog implements CoordinatorLog {
         }
     }
 
-    /// After `count` more appends, they are rejected; null for never.
+    /// Rejects appends with `error` after `count` more have succeeded. A null `error` accepts all
+    /// appends.
     void reject(int count, @Nullable ErrorCode error) {
         appendsAllowed = count;
         rejection = error;
     }
 
-    /// The next append ends in `error`.
+    /// Makes the next append throw `error`.
     void breakOnce(Error error) {
         broken = error;
     }
@@ -76,7 +77,7 @@ final class MemoryLog implements CoordinatorLog {
         return codec;
     }
 
-    /// Of each append.
+    /// Returns the record count of each append.
     List<Integer> recordCounts() {
         return recordCounts;
     }
@@ -134,7 +135,7 @@ final class MemoryLog implements CoordinatorLog {
         ByteBuf copy = batch.copy();
         var view = new RecordBatchView().wrap(copy, copy.readerIndex());
         if (!view.isCrcValid() || view.sizeBytes() != copy.readableBytes()) {
-            throw new AssertionError("not one whole batch");
+            throw new AssertionError("expected exactly one valid batch");
         }
         if (view.sizeBytes() > batchBytesMax) {
             return new AppendResult.Rejected(ErrorCode.MESSAGE_TOO_LARGE);

@@ -19,7 +19,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Maintenance of share state writes any number of records, in several batches if necessary.
+/// Tests that share state maintenance writes any number of records, in several batches if
+/// necessary.
 class ShareStateBatchingTest {
     private static final Uuid TOPIC_ID = new Uuid(1, 2);
     private static final List<String> GROUPS =

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/// The coordinators are this broker and another one, which the test plays.
+/// Covers a local share coordinator and a remote one, which the test simulates.
 class ShareStateSenderTest {
     private static final Uuid TOPIC_ID = new Uuid(1, 2);
     private static final Endpoint HERE = new Endpoint(1, "host1", 9092);
@@ -221,7 +221,7 @@ class ShareStateSenderTest {
         assertThat(second).containsExactly(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     }
 
-    /// They could overtake each other when one is tried again.
+    /// Separate writes could be reordered by a retry.
     @Test
     void writesToAPartitionThatWaitBecomeOne() {
         var first = write(0, 0, 7);

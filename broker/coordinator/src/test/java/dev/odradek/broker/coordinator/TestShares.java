@@ -11,13 +11,14 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.List;
 import java.util.Map;
 
-/// A share coordinator for tests of who uses it.
+/// Creates a share coordinator for tests of its callers.
 public final class TestShares {
     private static final int PARTITIONS = 50;
 
     private TestShares() {}
 
-    /// One that leads nothing yet, in a cluster with one topic of two partitions.
+    /// Opens a coordinator that leads no partition yet, in a cluster with one topic of two
+    /// partitions.
     public static ShareCoordinator open(SimClock clock, SimTasks tasks, Uuid topicId) {
         ClusterImage image =
                 new TestCluster()
@@ -46,7 +47,7 @@ public final class TestShares {
                 topics);
     }
 
-    /// Has it lead all partitions of its topic.
+    /// Makes the coordinator the leader of all partitions of the state topic.
     public static void leadAll(ShareCoordinator shares) {
         for (int i = 0; i < PARTITIONS; i++) {
             shares.runtime().onElection(new MemoryLog(i, 0));

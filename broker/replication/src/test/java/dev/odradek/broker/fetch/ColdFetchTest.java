@@ -39,9 +39,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A fetch of what is not in memory: whatever waits for the disk, indexes and batch headers
-/// included, is not the event loop. On the simulated disk a wait on the loop breaks an invariant.
-@SuppressWarnings("NullAway.Init") // open() sets them
+/// Tests fetches of data that is not in the page cache. The event loop must never block on the
+/// disk, even for indexes and batch headers. The simulated disk reports blocking on the loop as an
+/// invariant violation.
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class ColdFetchTest {
     private static final Path DATA = Path.of("/data");
     private static final int BATCHES = 300;
@@ -148,7 +149,7 @@ class ColdFetchTest {
     void whereverAColdFetchBeginsTheLoopDoesNotWait() throws IOException {
         for (long offset = 0; offset < BATCHES; offset += 7) {
             evict();
-            handles.close(); // forgets the open files, too
+            handles.close(); // also closes the cached file handles
             long before = disk.waits();
 
             ask(offset);
@@ -162,7 +163,8 @@ class ColdFetchTest {
         }
     }
 
-    /// The test above can see: without the look at the page cache the loop waits, and is caught.
+    /// Validates the test above: without the page cache probe, the loop blocks and the disk detects
+    /// it.
     @Test
     void withoutTheProbeTheLoopIsCaughtWaiting() throws IOException {
         ask(5);

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@SuppressWarnings("NullAway.Init") // open() sets them
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class FetchInProgressTest {
     private static final short VERSION = 12;
 
@@ -79,7 +79,8 @@ class FetchInProgressTest {
         fetches = service.apply(tasks.pool("cold-read", 1));
     }
 
-    /// Every slice was given back exactly once: with the cache gone, no file is open.
+    /// Checks that every slice was released exactly once: no file stays open after the cache is
+    /// closed.
     @AfterEach
     void noFileStaysOpen() {
         for (FetchResponse answer : answers) {
@@ -135,7 +136,8 @@ class FetchInProgressTest {
         tasks.runDue();
     }
 
-    /// From their beginning, until there is a byte or half a second is over.
+    /// Returns a request that reads the partitions from offset 0 and waits up to 500 ms for one
+    /// byte.
     private static FetchRequest of(int... indexes) {
         FetchRequest request = at(0).maxWaitMs(500);
         List<FetchRequest.FetchPartition> partitions = request.topics().getFirst().partitions();
@@ -291,7 +293,7 @@ class FetchInProgressTest {
         assertThat(answers).extracting(answer -> data(answer).lastStableOffset()).containsOnly(-1L);
     }
 
-    /// Or a client that has not heard yet would ask again at once, for ever.
+    /// Otherwise a client with stale metadata would retry in a tight loop.
     @Test
     void aPartitionThatIsNotThereDoesNotKeepItFromWaitingForAnother() {
         fetch(of(0, 5));
@@ -360,8 +362,8 @@ class FetchInProgressTest {
         assertThat(answers).isEmpty();
     }
 
-    /// Appends from another thread at any moment of the park; the timer is far away, so that a lost
-    /// wake-up would be seen.
+    /// Appends from another thread at varying points while the fetch is being parked. The max wait
+    /// is long, so a lost wake-up fails the test.
     @Test
     void noWakeUpIsLostWhereverTheAppendFalls() throws Exception {
         var threads =
@@ -370,7 +372,7 @@ class FetchInProgressTest {
                         (name, failure) -> {
                             throw new AssertionError(name, failure);
                         });
-        // The first read of a process may always have to wait, so somebody has to do it.
+        // The first read in a process may always have to block, so a worker pool is required.
         try (TaskQueue thread = threads.queue("thread", 100);
                 WorkerPool pool = threads.pool("cold-read", 1)) {
             FetchService real = service.apply(pool);

@@ -49,7 +49,7 @@ class FetchSessionsTest {
         create(false, 1, 0);
 
         assertThat(create(false, 1, 50)).isNull();
-        assertThat(create(false, 5, 50)).as("the others are too young").isNull();
+        assertThat(create(false, 5, 50)).as("existing sessions are too recent to evict").isNull();
         assertThat(sessions.size()).isEqualTo(2);
     }
 
@@ -62,7 +62,7 @@ class FetchSessionsTest {
         assertThat(create(false, 1, 11)).as("a slot is free").isNotNull();
 
         assertThat(create(false, 1, 20)).isNull();
-        assertThat(create(true, 1, 21)).as("a follower is worth more").isNotNull();
+        assertThat(create(true, 1, 21)).as("a follower has priority").isNotNull();
 
         assertThat(create(false, 1, 30)).isNull();
         assertThat(create(false, 1, 12 + EVICTION_MS)).as("a session is stale").isNotNull();

@@ -41,9 +41,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A session reads a partition again only if something may have happened to it, and misses nothing
-/// that has.
-@SuppressWarnings("NullAway.Init") // open() sets them
+/// Tests that a fetch session reads a partition again only if it may have changed, and misses no
+/// change.
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class QuietPartitionsTest {
     private static final short VERSION = 12;
     private static final int PARTITIONS = 3;
@@ -108,7 +108,7 @@ class QuietPartitionsTest {
                 .isInstanceOf(AppendOutcome.Appended.class);
     }
 
-    /// Makes a session of all partitions, of which none has anything new.
+    /// Creates a session with all partitions, none of which has new data.
     private void settle() {
         fetch(0, request(positions(0, 0, 0)));
         sessionId = answers.getLast().sessionId();
@@ -167,7 +167,7 @@ class QuietPartitionsTest {
                 .toList();
     }
 
-    /// As Kafka counts, which looks at all partitions for each fetch.
+    /// Matches Kafka, which examines every partition of the session on each fetch.
     @Test
     void everyFetchCountsForPartitionsThatAreNotReadToo() {
         var counted = partitions.getFirst().meters().broker().traffic(Traffic.FETCH_REQUESTS);
@@ -320,12 +320,12 @@ class QuietPartitionsTest {
         assertThat(answers).isEmpty();
         tasks.runForMs(500);
 
-        // What came meanwhile is not lost: the fetch looks once more when its time is up.
+        // The append is not lost: the fetch reads once more when its max wait expires.
         assertThat(told()).extracting(PartitionData::partitionIndex).containsExactly(0);
     }
 
-    /// Appends from another thread at any moment between two fetches and of the wait; the timer is
-    /// far away, so that a lost wake-up would be seen.
+    /// Appends from another thread at varying points between fetches and during the wait. The max
+    /// wait is long, so a lost wake-up fails the test.
     @Test
     void noWakeUpIsLostWhereverTheAppendFalls() throws Exception {
         settle();
@@ -341,7 +341,7 @@ class QuietPartitionsTest {
             long[] offsets = new long[PARTITIONS];
             for (int round = 0; round < 1_500; round++) {
                 int index = round % PARTITIONS;
-                // As a client does, it names the partition that the last answer had records of.
+                // Like a client, include the partition that had records in the previous response.
                 int before = (index + PARTITIONS - 1) % PARTITIONS;
                 FetchRequest request = request(Map.of(before, offsets[before])).maxWaitMs(300_000);
                 var answered = new CompletableFuture<FetchResponse>();

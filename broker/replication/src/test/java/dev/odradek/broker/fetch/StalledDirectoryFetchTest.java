@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /// Fetches of records that are not in memory, while the worker of one log directory is blocked.
 /// Half of the partitions are in that directory, and half in a healthy one.
-@SuppressWarnings("NullAway.Init") // open() sets them
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class StalledDirectoryFetchTest {
     private static final int PARTITIONS = 40;
     private static final int MAX_WAIT_MS = 500;

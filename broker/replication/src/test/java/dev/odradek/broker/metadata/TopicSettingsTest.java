@@ -51,13 +51,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Every setting of a topic that is acted on changes what its log does, from the moment on in which
-/// it changes, whether the topic sets it or the broker for all topics.
-@SuppressWarnings("NullAway.Init") // open() sets them
+/// Tests that every supported topic setting changes the behavior of the log as soon as it is
+/// updated, whether it is set on the topic or as a broker default.
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class TopicSettingsTest {
     private static final int KIBIBYTE = 1024;
 
-    /// What they do is shown where they do it.
+    /// Settings that are covered by other tests.
     private static final Set<String> ELSEWHERE =
             Set.of(
                     // ReplicationTest
@@ -77,10 +77,10 @@ class TopicSettingsTest {
                     // ReplicaApplierTest
                     "unclean.leader.election.enable");
 
-    /// @param given what the topic sets besides
-    /// @param value what the setting changes to
-    /// @param before what `probe` sees before it changes
-    /// @param after and afterwards
+    /// @param given the other settings of the topic
+    /// @param value the new value of the setting
+    /// @param before the result of `probe` without the change
+    /// @param after the result of `probe` with the change
     private record Case(
             String setting,
             Map<String, String> given,
@@ -94,7 +94,7 @@ class TopicSettingsTest {
         }
     }
 
-    /// Does something with a fresh log, and says what came of it.
+    /// Exercises a new log and returns the observed result.
     private interface Probe {
         Object see(TopicSettingsTest test, Partition partition, Runnable change);
     }
@@ -338,9 +338,9 @@ class TopicSettingsTest {
         return partition;
     }
 
-    // --- probes ----------------------------------------------------------------------------------
+    // --- Probes ----------------------------------------------------------------------------------
 
-    /// One record without a key.
+    /// Returns a batch of one record without a key.
     private static ByteBuf batch(long timestampMs, int valueBytes) {
         return batch(timestampMs, null, new byte[valueBytes]);
     }
@@ -386,13 +386,13 @@ class TopicSettingsTest {
         return take(partition, batch);
     }
 
-    /// How many segments there are once a batch was appended, a segment begun, and one batch more
-    /// for each of `timestamps` appended, all with a key.
+    /// Appends one keyed batch for each of `timestamps` and returns the segment count. With exactly
+    /// two timestamps, first appends a batch and rolls the segment.
     private int segments(Partition partition, Runnable change, int valueBytes, long... timestamps) {
         byte[] key = {1};
         change.run();
         if (timestamps.length == 2) {
-            // What a segment takes from its settings when it begins holds from here on.
+            // Roll, so that settings that a segment reads only at creation take effect.
             take(partition, batch(1, key, new byte[valueBytes]));
             partition.log().roll();
         }
@@ -463,7 +463,7 @@ class TopicSettingsTest {
         }
     }
 
-    /// Whether the files of deleted segments are still there after a while.
+    /// Returns whether the files of deleted segments still exist after a short wait.
     private boolean filesStay(Partition partition, Runnable change) {
         change.run();
         take(partition, batch(500, 10));

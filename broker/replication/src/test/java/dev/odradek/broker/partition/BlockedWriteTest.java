@@ -33,9 +33,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A partition while a write to its log is blocked in the disk. A call that waited for the write
-/// would run into the time-out.
-@SuppressWarnings("NullAway.Init") // open() sets them
+/// Tests a partition while a write to its log is blocked on the disk. Any call that waited for the
+/// write would hit the test timeout.
+@SuppressWarnings("NullAway.Init") // initialized in open()
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BlockedWriteTest {
     private static final List<Integer> BOTH = List.of(BROKER, 2);

@@ -20,7 +20,7 @@ public final class DiskGate {
     private final Semaphore arrived = new Semaphore(0);
     private final Semaphore opened = new Semaphore(0);
 
-    /// A disk whose calls pass this gate.
+    /// Wraps a disk so that its calls pass through this gate.
     public Disk around(Disk disk) {
         return wrap(Disk.class, disk);
     }

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A leader and what its followers say.
-@SuppressWarnings("NullAway.Init") // open() sets them
+/// Tests how a leader tracks follower fetches, the ISR and the high watermark.
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class FollowersTest {
     private static final long LAG_MS = 30_000;
     private static final List<Integer> ALL = List.of(BROKER, 2, 3);
@@ -241,7 +241,7 @@ class FollowersTest {
         partition.apply(state(0, ALL));
         append();
         append();
-        // Led anew, with a high watermark of 0.
+        // A new leader epoch begins with a high watermark of 0.
         partition.apply(registration(BROKER, 1, ALL, List.of(BROKER, 2)));
 
         fetch(3, 1);
@@ -277,7 +277,7 @@ class FollowersTest {
         append();
         fetch(2, 2);
         partition.checkFollowers();
-        assertThat(proposals).as("3 was at the end until just now").isEmpty();
+        assertThat(proposals).as("broker 3 was caught up until the last append").isEmpty();
 
         nowMs += LAG_MS + 1;
         partition.checkFollowers();
@@ -302,14 +302,16 @@ class FollowersTest {
         answer(1, BROKER, 2);
         assertThat(highWatermark()).isZero();
 
-        // Raised before the controller took 3 out, which therefore may still be elected.
+        // The minimum was raised before the controller removed broker 3, so broker 3 can still be
+        // elected.
         partition.reconfigure(LogConfig.defaults().with(new ReplicaConfig(3, false)));
         partition.apply(state(1, List.of(BROKER, 2)));
 
         assertThat(highWatermark()).isZero();
     }
 
-    /// While too few were in sync, 3 was eligible; with 2 there are enough only by the old minimum.
+    /// Broker 3 was in the ELR while the ISR was below the minimum. Adding broker 2 satisfies only
+    /// the old minimum.
     @Test
     void whoIsEligibleIsWaitedForUntilTheMetadataTellsHowManyMustBeInSync() {
         partition.reconfigure(LogConfig.defaults().with(new ReplicaConfig(2, false)));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@SuppressWarnings("NullAway.Init") // open() sets them
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class PartitionTest {
     private static final LogConfig TWO_IN_SYNC =
             LogConfig.defaults().with(new ReplicaConfig(2, false));

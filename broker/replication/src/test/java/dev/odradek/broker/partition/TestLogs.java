@@ -25,7 +25,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 
-/// Partitions of broker 1 on real logs in a temporary directory.
+/// Creates partitions of broker 1 on real logs in a temporary directory.
 public final class TestLogs implements AutoCloseable {
     public static final int BROKER = 1;
     public static final Uuid TOPIC_ID = new Uuid(11, 12);
@@ -34,13 +34,14 @@ public final class TestLogs implements AutoCloseable {
     public final HandleCache handles;
     public final LogDirectories logs;
 
-    /// Transactions are not verified, unless a test changes that.
+    /// Transaction verification is disabled unless a test enables it.
     public final ProducerSettings producers = new ProducerSettings(86_400_000, false);
 
-    /// What [#clock] says.
+    /// The wall-clock time that [#clock] returns.
     public volatile long wallMs = 1_000;
 
-    /// Whether every write takes no time, so that none is handed to a worker for being slow.
+    /// Whether monotonic time is frozen, so that no write counts as slow and is offloaded to a
+    /// worker.
     public volatile boolean isMonotonicTimeFrozen;
 
     private final Clock clock =
@@ -93,12 +94,12 @@ public final class TestLogs implements AutoCloseable {
                         clock, tasks, handles, new Random(1), settings, _ -> LogConfig.defaults());
     }
 
-    /// Clock of the logs; wall time stands still at [#wallMs].
+    /// Returns the clock of the logs. Its wall-clock time is fixed at [#wallMs].
     public Clock clock() {
         return clock;
     }
 
-    /// A partition that nobody leads.
+    /// Creates a partition without a leader.
     public Partition partition(int index) {
         return partition(TOPIC, index, LogConfig.defaults());
     }
@@ -108,7 +109,7 @@ public final class TestLogs implements AutoCloseable {
         return new Partition(context, log);
     }
 
-    /// A partition that this broker leads in epoch 0, as the only replica.
+    /// Creates a partition that this broker leads in epoch 0 as the only replica.
     public Partition led(int index) {
         Partition partition = partition(index);
         partition.apply(registration(BROKER, 0, List.of(BROKER), List.of(BROKER)));
@@ -131,7 +132,7 @@ public final class TestLogs implements AutoCloseable {
                 List.of());
     }
 
-    /// A batch without a producer id.
+    /// Returns a batch without a producer ID.
     public static ByteBuf batch(String... values) {
         return batch(-1, -1, values);
     }
@@ -140,12 +141,12 @@ public final class TestLogs implements AutoCloseable {
         return batchAt(1_000, producerId, sequence, values);
     }
 
-    /// A batch of a transaction.
+    /// Returns a transactional batch.
     public static ByteBuf transactional(long producerId, int sequence, String... values) {
         return batchAt(1_000, producerId, sequence, true, values);
     }
 
-    /// @param timestampMs of all records
+    /// @param timestampMs the timestamp of every record
     public static ByteBuf batchAt(
             long timestampMs, long producerId, int sequence, String... values) {
         return batchAt(timestampMs, producerId, sequence, false, values);

@@ -12,8 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Brokers whose disks are full.
-@SuppressWarnings("NullAway.Init") // open() sets them
+/// Tests replication when the disks of brokers are full.
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class FullDirectoryTest {
     private static final long SEED = Long.getLong("seed", 1);
     private static final long PLENTY = 1L << 40;
@@ -77,7 +77,8 @@ class FullDirectoryTest {
         isWhole(2);
     }
 
-    /// Its replica of a partition that nobody writes to has all records, and copies nothing new.
+    /// The follower's replica of an idle partition is caught up, although it cannot copy new
+    /// records.
     @Test
     void aFollowerWithoutSpaceIsNotTakenBackForWhatItHas() {
         cluster.create(1, 1, 1, 2, 3);
@@ -111,7 +112,7 @@ class FullDirectoryTest {
         assertThat(cluster.replica(1, 1).log().highWatermark()).isEqualTo(1);
     }
 
-    /// Reads go on, and so do appends as soon as one of them has space.
+    /// Reads continue, and appends resume as soon as one broker has space.
     @Test
     void wherePartitionsHaveNoSpaceAnywhereOneStillLeads() {
         List.of(1, 2, 3).forEach(this::fill);

@@ -18,8 +18,8 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The controller decides anew while records are on their way.
-@SuppressWarnings("NullAway.Init") // open() sets them
+/// Tests controller changes to a partition while records are being replicated.
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class ReplicaChangesTest {
     private static final long SEED = Long.getLong("seed", 1);
 
@@ -97,7 +97,7 @@ class ReplicaChangesTest {
         assertThat(told).containsExactly(ErrorCode.NONE);
     }
 
-    /// Coordinators answer when they hear of it, and consumers read on.
+    /// Coordinators respond and consumers resume reading on this notification.
     @Test
     void readersHearOfEveryStepOfTheHighWatermark() {
         cluster.create(0, 1, 1, 2);

@@ -46,8 +46,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Brokers 1 to 3 that replicate one topic among each other, in virtual time, with a controller
-/// that decides what the test says.
+/// Brokers 1 to 3, which replicate one topic in virtual time. The test drives the controller.
 final class ReplicaCluster {
     static final String TOPIC = "orders";
     static final Uuid TOPIC_ID = new Uuid(11, 12);
@@ -57,14 +56,14 @@ final class ReplicaCluster {
     final SimTasks tasks;
     final Map<Integer, ReplicaNode> nodes = new TreeMap<>();
 
-    /// Brokers that nobody reaches.
+    /// The brokers that are cut off from the network.
     final Set<Integer> unreachable = new HashSet<>();
 
-    /// Whether leaders read a connection's next request only once the last one is answered, as
-    /// Kafka's do.
+    /// Whether leaders read the next request on a connection only after responding to the previous
+    /// one, as Kafka does.
     boolean oneRequestAtATime;
 
-    /// What leaders send is changed by this on the way.
+    /// Corrupts the records that leaders send.
     Consumer<ByteBuf> damage = _ -> {};
 
     private final List<TestChannel> channels = new ArrayList<>();
@@ -100,14 +99,14 @@ final class ReplicaCluster {
         return epochs.getOrDefault(brokerId, 100L + brokerId);
     }
 
-    /// The broker's session is over: it leaves the in-sync set of the partition.
+    /// Expires the broker's session, which removes it from the ISR of the partition.
     void fence(int id, int partition) {
         List<Integer> isr = new ArrayList<>(registration(partition).isr());
         isr.remove((Integer) id);
         publish(broker(id).fenced(true), isr(partition, isr.toArray(Integer[]::new)));
     }
 
-    /// The process of a fenced broker goes on, and has registered again.
+    /// Registers a fenced broker again with a new epoch, without restarting its process.
     void reregister(int id) {
         epochs.merge(id, 1_000L + id, (before, _) -> before + 1_000);
         publish(broker(id));
@@ -127,18 +126,18 @@ final class ReplicaCluster {
         return channel;
     }
 
-    /// How many connections a broker has to others.
+    /// Returns the number of open connections from a broker to other brokers.
     long connections(int broker) {
         return channels.stream().filter(channel -> channel.isOpenFrom(node(broker))).count();
     }
 
-    // --- the controller --------------------------------------------------------------------------
+    // --- Controller ------------------------------------------------------------------------------
 
     void publish(Message... records) {
         publish(nodes.keySet(), records);
     }
 
-    /// Only these brokers hear of it.
+    /// Publishes the records to the given brokers only.
     void publish(Set<Integer> listeners, Message... records) {
         var delta = new ImageDelta(image);
         for (Message record : records) {
@@ -150,12 +149,12 @@ final class ReplicaCluster {
         }
     }
 
-    /// The id of the topic that has the name now.
+    /// Returns the current ID of the topic.
     Uuid topicId() {
         return topicId;
     }
 
-    /// The topic is deleted, and another one gets its name, with one partition that 1 leads.
+    /// Deletes the topic and creates another with the same name and one partition, led by broker 1.
     void recreate() {
         var removal = new RemoveTopicRecord().topicId(topicId);
         topicId = new Uuid(21, 22);
@@ -173,13 +172,13 @@ final class ReplicaCluster {
                 .isr(List.of(isr));
     }
 
-    /// A partition on all brokers, led by `leader`.
+    /// Creates a partition with a replica on every broker, led by `leader`.
     void create(int partition, int leader, Integer... isr) {
         publish(partition(partition, leader, isr));
         tasks.runDue();
     }
 
-    /// Sets a setting of the topic.
+    /// Sets a topic config.
     void throttle(String setting, String value) {
         publish(
                 new ConfigRecord()
@@ -202,7 +201,7 @@ final class ReplicaCluster {
                 .isr(List.of(isr));
     }
 
-    /// Another in-sync set under the same leader.
+    /// Returns a record that changes the ISR but not the leader.
     static PartitionChangeRecord isr(int partition, Integer... isr) {
         return new PartitionChangeRecord()
                 .topicId(TOPIC_ID)
@@ -257,7 +256,8 @@ final class ReplicaCluster {
                 .isr(isr);
     }
 
-    /// A replica in a lost directory leaves the in-sync set, and its leadership.
+    /// Handles AssignReplicasToDirs. A replica in a lost directory leaves the ISR and loses
+    /// leadership.
     void assign(
             AssignReplicasToDirsRequest request, Consumer<AssignReplicasToDirsResponse> answer) {
         for (var directory : request.directories()) {
@@ -294,7 +294,7 @@ final class ReplicaCluster {
         publish(placed);
     }
 
-    // --- records ---------------------------------------------------------------------------------
+    // --- Records ---------------------------------------------------------------------------------
 
     void append(int leader, int partition, String value) {
         AppendOutcome outcome =
@@ -304,7 +304,7 @@ final class ReplicaCluster {
         }
     }
 
-    /// All that the replica's log holds, as hexadecimal digits.
+    /// Returns the contents of the replica's log as a hex dump.
     String contents(int id, int partition) {
         var log = replica(id, partition).log();
         ByteBuf all = Unpooled.buffer();

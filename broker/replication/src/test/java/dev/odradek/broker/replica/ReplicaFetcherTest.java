@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Broker 2 follows a leader whose answers the test writes.
-@SuppressWarnings("NullAway.Init") // open() sets them
+/// Tests the fetcher of broker 2 against a leader with scripted responses.
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class ReplicaFetcherTest {
     private static final Uuid PAYMENTS = new Uuid(13, 14);
 
@@ -37,7 +37,7 @@ class ReplicaFetcherTest {
     @BeforeEach
     void open() throws IOException {
         cluster = new ReplicaCluster(1);
-        // Nobody else fetches.
+        // Keep the cluster's own fetchers from fetching.
         cluster.unreachable.addAll(Set.of(1, 2, 3));
         for (int partition = 0; partition < 3; partition++) {
             cluster.create(partition, 1, 1, 2, 3);
@@ -82,13 +82,13 @@ class ReplicaFetcherTest {
                 cluster.node(2).partitions.get(new TopicPartition("payments", 0)));
     }
 
-    /// The first request that has no answer is answered.
+    /// Responds to the oldest pending request.
     private void answer(int sessionId, PartitionData... orders) {
         leader.answer(sessionId, ReplicaCluster.TOPIC_ID, orders);
         cluster.tasks.runDue();
     }
 
-    /// The one record of the leader's log.
+    /// Returns partition data with the only record of the leader's log.
     private PartitionData record(int partition, long highWatermark) {
         byte[] records = ByteBufUtil.decodeHexDump(cluster.contents(1, partition));
         return new PartitionData()
@@ -97,7 +97,7 @@ class ReplicaFetcherTest {
                 .records(new BufferedRecords(Unpooled.wrappedBuffer(records)));
     }
 
-    /// The leader would take it for another process that has this one's id, and is in sync.
+    /// The leader could mistake the fetcher for another in-sync process with the same broker ID.
     @Test
     void nothingIsFetchedBeforeTheBrokerIsRegistered() {
         brokerEpoch = -1;
@@ -128,7 +128,7 @@ class ReplicaFetcherTest {
         assertThat(leader.named()).containsExactly(followed.key());
     }
 
-    /// The leader fills its answer in the order of the request.
+    /// The leader fills its response in request order.
     @Test
     void withoutASessionWhoWasServedIsNamedLast() {
         follow(orders(0), payments(), orders(1));
@@ -172,7 +172,7 @@ class ReplicaFetcherTest {
         assertThat(leader.waiting()).isOne();
     }
 
-    /// Of two fetches under way the later one still names the old end.
+    /// With two fetches in flight, the second still carries the old log end offset.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theHighWatermarkIsTakenThoughTheRecordsAreKnown(boolean isToldMeanwhile) {
@@ -191,7 +191,7 @@ class ReplicaFetcherTest {
         assertThat(orders(0).log().highWatermark()).isEqualTo(1);
     }
 
-    /// The logs may have parted since.
+    /// The logs may have diverged since that epoch.
     @Test
     void theHighWatermarkOfAnEarlierEpochIsNotTaken() {
         follow(orders(0));

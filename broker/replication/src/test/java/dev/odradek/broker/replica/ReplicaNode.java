@@ -30,7 +30,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 
-/// The replication of one broker, on a simulated disk.
+/// The replication components of one broker, on a simulated disk.
 final class ReplicaNode {
     static final int LAG_MS = 10_000;
     private static final Path DATA = Path.of("/data");
@@ -48,7 +48,7 @@ final class ReplicaNode {
     long leaderBytesPerSecond = Long.MAX_VALUE;
     long followerBytesPerSecond = Long.MAX_VALUE;
 
-    /// Settings of all logs made from now on.
+    /// The config of logs that are created from now on.
     LogConfig config = LogConfig.defaults();
 
     ReplicaNode(int id, SimClock clock, SimTasks tasks, ReplicaCluster cluster) throws IOException {

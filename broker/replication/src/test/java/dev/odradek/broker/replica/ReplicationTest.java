@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Leaders and followers together.
-@SuppressWarnings("NullAway.Init") // open() sets them
+/// Tests leaders and followers together.
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class ReplicationTest {
     private static final long SEED = Long.getLong("seed", 1);
 
@@ -58,7 +58,7 @@ class ReplicationTest {
         }
     }
 
-    /// Partition 0, led by broker 1, with a record that all three have.
+    /// Creates partition 0, led by broker 1, with one record on all three replicas.
     private void createWithOneRecord() {
         cluster.create(0, 1, 1, 2, 3);
         cluster.append(1, 0, "a");
@@ -169,7 +169,7 @@ class ReplicationTest {
         settle(0, 2);
     }
 
-    /// KIP-101 and KIP-279: three leaders in a row, each with records that nobody else has.
+    /// KIP-101 and KIP-279: three successive leaders, each with records that no other replica has.
     @Test
     void logsThatPartedAreMadeOneAgainByEpochs() {
         createWithOneRecord();
@@ -254,7 +254,7 @@ class ReplicationTest {
         cluster.create(0, 1, 1, 2);
         cluster.unreachable.add(3);
         cluster.tasks.runForMs(100);
-        // The flush takes a second try, a while later.
+        // The first flush fails and is retried after a delay.
         cluster.node(2)
                 .disk
                 .fail(
@@ -336,8 +336,8 @@ class ReplicationTest {
         settle(0, 400);
     }
 
-    /// KIP-903 asks for the very incarnation that fetches, and an idle partition has nothing to
-    /// tell.
+    /// KIP-903 requires the current broker epoch in the fetch, and an idle partition has no other
+    /// reason to send a change.
     @Test
     void whoHasRegisteredAnewComesBackThoughNothingIsAppended() {
         createWithOneRecord();
@@ -352,7 +352,7 @@ class ReplicationTest {
         assertThat(cluster.registration(0).isr()).containsExactlyInAnyOrder(1, 2, 3);
     }
 
-    /// CVE-2018-1288: a client that says it is a follower.
+    /// CVE-2018-1288: a client claims to be a follower.
     @Test
     void whoOnlyClaimsToBeAReplicaIsRefusedAndCommitsNothing() {
         cluster.unreachable.addAll(Set.of(2, 3));

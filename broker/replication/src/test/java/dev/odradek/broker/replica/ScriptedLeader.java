@@ -18,7 +18,7 @@ import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// A channel to a leader that answers fetches as it is told, the oldest first.
+/// A channel to a leader that responds to fetches as the test directs, oldest first.
 final class ScriptedLeader implements PeerChannel {
     private static final short VERSION = 17;
 
@@ -31,12 +31,12 @@ final class ScriptedLeader implements PeerChannel {
         this.loop = loop;
     }
 
-    /// How many fetches wait for an answer.
+    /// Returns the number of fetches that await a response.
     int waiting() {
         return waiting.size();
     }
 
-    /// The partitions in the oldest request that waits, in its order.
+    /// Returns the partitions of the oldest pending request, in request order.
     List<FollowedPartition.Key> named() {
         return waiting.element().request().topics().stream()
                 .flatMap(topic ->
@@ -47,21 +47,21 @@ final class ScriptedLeader implements PeerChannel {
                 .toList();
     }
 
-    /// The fetch offsets in the oldest request that waits, by partition index.
+    /// Returns the fetch offsets of the oldest pending request, by partition index.
     Map<Integer, Long> offsets() {
         return waiting.element().request().topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .collect(Collectors.toMap(each -> each.partition(), each -> each.fetchOffset()));
     }
 
-    /// The partition indexes that the oldest request removes from the session.
+    /// Returns the partition indexes that the oldest request removes from the session.
     List<Integer> forgotten() {
         return waiting.element().request().forgottenTopicsData().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .toList();
     }
 
-    /// Answers the oldest request.
+    /// Responds to the oldest request.
     void answer(int sessionId, Uuid topicId, PartitionData... partitions) {
         var response = new FetchResponse().sessionId(sessionId);
         var topic = new FetchableTopicResponse().topicId(topicId);
@@ -71,7 +71,7 @@ final class ScriptedLeader implements PeerChannel {
         loop.execute(() -> answered.answer().accept(response));
     }
 
-    /// Answers the oldest request with what cannot be read.
+    /// Responds to the oldest request with a response that throws `planted` when it is read.
     void answerThatThrows(Error planted) {
         var response =
                 new FetchResponse()
@@ -97,7 +97,7 @@ final class ScriptedLeader implements PeerChannel {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // the response is that of the request's API
+    @SuppressWarnings("unchecked") // the response type matches the API of the request
     public <Q extends Message, R extends Message> void send(
             Api<Q, R> api,
             RequestBuilder<Q> request,

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Broker 2 follows broker 1 with two log directories, one of which becomes slow or stalls.
-@SuppressWarnings("NullAway.Init") // open() sets them
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class SlowDirectoryFetcherTest {
     private static final List<Path> DIRECTORIES = List.of(Path.of("/fast"), Path.of("/slow"));
     private static final int FAST = 0;
@@ -93,7 +93,7 @@ class SlowDirectoryFetcherTest {
         tasks.endBlockedTasks();
     }
 
-    /// Creates partitions 0, 1 and so on in these directories.
+    /// Creates partitions 0, 1, and so on in the given directories.
     private void create(LogConfig config, int... directories) {
         for (int directory : directories) {
             var id = new TopicPartition("orders", partitions.size());

@@ -22,7 +22,8 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A connection of one node of [ReplicaCluster] to another; a request and an answer take 1 ms each.
+/// A connection from one node of a [ReplicaCluster] to another. Requests and responses take 1 ms
+/// each.
 final class TestChannel implements PeerChannel {
     private static final short FETCH_VERSION = 17;
     private static final short LIST_VERSION = 9;
@@ -51,7 +52,7 @@ final class TestChannel implements PeerChannel {
         this.to = to;
     }
 
-    @SuppressWarnings("ReferenceEquality") // a node has no other identity
+    @SuppressWarnings("ReferenceEquality") // nodes are compared by identity
     boolean isOpenFrom(ReplicaNode node) {
         return !closed && from == node;
     }
@@ -62,7 +63,7 @@ final class TestChannel implements PeerChannel {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // the response is that of the request's API
+    @SuppressWarnings("unchecked") // the response type matches the API of the request
     public <Q extends Message, R extends Message> void send(
             Api<Q, R> api,
             RequestBuilder<Q> request,

@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GroupCoordinatorTest {
     private static final int PARTITIONS = 50;
 
-    /// After so long a shard that has failed once is loaded anew.
+    /// The delay before a shard is reloaded after its first failure.
     private static final long RELOAD_MS = 10;
 
     private final SimClock clock = new SimClock();
@@ -106,14 +106,14 @@ class GroupCoordinatorTest {
         return log(groups.partitionFor(groupId));
     }
 
-    /// Another node's turn and ours again: the group is loaded from its log.
+    /// Simulates losing and regaining leadership, so that the group is reloaded from its log.
     private void failover(String groupId, int batchBytesMax) {
         MemoryLog next = logOf(groupId).next().maxBatchBytes(batchBytesMax);
         logs.put(next.partition(), next);
         groups.onElection(next);
     }
 
-    /// Where the responses to a request of `version` show up.
+    /// Submits a request at `version` and returns the list that receives its responses.
     private <Q extends Message, R extends Message> List<R> ask(
             Api<Q, R> api, int version, Q request) {
         var answers = new ArrayList<R>();
@@ -339,7 +339,7 @@ class GroupCoordinatorTest {
                     .singleElement()
                     .asString()
                     .contains("OffsetCommitKey", "2000 bytes")
-                    .contains("Increase max.message.bytes of the topic __consumer_offsets");
+                    .contains("Increase max.message.bytes of topic __consumer_offsets");
         }
         assertThat(log.recordCounts()).containsExactly(2);
         assertThat(fetch("g").topics().getFirst().partitions())
@@ -412,7 +412,7 @@ class GroupCoordinatorTest {
         logOf("g").reject(0, null);
         tasks.runForMs(RELOAD_MS);
 
-        // Memory says what the log says.
+        // The in-memory state matches the log.
         int written = logOf("g").recordCounts().getFirst();
         assertThat(fetch("g").topics().getFirst().partitions()).hasSize(100 - written);
     }
@@ -560,7 +560,7 @@ class GroupCoordinatorTest {
         var still =
                 new ConsumerGroupHeartbeatRequest().groupId("g").memberId("m").memberEpoch(epoch);
         List<ConsumerGroupHeartbeatResponse> first = ask(Apis.CONSUMER_GROUP_HEARTBEAT, 1, still);
-        assertThat(first).as("the coordinator has to decide").isEmpty();
+        assertThat(first).as("the first heartbeat goes to the shard").isEmpty();
         tasks.runForMs(40_000);
         assertThat(first).hasSize(1);
 

@@ -41,7 +41,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The coordinator on the runtime, behind its handlers.
+/// Tests the transaction coordinator on the coordinator runtime, through its request handlers.
 class TransactionCoordinatorTest {
     private static final int PARTITIONS = 50;
     private static final Uuid TOPIC_ID = new Uuid(1, 2);
@@ -256,7 +256,7 @@ class TransactionCoordinatorTest {
 
         assertThat(markers).extracting(TransactionMarkers::coordinatorEpoch).containsExactly(0, 1);
         assertThat(states("a")).containsExactly("PrepareCommit");
-        // What the coordinator before is answered does not count any more.
+        // A marker response for the previous coordinator epoch is ignored.
         answers.getFirst().run();
         tasks.runDue();
         assertThat(states("a")).containsExactly("PrepareCommit");

@@ -30,7 +30,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The answer equals, byte for byte, the one that Apache Kafka's own classes make.
+/// Tests that the response matches, byte for byte, the one that Apache Kafka's own classes build.
 class ApiVersionsHandlerTest {
     private static final FeatureView FEATURES =
             new FeatureView(
@@ -113,7 +113,7 @@ class ApiVersionsHandlerTest {
                         .build();
         var data = response.data();
         if (version >= 4) {
-            // Kafka lists features in the order of a hash map.
+            // Kafka lists features in hash map order.
             var keys = data.supportedFeatures();
             var metadataVersion = keys.find("metadata.version").duplicate();
             var kraftVersion = keys.find("kraft.version").duplicate();
@@ -147,7 +147,7 @@ class ApiVersionsHandlerTest {
         return new RequestContext(version, 5, "client", 0, connection);
     }
 
-    /// A loop that nothing runs on.
+    /// An event loop that accepts no tasks.
     private static final class NoQueue implements TaskQueue {
         @Override
         public String name() {

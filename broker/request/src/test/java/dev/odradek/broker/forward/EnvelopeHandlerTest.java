@@ -36,7 +36,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 import org.junit.jupiter.api.Test;
 
-/// Envelopes as Apache Kafka's brokers make them, and what they find in ours.
+/// Tests envelopes as Apache Kafka's brokers build them, and parses the responses with Kafka's
+/// classes.
 class EnvelopeHandlerTest {
     private static final byte[] ADDRESS = {10, 0, 0, 7};
     private static final RequestHeader HEADER =
@@ -148,12 +149,12 @@ class EnvelopeHandlerTest {
                 .isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
         assertThat(error(bytes("7fff000000000001ffff00"), principal(), ADDRESS))
                 .isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-        // Fetch, and an envelope in the envelope
+        // Fetch, and a nested Envelope.
         assertThat(error(bytes("0001001100000001ffff00"), principal(), ADDRESS))
                 .isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(error(bytes("003a000000000001ffff00"), principal(), ADDRESS))
                 .isEqualTo(ErrorCode.INVALID_REQUEST);
-        // UnregisterBroker of a version that does not exist, and one without a body
+        // UnregisterBroker with an unknown version, and without a body.
         assertThat(error(bytes("0040006300000001ffff00"), principal(), ADDRESS))
                 .isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
         assertThat(error(bytes("0040000000000001ffff00"), principal(), ADDRESS))
@@ -164,7 +165,8 @@ class EnvelopeHandlerTest {
         return ByteBufUtil.getBytes(Unpooled.wrappedBuffer(ByteBufUtil.decodeHexDump(hex)));
     }
 
-    /// Kafka's flag of AllocateProducerIds is left out: its brokers send that in their own name.
+    /// Kafka's flag for AllocateProducerIds is excluded, because its brokers send that request on
+    /// their own behalf.
     @Test
     void theSameRequestsMayBeForwardedAsInKafka() {
         List<RequestHandler<?, ?>> handlers = new ArrayList<>(AclsDisabledHandler.all());

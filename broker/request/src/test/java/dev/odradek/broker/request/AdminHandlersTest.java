@@ -52,8 +52,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// What brokers answer administrators from the image, and what they refuse before the controller
-/// sees it.
+/// Tests the admin requests that a broker serves from the metadata image, and those that it rejects
+/// before forwarding.
 class AdminHandlersTest {
     private final BrokerConfig config =
             BrokerConfig.of(
@@ -292,7 +292,7 @@ class AdminHandlersTest {
     void withoutAnAuthorizerThereAreNoAccessControlLists() {
         for (var handler : AclsDisabledHandler.all()) {
             if (handler.api().key() == Apis.DESCRIBE_ACLS.key()) {
-                @SuppressWarnings("unchecked") // the key says so
+                @SuppressWarnings("unchecked") // the API key was checked
                 var describe = (RequestHandler<DescribeAclsRequest, DescribeAclsResponse>) handler;
                 var answer = ask(describe, new DescribeAclsRequest(), ListenerRole.BROKER);
                 assertThat(answer.errorCode()).isEqualTo(ErrorCode.SECURITY_DISABLED.code());
@@ -354,7 +354,7 @@ class AdminHandlersTest {
                             "max.connection.creation.rate",
                             "listener.name.elsewhere.max.connections")) {
                 assertThat(refusal(resource, name, "1")).isNull();
-                assertThat(refusal(resource, name, "0")).contains("nobody could connect any more");
+                assertThat(refusal(resource, name, "0")).contains("no client could connect");
             }
         }
     }

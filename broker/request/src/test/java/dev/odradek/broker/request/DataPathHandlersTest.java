@@ -61,9 +61,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The handlers of the data path over real logs: partition 0 is led here, 1 by broker 2 (a replica
-/// is here), 2 by broker 2 alone.
-@SuppressWarnings("NullAway.Init") // open() sets them
+/// Tests the data path handlers on real logs. This broker leads partition 0 and follows partition
+/// 1. Partition 2 is hosted only by broker 2.
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class DataPathHandlersTest {
     private static final short ALL = -1;
     private static final Uuid OTHER_ID = new Uuid(3, 4);
@@ -180,7 +180,8 @@ class DataPathHandlersTest {
         assertThat(led.log().logEndOffset()).isEqualTo(2);
     }
 
-    /// The log would take sequence 1 of a producer it does not know, and then never 0.
+    /// The log would accept sequence 1 from an unknown producer, and then reject sequence 0
+    /// permanently.
     @Test
     void whatIsBehindARefusedBatchWaitsUntilThatComesAgain() {
         assertThat(produced(ALL, TOPIC, 1, batch(5, 0, "a")))
@@ -267,7 +268,7 @@ class DataPathHandlersTest {
         var third = start(produce, 9, request(ALL, TOPIC, 0, batch("c")));
         connection.state().loop().execute(connection.state()::closed);
         tasks.runDue();
-        assertThat(third.end()).as("after the connection ended").isEqualTo("answered");
+        assertThat(third.end()).as("after the connection closed").isEqualTo("answered");
     }
 
     private ListOffsetsPartitionResponse listed(int version, int index, long timestamp, int epoch) {
@@ -487,7 +488,7 @@ class DataPathHandlersTest {
         assertThat(internal.log().logEndOffset()).isZero();
     }
 
-    /// A stock producer would lose or double records on UNKNOWN_SERVER_ERROR.
+    /// The Java producer would lose or duplicate records on UNKNOWN_SERVER_ERROR.
     @Test
     void whetherAFailedProduceWasStoredIsLeftOpen() {
         var failure = produce.failure(request(ALL, TOPIC, 0, batch("a")), (short) 9);

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// The transaction coordinator of this node, played by a test.
+/// A local transaction coordinator whose responses the test controls.
 public final class ScriptedCoordinator implements AddPartitionsToTxnSender.LocalCoordinator {
     private static final Uuid TRANSACTION_STATE_ID = new Uuid(40, 41);
 
@@ -35,10 +35,10 @@ public final class ScriptedCoordinator implements AddPartitionsToTxnSender.Local
             AddPartitionsToTxnTransaction transaction,
             Consumer<AddPartitionsToTxnResponse> onResponse) {}
 
-    /// A verifier that asks this coordinator about all transactions.
+    /// Returns a verifier that sends all transactions to this coordinator.
     ///
-    /// @param cluster gets the topic of the transactions
-    /// @param overrides settings that are not the defaults
+    /// @param cluster the cluster to which the transaction state topic is added
+    /// @param overrides the non-default settings
     public TransactionVerifier verifier(
             TestCluster cluster, SimTasks tasks, Clock clock, Map<String, String> overrides) {
         cluster.topic(InternalTopics.TRANSACTION_STATE, TRANSACTION_STATE_ID)
@@ -82,14 +82,14 @@ public final class ScriptedCoordinator implements AddPartitionsToTxnSender.Local
         waiting.add(new Asked(request.transactions().getFirst(), onResponse));
     }
 
-    /// How often it was asked.
+    /// Returns the number of requests received.
     public int count() {
         return count;
     }
 
-    /// Answers the question that has waited for longest, the same for all its partitions.
+    /// Responds to the oldest pending request with the same error for all its partitions.
     ///
-    /// @return the question
+    /// @return the transaction of that request
     public AddPartitionsToTxnTransaction answer(ErrorCode error) {
         Asked asked = waiting.remove();
         var result =

@@ -22,9 +22,9 @@ import org.apache.kafka.server.share.acknowledge.ShareAcknowledgementBatch;
 import org.apache.kafka.server.share.persister.PersisterStateBatch;
 import org.junit.jupiter.api.Test;
 
-/// Members of a share group fetch, acknowledge, fail and come back at random, here and at Kafka's
-/// own share-partition: both hand out the same records, refuse the same acknowledgements and write
-/// the same state. [Seeds] describes the options.
+/// Runs members of a share group that randomly fetch, acknowledge, fail and return against both
+/// this implementation and Kafka's share-partition. Both must deliver the same records, reject the
+/// same acknowledgements and write the same state. See [Seeds] for the options.
 class InFlightRecordsAgreeWithKafkaTest {
     private static final int STEPS = 300;
     private static final int LOCK_MS = 1_000;
@@ -45,7 +45,7 @@ class InFlightRecordsAgreeWithKafkaTest {
                 });
     }
 
-    /// Records as both sides tell of them.
+    /// A record range in a form that both implementations can be compared in.
     private record Range(long first, long last, int state, int deliveryCount) {}
 
     private record Given(String member, long first, long last) {}
@@ -61,7 +61,8 @@ class InFlightRecordsAgreeWithKafkaTest {
         private final List<Given> given = new ArrayList<>();
         private final List<Pending> pending = new ArrayList<>();
         private final List<String> trace = new ArrayList<>();
-        // Kafka reads for ever where nothing is left of what the last leader has not told of.
+        // Kafka loops forever if compaction removed all records in a gap of the previous leader's
+        // state.
         private final boolean isCompacted;
         private long nowMs;
         private boolean isOver;
@@ -76,7 +77,7 @@ class InFlightRecordsAgreeWithKafkaTest {
             for (int i = random.nextInt(10); i > 0; i--) {
                 log.append();
             }
-            // Kafka fails of an aborted batch that begins before the group does.
+            // Kafka fails on an aborted batch that begins before the group's start offset.
             List<Range> written =
                     hasAborted || random.nextBoolean() ? List.of() : writtenBefore(deliveries);
             long start = written.isEmpty() ? log.someStart() : firstWritten(written);
@@ -110,11 +111,11 @@ class InFlightRecordsAgreeWithKafkaTest {
         }
 
         private long firstWritten(List<Range> written) {
-            // Now and then the last leader had handed out what comes before.
+            // Sometimes the previous leader had already delivered the preceding records.
             return random.nextBoolean() ? written.getFirst().first() : 0;
         }
 
-        /// What another leader may have left: batches of the log, or parts of them, and gaps.
+        /// Returns state that a previous leader may have left: whole or partial batches, with gaps.
         private List<Range> writtenBefore(int deliveries) {
             var written = new ArrayList<Range>();
             for (long next = 0; next < log.endOffset(); ) {
@@ -154,7 +155,8 @@ class InFlightRecordsAgreeWithKafkaTest {
             assertThat(ours.startOffset()).as("start").isEqualTo(kafkas.startOffset());
             assertThat(ours.endOffset()).as("end").isEqualTo(kafkas.endOffset());
             assertThat(ours.completed()).as("done").isEqualTo(kafkas.deliveryCompleteCount());
-            // Where Kafka is full of records that nobody will acknowledge, there is room here.
+            // Kafka can be full of records that no member will acknowledge. This implementation
+            // still has capacity then.
             assertThat(!kafkas.canAcquireRecords() || ours.canAcquire(config)).as("room").isTrue();
         }
 
@@ -193,7 +195,7 @@ class InFlightRecordsAgreeWithKafkaTest {
             try {
                 expected = kafkasAcquire(member, wanted, offset, read);
             } catch (IllegalArgumentException e) {
-                // Kafka fails where it is full, and the log was compacted behind its end.
+                // Kafka fails if it is at capacity and the log was compacted after its end offset.
                 isOver = true;
                 return;
             }
@@ -250,7 +252,7 @@ class InFlightRecordsAgreeWithKafkaTest {
                         kafkas.acknowledge(
                                 member, List.of(new ShareAcknowledgementBatch(first, last, types)));
             } catch (NullPointerException e) {
-                // Kafka fails of records behind the start where nothing is in flight.
+                // Kafka fails on records after the start offset if nothing is in flight.
                 assertThat(outcome).isInstanceOf(Rejected.class);
                 return;
             }
@@ -285,7 +287,7 @@ class InFlightRecordsAgreeWithKafkaTest {
             written(change);
         }
 
-        /// Both write the same, from the same start.
+        /// Checks that both implementations write the same state with the same start offset.
         private void written(StateChange change) {
             List<Write> writes = kafkas.takeWrites();
             assertThat(change.isEmpty()).isEqualTo(writes.isEmpty());
@@ -321,7 +323,8 @@ class InFlightRecordsAgreeWithKafkaTest {
                     .toList();
         }
 
-        /// Kafka writes records one by one that it keeps one by one.
+        /// Merges adjacent equal ranges, because Kafka writes individually tracked records one by
+        /// one.
         private static List<Range> joined(List<Range> ranges) {
             var joined = new ArrayList<Range>();
             ranges.stream()
@@ -348,7 +351,7 @@ class InFlightRecordsAgreeWithKafkaTest {
 
         private void advance() {
             nowMs += random.nextInt(2 * LOCK_MS);
-            trace.add("it is " + nowMs);
+            trace.add("time is " + nowMs);
             StateChange change = new Settlement(ours, config, nowMs).expire();
             kafkas.advance(nowMs);
             List<Write> writes = kafkas.takeWrites();
@@ -365,7 +368,7 @@ class InFlightRecordsAgreeWithKafkaTest {
             }
         }
 
-        /// The share coordinator has kept a change, or cannot.
+        /// Completes a pending state write, successfully or with an error.
         private void answer() {
             if (pending.isEmpty()) {
                 return;

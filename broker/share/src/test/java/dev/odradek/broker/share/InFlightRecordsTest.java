@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Where Kafka's share-partition fails, or gets no further.
+/// Covers cases in which Kafka's share-partition fails or stops making progress.
 class InFlightRecordsTest {
     private static final ShareFetchConfig CONFIG =
             new ShareFetchConfig(1_000, 5, 100, "latest", true, true);
@@ -64,7 +64,7 @@ class InFlightRecordsTest {
         var records = InFlightRecords.load(0, List.of(batch(10, 199, RecordState.ACKNOWLEDGED)));
         assertThat(records.canAcquire(CONFIG)).isTrue();
 
-        // The log was compacted, and has nothing of what the last leader has not told of.
+        // Compaction removed all records in the gap of the previous leader's state.
         assertThat(acquire(records, fetched(10, 199, false))).isEmpty();
 
         assertThat(records.canAcquire(CONFIG)).isTrue();
@@ -148,6 +148,6 @@ class InFlightRecordsTest {
 
         assertThatThrownBy(() -> InFlightRecords.load(0, overlapping))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("state of the records 5 to 12 where 10 is the next");
+                .hasMessage("State batch for offsets 5 to 12 is invalid; expected a range starting" + " at or after 10");
     }
 }

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// A share coordinator that keeps the state of one partition, record by record, and answers when
-/// `delay` runs what it gets.
+/// A fake share coordinator that stores the state of one partition, record by record. It responds
+/// when `delay` runs the task passed to it.
 final class KeptStates implements ShareStates {
     private final Consumer<Runnable> delay;
     private final Supplier<ErrorCode> trouble;
@@ -32,7 +32,7 @@ final class KeptStates implements ShareStates {
 
     private record Record(byte state, short deliveryCount) {}
 
-    /// @param trouble why the next request fails; NONE when it does not
+    /// @param trouble supplies the error of the next request, or NONE for success
     KeptStates(Consumer<Runnable> delay, Supplier<ErrorCode> trouble) {
         this.delay = delay;
         this.trouble = trouble;
@@ -45,7 +45,7 @@ final class KeptStates implements ShareStates {
         records.clear();
     }
 
-    /// The writes so far.
+    /// Returns the successful writes so far.
     List<WriteShareGroupStateRequest.PartitionData> written() {
         return written;
     }

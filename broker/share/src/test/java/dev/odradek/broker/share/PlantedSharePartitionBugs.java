@@ -66,7 +66,7 @@ final class PlantedSharePartitionBugs {
                                             "skipUnknownGaps"))
                             .foundBy(Law.NOTHING_SKIPPED.toString(), 15, BUILD));
 
-    /// Stands in for [ShareStates#write], and reports success without writing.
+    /// Replaces [ShareStates#write] and reports success without writing.
     static void skipWrite(
             ShareStates unused,
             WriteShareGroupStateRequest request,

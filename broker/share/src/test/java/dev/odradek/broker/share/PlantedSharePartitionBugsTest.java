@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 
-/// The random schedules of share partitions find planted bugs.
+/// Tests that the random share partition schedules find the planted bugs.
 class PlantedSharePartitionBugsTest extends PlantedBugSuite {
     private static final int SEEDS_MAX = 500;
 
@@ -19,7 +19,7 @@ class PlantedSharePartitionBugsTest extends PlantedBugSuite {
                         PlantedSharePartitionBugs.ALL));
     }
 
-    /// The suite deletes the temporary directory of the JVM that runs this.
+    /// The suite deletes the temporary directory of the JVM that runs this method.
     private static void runSchedule(long seed) throws IOException {
         new ShareGroupSchedule(seed, Files.createTempDirectory("schedule")).run();
     }

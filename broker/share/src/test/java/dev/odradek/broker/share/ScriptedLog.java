@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Random;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 
-/// A log of which only the bounds of batches count, as both sides read it.
+/// A log that models only batch boundaries, readable by both this implementation and Kafka's.
 final class ScriptedLog {
     private static final long ABORTED_PRODUCER = 7;
 
@@ -21,7 +21,7 @@ final class ScriptedLog {
     private final boolean hasAborted;
     private long endOffset;
 
-    /// @param isAborted whether its transaction was
+    /// @param isAborted whether the batch belongs to an aborted transaction
     record Batch(long firstOffset, long lastOffset, boolean isAborted) {}
 
     ScriptedLog(Random random, int batchSizeMax, boolean hasAborted) {
@@ -40,19 +40,19 @@ final class ScriptedLog {
         endOffset = last + 1;
     }
 
-    /// Compaction takes a whole batch away, but not the last one.
+    /// Simulates compaction by removing one whole batch other than the last.
     void compact() {
         if (batches.size() > 1) {
             batches.remove(random.nextInt(batches.size() - 1));
         }
     }
 
-    /// The first offset of a random batch.
+    /// Returns the first offset of a random batch.
     long someStart() {
         return batches.isEmpty() ? 0 : batches.get(random.nextInt(batches.size())).firstOffset();
     }
 
-    /// At most so many batches from the one with `offset` on.
+    /// Returns at most `batchesMax` batches, starting with the one that contains `offset`.
     List<Batch> read(long offset, int batchesMax) {
         return batches.stream()
                 .filter(batch -> batch.lastOffset() >= offset)

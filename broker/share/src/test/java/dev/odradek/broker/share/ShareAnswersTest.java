@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ShareAnswersTest {
-    /// As many as a client likes to name.
+    /// A client can list any number of topics.
     private static final int TOPICS = 200_000;
 
     private static List<Result> refusals() {

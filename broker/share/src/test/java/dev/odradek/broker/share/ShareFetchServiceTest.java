@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@SuppressWarnings("NullAway.Init") // open() sets them
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class ShareFetchServiceTest {
     private static final int LOCK_MS = 30_000;
     private static final int ACCEPT = Acknowledgement.ACCEPT;
@@ -245,7 +245,7 @@ class ShareFetchServiceTest {
         assertThat(acquired(first)).containsExactly("0-1/1");
         assertThat(acquired(second)).containsExactly("2-2/1");
         assertThat(first.acquisitionLockTimeoutMs()).isEqualTo(LOCK_MS);
-        // The other's batch is not sent.
+        // The batch that the other member acquired is not sent.
         assertThat(data(second).records().sizeBytes())
                 .isLessThan(data(first).records().sizeBytes());
     }
@@ -347,7 +347,7 @@ class ShareFetchServiceTest {
                 .isEqualTo(ErrorCode.OFFSET_NOT_AVAILABLE.code());
     }
 
-    /// With state epoch 0 the group was deleted and created again.
+    /// State epoch 0 means that the group was deleted and created again.
     @ParameterizedTest
     @CsvSource({"1, 0, 0-2/1", "1, 2, 2-2/1", "0, -1, 0-2/1", "0, 0, 0-2/1", "0, 2, 2-2/1"})
     void newMemberSeesResetDespiteLingeringSession(int stateEpoch, long offset, String expected) {
@@ -448,7 +448,7 @@ class ShareFetchServiceTest {
         tasks.runDue();
 
         assertThat(answers).allMatch(each -> error(each.response()) == ErrorCode.NONE);
-        // The first write is that of the start offset.
+        // The first write stores the start offset.
         assertThat(states.written()).hasSize(3);
     }
 
@@ -635,13 +635,13 @@ class ShareFetchServiceTest {
         assertThat(acquired(now(member.fetch(wanting(10, 500))))).containsExactly("0-0/1");
     }
 
-    /// Knows after a while what it says, and only when it was asked.
+    /// An authorization whose decision is pending until it has been requested asynchronously.
     private static final class LateRights implements FetchAuthorization {
         private final ErrorCode verdict;
         private final Consumer<Runnable> answers;
         private boolean isKnown;
 
-        /// @param answers runs, or keeps, what makes the verdict known
+        /// @param answers runs or defers the task that completes the authorization
         LateRights(ErrorCode verdict, Consumer<Runnable> answers) {
             this.verdict = verdict;
             this.answers = answers;
@@ -751,7 +751,7 @@ class ShareFetchServiceTest {
         now(member.fetch(wanting(1, 500)));
         holdsAnswers = true;
         var failed = member.acknowledge(1, 1, ACCEPT);
-        // The first record's lock expires while nobody has the second.
+        // The lock on the first record expires while no member holds the second.
         tasks.runForMs(LOCK_MS / 2);
         trouble = ErrorCode.NOT_COORDINATOR;
         held.remove().run();

@@ -29,9 +29,10 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/// Members of a share group that fetch, acknowledge, are silent and break off, while records are
-/// written and deleted, the share coordinator fails now and then, and the partition's leader
-/// changes; then all of them work until nothing is left.
+/// A random schedule in which members of a share group fetch, acknowledge, stay silent and
+/// disconnect, while records are appended and deleted, the share coordinator fails intermittently,
+/// and the partition leader changes. Faults then stop, and the members consume until no record is
+/// left.
 final class ShareGroupSchedule {
     private static final int MEMBERS = 4;
     private static final int STEPS = 150;
@@ -118,7 +119,7 @@ final class ShareGroupSchedule {
                 tasks.runForMs(WAIT_MS / 5);
             }
             ViolationException.check(
-                    isDone(), Law.NOTHING_SKIPPED.toString(), "%s is never done", history);
+                    isDone(), Law.NOTHING_SKIPPED.toString(), "%s never finishes consuming", history);
         } finally {
             logs.close();
         }
@@ -154,7 +155,7 @@ final class ShareGroupSchedule {
         partition.append(TestLogs.batch(values), AppendOrigin.CLIENT, true);
     }
 
-    /// Moves the log start a little way into the records that the group is working on.
+    /// Advances the log start offset slightly into the records that the group is processing.
     private void deleteRecords() {
         long offset =
                 Math.min(history.firstOpen() + random.nextInt(6), partition.log().highWatermark());
@@ -162,13 +163,14 @@ final class ShareGroupSchedule {
         partition.deleteRecordsBefore(offset, _ -> {});
     }
 
-    /// Another broker leads for a moment. It knows what was written of the group's state.
+    /// Moves leadership to another broker and back. The new leader knows only the persisted group
+    /// state.
     private void changeLeader() {
         partition.apply(registration(2, ++leaderEpoch, List.of(BROKER, 2), List.of(2)));
         partition.apply(registration(BROKER, ++leaderEpoch, List.of(BROKER), List.of(BROKER)));
     }
 
-    /// Takes what has come, and asks for more, or says what has become of it.
+    /// Handles completed requests, then fetches more records or acknowledges acquired ones.
     private void work(Player player) {
         if (player.fetch != null && player.fetch.isDone()) {
             player.fetch = null;
@@ -192,7 +194,7 @@ final class ShareGroupSchedule {
         }
         AcquiredRecords records = player.held.remove(random.nextInt(player.held.size()));
         if (!isCalm && random.nextInt(10) == 0) {
-            // Forgotten: the lock has to expire.
+            // The member drops the records, so their lock must expire.
             return;
         }
         player.type = isCalm ? 1 : 1 + random.nextInt(3);
@@ -246,7 +248,7 @@ final class ShareGroupSchedule {
         }
     }
 
-    /// Nobody can tell after a change of leaders.
+    /// Records an acknowledgement whose outcome is unknown, for example after a leader change.
     private void maybeSettled(Player player) {
         if (player.type != Acknowledgement.RELEASE) {
             history.maybeSettled(

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The laws of [ShareGroupSchedule] hold. [Seeds] describes the options.
+/// Tests the invariants of [ShareGroupSchedule]. See [Seeds] for the options.
 class ShareGroupScheduleTest {
     @Test
     void lawsHoldWhateverMembersDo(@TempDir Path directory) {

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// What the members of a share group were given of a partition and what they have made of it, and
-/// the laws that follow. Members know only when they asked and when they were answered; what cannot
-/// be told from that breaks no law.
+/// Records the deliveries and acknowledgements that the members of a share group observed on one
+/// partition, and checks invariants on them. Members know only when they sent a request and when
+/// they received the response, so only violations that are provable from those times are reported.
 public final class ShareHistory {
-    /// How long a request may be on its way whose sender has given it up.
+    /// The maximum time that an abandoned request can stay in flight.
     private static final long LATE_MS_MAX = 30_000;
 
     private final String name;
@@ -25,17 +25,16 @@ public final class ShareHistory {
     private long end;
     private boolean hasBegun;
 
-    /// What holds whatever members do.
+    /// The invariants that hold regardless of member behavior.
     public enum Law {
-        /// Two members never have the same record, as long as their leader is the same.
+        /// Two members never hold the same record under the same leader.
         ONE_HOLDER("OneHolderPerRecord"),
-        /// What a member has accepted or rejected is never handed out again once it was told that
-        /// this is kept.
+        /// A record is never delivered again after a member's accept or reject was confirmed.
         SETTLED_STAYS("SettledRecordsStay"),
-        /// No record is handed out more often than the group's settings say. A delivery counts from
-        /// when a member was told that its release is kept.
+        /// No record is delivered more often than the group's delivery limit. A delivery counts
+        /// once its release was confirmed to the member.
         DELIVERY_LIMIT("DeliveryLimitKept"),
-        /// Every record is handed out until somebody has settled it, or its deliveries are used up.
+        /// Every record is delivered until a member settles it or it reaches the delivery limit.
         NOTHING_SKIPPED("NoRecordSkipped");
 
         private final String invariant;
@@ -50,14 +49,16 @@ public final class ShareHistory {
         }
     }
 
-    /// A request that a leader has answered: it did so in between.
+    /// A request and its response. The leader handled the request between the two times.
     ///
-    /// @param session the same for all requests of a member until one of both sides begins anew
-    /// @param epochMin that of the leader when the request was sent
-    /// @param epochMax that of the leader when the answer came; the largest int when it is unknown
+    /// @param session identifies all requests of a member until either side starts a new session
+    /// @param epochMin the leader epoch when the request was sent
+    /// @param epochMax the leader epoch when the response arrived, or `Integer.MAX_VALUE` if
+    ///   unknown
     public record Exchange(
             Object session, long sentMs, long answeredMs, int epochMin, int epochMax) {
-        /// Whether it surely came after another, to the same leader or a later one.
+        /// Returns whether this exchange certainly came after `other`, on the same or a later
+        /// leader.
         private boolean follows(@Nullable Exchange other) {
             return other != null && sentMs > other.answeredMs && epochMin >= other.epochMax;
         }
@@ -77,7 +78,8 @@ public final class ShareHistory {
         private boolean maybeSettled;
     }
 
-    /// Two members have a record, unless the broker has taken a session of theirs for ended.
+    /// A possible violation: two members hold one record, unless the broker has closed one of their
+    /// sessions.
     private static final class Suspicion {
         private final long offset;
         private final Exchange first;
@@ -96,17 +98,17 @@ public final class ShareHistory {
         }
     }
 
-    /// @param name of the group and the partition
-    /// @param lockMs how long a member has a record
-    /// @param deliveriesMax how often it is handed out
+    /// @param name the group and the partition, for messages
+    /// @param lockMs the acquisition lock duration
+    /// @param deliveriesMax the delivery count limit
     public ShareHistory(String name, int lockMs, int deliveriesMax) {
         this.name = name;
         this.lockMs = lockMs;
         this.deliveriesMax = deliveriesMax;
     }
 
-    /// The group has its start offset, which is at most `startOffsetMax`. Only the first call
-    /// counts: the start offset must not be chosen again.
+    /// Records that the group has a start offset of at most `startOffsetMax`. Only the first call
+    /// counts, because the start offset must not be chosen again.
     public void begun(LongSupplier startOffsetMax) {
         if (!hasBegun) {
             hasBegun = true;
@@ -114,25 +116,24 @@ public final class ShareHistory {
         }
     }
 
-    /// The records before `offset` may be deleted from the log.
+    /// Records that offsets before `offset` may have been deleted from the log.
     public void deletedBefore(long offset) {
         firstOpen = Math.max(firstOpen, offset);
     }
 
-    /// A member has got the records from `first` to `last`.
+    /// Records that a member received the records from `first` to `last`.
     ///
-    /// @param deliveries how often they were handed out, as the leader says
+    /// @param deliveries the delivery count that the leader reported
     public void handedOut(Exchange by, long first, long last, int deliveries) {
         for (long offset = first; offset <= last; offset++) {
             Shared record = records.computeIfAbsent(offset, _ -> new Shared());
-            check(!by.follows(record.settled), Law.SETTLED_STAYS, offset, "is handed out again");
+            check(!by.follows(record.settled), Law.SETTLED_STAYS, offset, "was delivered again");
             int before = by.follows(record.released) ? record.deliveriesKept : 0;
             check(
                     deliveries > before && deliveries <= deliveriesMax,
                     Law.DELIVERY_LIMIT,
                     offset,
-                    "is handed out for the %d. time after %d, of at most %d"
-                            .formatted(deliveries, before, deliveriesMax));
+                    "was delivered with count %d after count %d (limit %d)".formatted(deliveries, before, deliveriesMax));
             Exchange holder = record.holder;
             if (holder != null
                     && by.hasLeaderOf(holder)
@@ -147,7 +148,8 @@ public final class ShareHistory {
         end = Math.max(end, last + 1);
     }
 
-    /// A member tells what it has made of records: from now on they may be another's.
+    /// Records that a member sent an acknowledgement. From now on, another member may acquire the
+    /// records.
     public void givenBack(Object session, long first, long last) {
         for (long offset = first; offset <= last; offset++) {
             Shared record = records.get(offset);
@@ -157,9 +159,9 @@ public final class ShareHistory {
         }
     }
 
-    /// It was told that its release of them is kept.
+    /// Records that a release was confirmed.
     ///
-    /// @param deliveries as it was told when it got them
+    /// @param deliveries the delivery count with which the member received the records
     public void released(Exchange by, long first, long last, int deliveries) {
         for (long offset = first; offset <= last; offset++) {
             Shared record = records.computeIfAbsent(offset, _ -> new Shared());
@@ -170,7 +172,7 @@ public final class ShareHistory {
         }
     }
 
-    /// It was told that it is kept that they are accepted, or rejected.
+    /// Records that an accept or reject was confirmed.
     public void settled(Exchange by, long first, long last) {
         maybeSettled(first, last);
         for (long offset = first; offset <= last; offset++) {
@@ -178,19 +180,19 @@ public final class ShareHistory {
         }
     }
 
-    /// Nobody knows what has become of that.
+    /// Records an accept or reject whose outcome is unknown.
     public void maybeSettled(long first, long last) {
         for (long offset = first; offset <= last; offset++) {
             records.computeIfAbsent(offset, _ -> new Shared()).maybeSettled = true;
         }
     }
 
-    /// A member has no answer to a fetch, and does not know what it was given.
+    /// Records a fetch whose response was lost, so that the acquired records are unknown.
     public void lost(long nowMs) {
         lostAtMs.add(nowMs);
     }
 
-    /// The broker has answered a request as one of a session that it knows.
+    /// Records that the broker handled a request as part of a known session.
     public void goesOn(Object session, long sentMs) {
         for (Suspicion each : suspicions) {
             if (sentMs > each.second.answeredMs) {
@@ -201,16 +203,17 @@ public final class ShareHistory {
                     !each.firstGoesOn || !each.secondGoesOn,
                     Law.ONE_HOLDER,
                     each.offset,
-                    "is handed out by %s, and held by %s".formatted(each.second, each.first));
+                    "was delivered in %s while held from %s".formatted(each.second, each.first));
         }
     }
 
-    /// A session has ended, or may have: others may have got what its member had.
+    /// Records that a session has or may have closed, so other members may have acquired its
+    /// records.
     public void ended(Object session) {
         suspicions.removeIf(each -> each.isOf(session));
     }
 
-    /// The first record that the group is not done with, for all that its members know.
+    /// Returns the first offset that the group has not completed, as far as its members know.
     public long firstOpen() {
         while (isDone(firstOpen)) {
             firstOpen++;
@@ -223,7 +226,7 @@ public final class ShareHistory {
         if (record != null && record.maybeSettled) {
             return true;
         }
-        // Each lost answer may have been a delivery.
+        // Each lost response may have been a delivery.
         int deliveries = record == null ? 0 : record.deliveries;
         long sinceMs = record == null ? 0 : record.deliveredMs;
         return offset < end
@@ -231,7 +234,7 @@ public final class ShareHistory {
                         >= deliveriesMax;
     }
 
-    /// Finds a record that nobody gets any more, though members had the time to ask for it.
+    /// Checks that no record has stopped being delivered although the members had time to fetch it.
     public void checkNothingSkipped(long nowMs) {
         long open = firstOpen();
         Shared record = records.get(open);
@@ -239,7 +242,7 @@ public final class ShareHistory {
                 open >= end || (record != null && record.deliveredMs + 2L * lockMs > nowMs),
                 Law.NOTHING_SKIPPED,
                 open,
-                "is never settled, and later ones were handed out");
+                "was never settled, although later records were delivered");
     }
 
     private void check(boolean holds, Law law, long offset, String what) {
@@ -250,6 +253,6 @@ public final class ShareHistory {
 
     @Override
     public String toString() {
-        return "%s, open from %d of %d".formatted(name, firstOpen(), end);
+        return "%s, first unsettled offset %d of %d".formatted(name, firstOpen(), end);
     }
 }

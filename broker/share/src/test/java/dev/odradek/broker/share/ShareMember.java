@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A member of the share group `g`, on a connection of its own, that reads one partition.
+/// A member of the share group `g` that reads one partition over its own connection.
 final class ShareMember {
     static final String GROUP = "g";
 
@@ -30,12 +30,12 @@ final class ShareMember {
     private FetchAuthorization rights = FetchAuthorization.ALLOW_ALL;
     private int epoch;
 
-    /// What came of a request, once it has.
+    /// Holds the response to a request once it arrives.
     static final class Pending<T> {
         private @Nullable T response;
         private Consumer<T> then = _ -> {};
 
-        /// Told when the answer comes; asked for before that.
+        /// Sets the callback for the response. Must be called before the response arrives.
         void then(Consumer<T> told) {
             then = told;
         }
@@ -46,14 +46,14 @@ final class ShareMember {
 
         T response() {
             if (response == null) {
-                throw new AssertionError("there is no answer yet");
+                throw new AssertionError("no response yet");
             }
             return response;
         }
 
         private void give(T given) {
             if (response != null) {
-                throw new AssertionError("answered twice");
+                throw new AssertionError("received a second response");
             }
             response = given;
             then.accept(given);
@@ -69,7 +69,7 @@ final class ShareMember {
                         id, "CLIENTS", ListenerRole.BROKER, InetAddress.getLoopbackAddress(), loop);
     }
 
-    /// It may read what these say.
+    /// Sets the authorization for the member's requests.
     ShareMember with(FetchAuthorization given) {
         rights = given;
         return this;
@@ -97,7 +97,7 @@ final class ShareMember {
         return batch;
     }
 
-    /// Sends a fetch for partition 0, in the session.
+    /// Sends a fetch for partition 0 in the member's session.
     Pending<ShareFetchResponse> fetch(
             ShareFetchRequest request, ShareFetchRequest.AcknowledgementBatch... batches) {
         var partition = new ShareFetchRequest.FetchPartition().partitionIndex(0);
@@ -146,7 +146,7 @@ final class ShareMember {
         return pending;
     }
 
-    /// Its connection breaks.
+    /// Closes the member's connection.
     void disconnect() {
         loop.execute(connection::closed);
     }
@@ -155,7 +155,7 @@ final class ShareMember {
         return new RequestContext((short) 2, 1, id, 0, connection);
     }
 
-    /// As the network does once the records are sent.
+    /// Releases the records, as the network layer does after sending them.
     private static void release(ShareFetchResponse response) {
         for (var topic : response.responses()) {
             for (var partition : topic.partitions()) {
@@ -166,14 +166,14 @@ final class ShareMember {
         }
     }
 
-    /// The partition's part of an answer; empty where it has none.
+    /// Returns the partition data of a response, or empty data if there is none.
     static PartitionData data(ShareFetchResponse response) {
         return response.responses().isEmpty()
                 ? new PartitionData()
                 : response.responses().getFirst().partitions().getFirst();
     }
 
-    /// The acquired records as text: `first-last/delivery count`.
+    /// Returns the acquired records as `first-last/delivery count`.
     static List<String> acquired(ShareFetchResponse response) {
         var acquired = new ArrayList<String>();
         for (var each : data(response).acquiredRecords()) {

@@ -38,7 +38,7 @@ class ShareSessionsTest {
         List<PartitionId> first = partitions(0, ShareSessions.PARTITIONS_MAX);
         sessions.open("g", "m", connection, first);
 
-        // With acknowledgements a client names again what it reads.
+        // A client lists partitions of the session again when it acknowledges records.
         assertThat(use(1, first)).isInstanceOf(Current.class);
         assertThat(use(2, partitions(ShareSessions.PARTITIONS_MAX, 1)))
                 .isEqualTo(new Rejected(ErrorCode.INVALID_REQUEST));

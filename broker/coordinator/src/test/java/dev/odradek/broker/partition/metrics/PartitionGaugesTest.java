@@ -113,7 +113,7 @@ final class PartitionGaugesTest {
         partition(2, registration(BROKER, 1, List.of(BROKER, 2), List.of(BROKER, 2)));
         partition(3, registration(2, 1, List.of(BROKER, 2), List.of(2)));
 
-        assertThat(count("PartitionCount")).as("with one that is offline").isEqualTo(5);
+        assertThat(count("PartitionCount")).as("includes one offline partition").isEqualTo(5);
         assertThat(count("OfflineReplicaCount")).isEqualTo(1);
         assertThat(count("LeaderCount")).isEqualTo(3);
         assertThat(count("UnderReplicatedPartitions")).isEqualTo(2);

@@ -55,7 +55,7 @@ final class TrafficMetricsTest {
                 to, records, true, true, VerificationGuard.NONE, logs.clock().nanoTime());
     }
 
-    /// For the topic, which must be what all topics say.
+    /// Returns the topic's count, after checking that it equals the all-topics count.
     private long count(String name) {
         var all = (Long) Objects.requireNonNull(reader.count(ALL + name));
         assertThat(reader.count(ALL + name + ",topic=orders")).isEqualTo(all);
@@ -101,7 +101,7 @@ final class TrafficMetricsTest {
         assertThat(reader.count(ALL + "InvalidMessageCrcRecordsPerSec")).isEqualTo(1L);
         assertThat(reader.count(ALL + "InvalidOffsetOrSequenceRecordsPerSec")).isEqualTo(1L);
         assertThat(count("TotalProduceRequestsPerSec")).isEqualTo(2);
-        assertThat(count("FailedProduceRequestsPerSec")).as("not the corrupt one").isEqualTo(1);
+        assertThat(count("FailedProduceRequestsPerSec")).as("excludes the corrupt batch").isEqualTo(1);
         assertThat(reader.count(ALL + "MessagesInPerSec")).isEqualTo(0L);
     }
 

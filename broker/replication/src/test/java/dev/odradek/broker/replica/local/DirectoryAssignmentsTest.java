@@ -39,7 +39,7 @@ class DirectoryAssignmentsTest {
         tasks.runForMs(1_000);
     }
 
-    /// As a move of a log out of a directory that is found full meanwhile.
+    /// This happens when the source directory of a replica move fills up during the move.
     @Test
     void whoWaitsHearsOfItThoughSomethingElseIsSaidOfTheReplicaMeanwhile() {
         List<String> done = new ArrayList<>();

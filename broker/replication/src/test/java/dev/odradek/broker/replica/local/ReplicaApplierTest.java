@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @SuppressWarnings(
-        "NullAway") // JUnit sets the fields, and a missing partition fails the test anyway
+        "NullAway") // JUnit initializes the fields, and a missing partition fails the test anyway
 class ReplicaApplierTest {
     private static final int BROKER = 1;
     private static final long EPOCH = 7;
@@ -143,8 +143,8 @@ class ReplicaApplierTest {
         assertThat(directory.topics().getFirst().topicId()).isEqualTo(FIRST);
     }
 
-    /// The controller may have been told meanwhile that the replica is lost. It elects the replica
-    /// only on the second report.
+    /// The replica may have been reported as lost in the meantime. The controller elects it only
+    /// after the second report.
     @Test
     void reportsTheDirectoryOfALateLogTwiceEvenIfTheImageHasIt() {
         createLate();
@@ -226,8 +226,9 @@ class ReplicaApplierTest {
         assertThat(meters.broker().topics()).isEmpty();
     }
 
-    /// Found by a simulated cluster: a broker that came back led once more by the metadata of its
-    /// earlier life, and forgot the epochs that its log had seen since.
+    /// Regression test from the cluster simulation: a restarted broker became leader based on the
+    /// metadata of its previous incarnation, and dropped the epochs that its log had recorded
+    /// since.
     @Test
     void nothingIsLedByMetadataOfAnEarlierLife() {
         apply(broker(EPOCH - 1), topic("a", FIRST), partition(FIRST, 0, BROKER, 0));
@@ -239,8 +240,8 @@ class ReplicaApplierTest {
         assertThat(hosted("a", 0).leadership()).isInstanceOf(Leadership.Leading.class);
     }
 
-    /// The controller may take this replica for the one that has everything: an empty log must not
-    /// lead, or the others would cut theirs to match it.
+    /// The controller may consider this replica complete. An empty log must not become the leader,
+    /// or the followers would truncate their logs to match it.
     @Test
     void aLogWhoseDirectoryIsGoneIsMadeAnewOnceAnotherReplicaLeads() {
         apply(broker(EPOCH), topic("a", FIRST), replicated(-1, 0));
@@ -252,7 +253,7 @@ class ReplicaApplierTest {
         assertThat(hosted("a", 0).leadership()).isInstanceOf(Leadership.Following.class);
     }
 
-    /// Nobody else has anything left, and the operator said that records may be lost.
+    /// No other replica has any records left, and unclean leader election is enabled.
     @Test
     void aLogWhoseDirectoryIsGoneIsMadeAnewWhereRecordsMayBeLostAndNobodyElseHasOne() {
         var withANewDisk =
@@ -269,7 +270,8 @@ class ReplicaApplierTest {
         assertThat(hosted("a", 0)).isNotNull();
     }
 
-    /// On this broker and on another, in a directory that this one does not have.
+    /// Returns a partition with replicas on this broker and broker 2. The local replica is assigned
+    /// to a directory that this broker does not have.
     private static Message replicated(int leader, int leaderEpoch) {
         return new PartitionRecord()
                 .topicId(FIRST)
@@ -317,7 +319,7 @@ class ReplicaApplierTest {
 
         assertThat(hosted("a", 0).topicId()).isEqualTo(SECOND);
         assertThat(hosted("a", 0).log().logEndOffset()).isZero();
-        // Nobody asked to delete the old ones.
+        // The old log is kept as a stray, because its deletion was never requested.
         try (var files = Files.list(path)) {
             assertThat(files.map(file -> file.getFileName().toString()))
                     .anyMatch(name -> name.endsWith("-stray"));
@@ -377,7 +379,8 @@ class ReplicaApplierTest {
         assertThat(hosted("b", 0).log().config().retention().retentionMs()).isNotEqualTo(7);
     }
 
-    /// Its settings are deleted with it, and one of them says how long its files wait.
+    /// The topic's configs are deleted with it, but `file.delete.delay.ms` must still apply to its
+    /// files.
     @Test
     void theLogsOfADeletedTopicKeepTheirSettings() {
         config = config.with(RetentionConfig.DEFAULTS.withFileDeleteDelayMs(7));

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A root logger and two others; one without a level of its own has that of the root.
+/// A root logger and two others. A logger without its own level inherits the root level.
 public final class FakeLoggers implements LoggerLevels {
     private final Map<String, String> levels =
             new TreeMap<>(Map.of(ROOT, "INFO", "a", "INFO", "b", "WARN"));

@@ -35,8 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Levels of loggers, as administrators see and set them. The error codes are those of Apache Kafka
-/// 4.3.1.
+/// Tests describing and altering logger levels. The error codes match Apache Kafka 4.3.1.
 class LoggerHandlersTest {
     private static final byte LOGGER = ConfigResource.Type.BROKER_LOGGER.code();
     private static final byte TOPIC = ConfigResource.Type.TOPIC.code();
@@ -47,7 +46,7 @@ class LoggerHandlersTest {
     private final ControllerChannel controller =
             new ControllerChannel() {
                 @Override
-                @SuppressWarnings("unchecked") // only this handler asks
+                @SuppressWarnings("unchecked") // only IncrementalAlterConfigs is sent
                 public <Q extends Message, R extends Message> void send(
                         Api<Q, R> api, ControllerContext context, Q request, Consumer<R> reply) {
                     var answer = new IncrementalAlterConfigsResponse();

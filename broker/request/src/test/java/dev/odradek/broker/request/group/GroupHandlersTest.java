@@ -39,7 +39,7 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// What the handlers themselves decide; the groups behind them are led nowhere.
+/// Tests the logic of the handlers themselves. The coordinator leads no partition.
 class GroupHandlersTest {
     private static final Uuid TOPIC_ID = new Uuid(1, 2);
 

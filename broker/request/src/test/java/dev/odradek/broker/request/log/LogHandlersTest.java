@@ -45,9 +45,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What administrators ask of logs. Partition 0 is led here, 1 is followed, 2 is elsewhere; there
-/// is no 3.
-@SuppressWarnings("NullAway.Init") // JUnit calls open() first
+/// Tests the admin requests on logs. This broker leads partition 0 and follows partition 1.
+/// Partition 2 is on another broker, and partition 3 does not exist.
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class LogHandlersTest {
     private static final Uuid COMPACTED_ID = new Uuid(5, 6);
 
@@ -115,7 +115,7 @@ class LogHandlersTest {
 
         assertThat(delete(TOPIC, 0, 2).lowWatermark()).isEqualTo(2);
         assertThat(led.log().logStartOffset()).isEqualTo(2);
-        // What is gone already is no error.
+        // Deleting records that are already deleted is not an error.
         assertThat(delete(TOPIC, 0, 1).lowWatermark()).isEqualTo(2);
         assertThat(deleteError(TOPIC, 0, 4)).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
         assertThat(deleteError(TOPIC, 0, -2)).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
@@ -173,7 +173,7 @@ class LogHandlersTest {
 
         assertThat(endOf(0, 4, 0).endOffset()).isEqualTo(2);
         assertThat(endOf(0, -1, 4).endOffset()).isEqualTo(3);
-        // Nothing was written in epoch 2: the one before it counts.
+        // Epoch 2 has no records, so the preceding epoch is returned.
         assertThat(endOf(0, -1, 2).leaderEpoch()).isZero();
         assertThat(endOf(0, -1, 2).endOffset()).isEqualTo(2);
         var later = endOf(0, -1, 9);

@@ -20,8 +20,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// How an append ends that waits for its log directory. The test plays the write lane.
-@SuppressWarnings("NullAway.Init") // open() sets them
+/// Tests the outcomes of an append that waits for its log directory. The test acts as the write
+/// lane.
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class PartitionAppendTest {
     private static final int TIMEOUT_MS = 5000;
 

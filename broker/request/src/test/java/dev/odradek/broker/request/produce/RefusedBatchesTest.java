@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@SuppressWarnings("NullAway.Init") // set before each test
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class RefusedBatchesTest {
     private static final ErrorCode WHY = ErrorCode.NOT_ENOUGH_REPLICAS;
 
@@ -80,7 +80,7 @@ class RefusedBatchesTest {
         assertThat(refusalBefore(arrival(1, 3))).isEqualTo(ErrorCode.NONE);
     }
 
-    /// They went to another leader, and the partition is led here again.
+    /// The batches were sent to another leader, and this broker has since become the leader again.
     @Test
     void whoseBatchesAreInTheLogAlreadyNeedNotWait() {
         refused.add(arrival(0, 0), WHY);

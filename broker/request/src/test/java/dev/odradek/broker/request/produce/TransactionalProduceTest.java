@@ -42,8 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Transactional records on their way into a real log, past a coordinator that the test plays.
-@SuppressWarnings("NullAway.Init") // open() sets them
+/// Tests transactional produce requests on a real log, with a scripted transaction coordinator.
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class TransactionalProduceTest {
     private static final long PRODUCER = 7;
     private static final int V1 = 9;
@@ -203,7 +203,7 @@ class TransactionalProduceTest {
         assertThat(error(late)).isEqualTo(ErrorCode.CONCURRENT_TRANSACTIONS);
     }
 
-    /// KAFKA-14920: else the first batch would be out of sequence for ever.
+    /// KAFKA-14920: otherwise the first batch would be out of sequence permanently.
     @Test
     void whatComesBehindAVerificationKeepsItsPlace() {
         var first = send(V1, 0, 0);
@@ -236,7 +236,7 @@ class TransactionalProduceTest {
         assertThat(error(send(V1, 0, 1))).isEqualTo(ErrorCode.NONE);
     }
 
-    /// KAFKA-14402: the batch would open a transaction that nobody ends.
+    /// KAFKA-14402: the batch would start a hanging transaction.
     @Test
     void aTransactionThatEndsDuringTheQuestionTakesNothingMore() {
         var late = send(V1, 0, 0);

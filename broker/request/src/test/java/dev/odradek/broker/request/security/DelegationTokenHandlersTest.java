@@ -39,7 +39,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// What brokers answer about delegation tokens, and whom they let ask the controller.
+/// Tests how brokers describe delegation tokens, and which clients' token requests they forward to
+/// the controller.
 class DelegationTokenHandlersTest {
     private static final Principal ANN = new Principal("User", "ann");
     private static final TokenSecret SECRET = requireNonNull(TokenSecret.of("secret"));
@@ -144,7 +145,8 @@ class DelegationTokenHandlersTest {
                 .isEqualTo(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED.code());
     }
 
-    /// A class of the user's may name those who come in by PLAINTEXT, and the rules those by TLS.
+    /// A custom principal builder can name PLAINTEXT clients, and the mapping rules can name TLS
+    /// clients.
     @Test
     void aNameAloneIsNoLogin() throws NoSuchAlgorithmException {
         ConnectionState plaintext = new TestConnection(tasks, ListenerRole.BROKER).state();
@@ -180,7 +182,7 @@ class DelegationTokenHandlersTest {
 
     @Test
     void theControllerIsAskedForTheOthers() {
-        @SuppressWarnings("unchecked") // the first of the list
+        @SuppressWarnings("unchecked") // the first handler serves CreateDelegationToken
         var handler =
                 (RequestHandler<CreateDelegationTokenRequest, CreateDelegationTokenResponse>)
                         DelegationTokenHandler.all(channel).getFirst();

@@ -40,12 +40,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Partitions of topic `t`: the state of some is known, and where some of these end.
+/// Uses partitions of topic `t`. Only some have share state, and only some of those have a known
+/// end offset.
 class DescribeShareGroupOffsetsHandlerTest {
     private static final Uuid TOPIC_ID = new Uuid(1, 2);
 
-    /// State of partition 0 and 1 from offset 10 on, with 3 records after it that are read; 2
-    /// without a start; nothing of 3.
+    /// Partitions 0 and 1 start at offset 10 and have 3 completed records after it. Partition 2 has
+    /// no start offset, and partition 3 returns an error.
     private final class States implements ShareStates {
         private final ShareStates none = new NoShareStates();
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What other brokers ask a share coordinator.
+/// Tests the requests that other brokers send to a share coordinator.
 class ShareStateHandlersTest {
     private static final Uuid TOPIC_ID = new Uuid(1, 2);
 
@@ -76,7 +76,7 @@ class ShareStateHandlersTest {
                 .containsExactly(ErrorCode.NOT_COORDINATOR);
     }
 
-    /// As Kafka's brokers send them when several have waited.
+    /// Kafka's brokers send such requests when several writes were queued.
     @Test
     void severalWritesToOnePartitionHaveOneAnswer() {
         TestShares.leadAll(shares);
@@ -116,7 +116,7 @@ class ShareStateHandlersTest {
 
                     @Override
                     public void createTopic(CoordinatorType type) {
-                        throw new AssertionError("it is there");
+                        throw new AssertionError("the topic already exists");
                     }
                 };
         var handler = new FindCoordinatorHandler(List.of(shares.runtime()), directory);

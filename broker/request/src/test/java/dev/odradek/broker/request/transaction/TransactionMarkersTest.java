@@ -55,9 +55,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The ends of transactions, written into real logs: two partitions of a topic, of which this
-/// broker leads the first, and the one partition of the groups.
-@SuppressWarnings("NullAway.Init") // open() sets them
+/// Tests writing transaction markers to real logs: two partitions of a topic, of which this broker
+/// leads the first, and the only partition of the offsets topic.
+@SuppressWarnings("NullAway.Init") // initialized in open()
 class TransactionMarkersTest {
     private static final Uuid GROUPS_ID = new Uuid(50, 51);
     private static final TopicPartition GROUPS =
@@ -119,7 +119,7 @@ class TransactionMarkersTest {
         fetches = new OffsetFetchHandler(groups, topics);
     }
 
-    /// The groups are loaded from their log.
+    /// Becomes the leader of the offsets partition, which loads the groups from its log.
     private void lead(int epoch) {
         offsets.apply(registration(BROKER, epoch, List.of(BROKER), List.of(BROKER)));
         new CoordinatorElections(BROKER, partitions, List.of(groups), Runnable::run)
@@ -145,7 +145,7 @@ class TransactionMarkersTest {
         return target;
     }
 
-    /// A producer writes in a transaction that was verified long ago.
+    /// Appends a transactional batch without verification.
     private void begin(long producerId, int epoch) {
         led.append(batch(producerId, epoch), AppendOrigin.REPLICATION, true);
     }
@@ -173,7 +173,7 @@ class TransactionMarkersTest {
                 markers, 2, new WriteTxnMarkersRequest().markers(new ArrayList<>(List.of(ends))));
     }
 
-    /// The errors of all partitions, as they are in the response.
+    /// Returns the errors of all partitions in response order.
     private static List<ErrorCode> errors(CaughtReply<WriteTxnMarkersResponse> reply) {
         return reply.get().markers().stream()
                 .flatMap(marker -> marker.topics().stream())
@@ -219,7 +219,7 @@ class TransactionMarkersTest {
                 .containsExactly(ErrorCode.TRANSACTION_COORDINATOR_FENCED);
         assertThat(errors(write(marker(PRODUCER, 2, true, of(0)))))
                 .containsExactly(ErrorCode.INVALID_PRODUCER_EPOCH);
-        // With the newer protocol a marker has the next epoch.
+        // With transaction version 2, a marker carries the next producer epoch.
         begin(PRODUCER, 3);
         assertThat(errors(write(marker(PRODUCER, 3, true, of(0)).transactionVersion((byte) 2))))
                 .containsExactly(ErrorCode.INVALID_PRODUCER_EPOCH);
@@ -275,7 +275,7 @@ class TransactionMarkersTest {
                 .orElseThrow();
     }
 
-    /// What a consumer is told that waits for the ends of transactions.
+    /// Returns the offset that a consumer with `requireStable` receives, or the negated error code.
     private long stableOffset() {
         var topic = new OffsetFetchRequestTopics().name(TOPIC).partitionIndexes(List.of(0));
         var group =
@@ -303,7 +303,7 @@ class TransactionMarkersTest {
         assertThat(error(committed, "gone")).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
         assertThat(stableOffset()).isEqualTo(-ErrorCode.UNSTABLE_OFFSET_COMMIT.code());
 
-        // Also for the next coordinator, which has it from the log.
+        // The next coordinator loads the pending offset from the log.
         lead(1);
         assertThat(stableOffset()).isEqualTo(-ErrorCode.UNSTABLE_OFFSET_COMMIT.code());
         assertThat(errors(write(marker(PRODUCER, 0, true, GROUPS))))
@@ -340,7 +340,7 @@ class TransactionMarkersTest {
         assertThat(stableOffset()).isEqualTo(-1);
     }
 
-    /// On an unknown error Apache Kafka's coordinator never ends the transaction.
+    /// Apache Kafka's coordinator never completes the transaction after an unknown error.
     @Test
     void aRequestThatFailsIsToComeAgain() {
         var request =

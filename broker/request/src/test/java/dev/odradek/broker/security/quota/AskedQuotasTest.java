@@ -27,7 +27,7 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Quotas that a class of the user's decides on, in virtual time.
+/// Tests quotas from a custom quota callback, in virtual time.
 class AskedQuotasTest {
     private static final int QUOTA = 1_000;
 
@@ -43,7 +43,7 @@ class AskedQuotasTest {
                     asked);
     private final TestConnection broker = new TestConnection(tasks, ListenerRole.BROKER);
 
-    /// Gives each client id a quota of its own.
+    /// Gives each client ID its own quota.
     private static final class PerClient implements QuotaCallbackPlugin {
         private final List<PrincipalBuilder.@Nullable CustomPrincipal> seen = new ArrayList<>();
         private boolean isBroken;
@@ -66,7 +66,7 @@ class AskedQuotasTest {
         return new RequestContext((short) 7, 1, clientId, 0, broker.state());
     }
 
-    /// @return how long the client has to wait, in ms
+    /// Returns the throttle time in ms.
     private int produce(String clientId, int sizeBytes) {
         Charge charge = quotas.begin(from(clientId), new ProduceRequest(), sizeBytes);
         tasks.runDue();
@@ -128,7 +128,7 @@ class AskedQuotasTest {
         assertThat(quotas.begin(from("app"), new ProduceRequest(), 1)).isNotSameAs(Charge.NONE);
     }
 
-    /// So that another id for each request is of no use.
+    /// Otherwise a client could evade the quota by using a new client ID for each request.
     @Test
     void changesOfTopicsWaitForTheFirstAnswer() {
         var alice = new Principal("User", "alice");
