@@ -16,12 +16,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// What the house allows. The rules hold for every package below `root`, so that a test can plant
-/// violations below another one and see them turn red.
+/// The architecture rules. They apply to every package below `root`, so that a test can plant
+/// violations below a different root and check that the rules fail.
 ///
-/// @param root the package that stands for `dev.odradek`
+/// @param root the package that takes the place of `dev.odradek`
 record ArchitectureRules(String root) {
-    /// Each area and what of ours it may use, itself apart. What is not named here may use nothing.
+    /// The other areas that each area may depend on. A package that is not listed may depend on
+    /// none.
     private static final Map<String, List<String>> DIRECTIONS =
             new TreeMap<>(
                     Map.ofEntries(
@@ -66,12 +67,11 @@ record ArchitectureRules(String root) {
                                             "controller",
                                             "groups"))));
 
-    /// Areas that decide and do nothing: time, chance and answers come in as arguments.
+    /// Areas without side effects. Time, randomness and responses are passed in as arguments.
     private static final List<String> PURE =
             List.of("raft.core", "raft.record", "metadata", "controller", "groups");
 
-    /// Areas that run under simulation, so that everything they do to the world goes through
-    /// `base`.
+    /// Areas that run under simulation, and must therefore do all their I/O through `base`.
     private static final List<String> SIMULATED =
             List.of(
                     "log",
@@ -86,8 +86,7 @@ record ArchitectureRules(String root) {
                     "broker.forward",
                     "broker.coordinator");
 
-    /// A call that is refused, and what to call instead. No name stands for every method of the
-    /// type.
+    /// A forbidden call and its replacement. An empty list of names means every method of the type.
     private record Ban(Class<?> owner, List<String> names, String instead) {
         boolean forbids(CodeUnitCallTarget target) {
             return target.getOwner().isEquivalentTo(owner)
@@ -137,30 +136,31 @@ record ArchitectureRules(String root) {
                     new Ban(java.util.UUID.class, List.of("randomUUID"), RANDOM),
                     new Ban(Math.class, List.of("random"), RANDOM));
 
-    /// The rim, where the real world comes in: class, and what it may call.
+    /// Classes at the boundary of the system, with the types whose banned methods they may call.
     private static final Map<String, Set<Class<?>>> RIM =
             Map.of(
-                    // The process's own random source; the hook that the JVM runs on SIGTERM.
+                    // Creates the random source of the process and the shutdown hook that runs on
+                    // SIGTERM.
                     "broker.Main",
                     Set.of(java.security.SecureRandom.class, Thread.class),
-                    // Replaces the threads of real event loops, which no simulation has.
+                    // Replaces the threads of real event loops, which simulations do not have.
                     "broker.net.loop.LoopWatchdog",
                     Set.of(Thread.class),
-                    // Run by a person, once: ids and salts that nobody can guess.
+                    // One-off command-line tools, which need unpredictable IDs and salts.
                     "broker.storage.DirectoryIds",
                     Set.of(java.security.SecureRandom.class),
                     "broker.storage.StorageTool",
                     Set.of(java.security.SecureRandom.class),
-                    // Run seeds on all processors, and for a given real time.
+                    // These run seeds on all processors, for a given wall-clock time.
                     "sim.SeedSweep",
                     Set.of(System.class, Thread.class),
                     "sim.Seeds",
                     Set.of(System.class),
-                    // A client of the node, played once by the build.
+                    // A client of the node that only the build runs.
                     "broker.training.TrainingTraffic",
                     Set.of(System.class));
 
-    /// Types that reach a file or a socket by themselves.
+    /// Types that access files or sockets directly.
     private static final Set<String> FILES_AND_SOCKETS =
             Set.of(
                     "java.nio.file.Files",
@@ -208,12 +208,7 @@ record ArchitectureRules(String root) {
                             .should()
                             .dependOnClassesThat(ours().and(not(resideIn(visible))))
                             .because(
-                                    area
-                                            + " is above "
-                                            + allowed
-                                            + " alone: move what both need down, or hand"
-                                            + " it in through an interface of "
-                                            + area));
+                                    area + " may depend only on " + allowed + ": move the shared code down, or pass it in" + " through an interface of " + area));
         });
         return rules;
     }
@@ -243,7 +238,7 @@ record ArchitectureRules(String root) {
                 .bePublic()
                 .orShould()
                 .bePackagePrivate()
-                .because("a new package needs a line in ArchitectureRules.DIRECTIONS");
+                .because("a new package needs a line in ArchitectureRules.ALLOWED_DEPENDENCIES");
     }
 
     private List<ArchRule> noCycles() {
@@ -270,7 +265,7 @@ record ArchitectureRules(String root) {
                 .and(not(resideIn(List.of("raft.store"))))
                 .should()
                 .dependOnClassesThat(resideIn(List.of("log")))
-                .because("raft.store is the metadata quorum's only door to the log");
+                .because("only raft.store may access the log for the metadata quorum");
     }
 
     private List<ArchRule> purity() {
@@ -284,15 +279,14 @@ record ArchitectureRules(String root) {
                                         "java.nio.channels..",
                                         "java.util.concurrent.."))
                         .because(
-                                "a decision has one owner and no world: answer with values, and let"
-                                        + " the driver or the broker act"),
+                                "decision logic is single-threaded and does no I/O: return" + " values, and let the driver or the broker act on" + " them"),
                 noClasses()
                         .that(resideIn(List.of("raft.core", "groups")))
                         .should()
                         .dependOnClassesThat(
                                 resideIn(
                                         List.of("base.disk", "base.task", "base.time", "base.net")))
-                        .because("time and tasks come as arguments: take `long nowMs`"));
+                        .because("time and tasks are passed as arguments: take `long nowMs`"));
     }
 
     private List<ArchRule> silence() {
@@ -303,21 +297,19 @@ record ArchitectureRules(String root) {
                         .dependOnClassesThat(
                                 resideInAnyPackage("org.slf4j..", "java.util.logging.."))
                         .because(
-                                "it runs thousands of times in a simulation: return what happened,"
-                                        + " and let the owner log it"),
+                                "this code runs thousands of times in a simulation: return what" + " happened, and let the caller log it"),
                 noClasses()
                         .that(ours())
                         .and(not(resideIn(List.of("broker.logging"))))
                         .should()
                         .dependOnClassesThat(resideInAPackage("java.util.logging.."))
                         .because(
-                                "log through org.slf4j; broker.logging is where it meets"
-                                        + " java.util.logging"));
+                                "logging goes through org.slf4j, and only broker.logging" + " bridges it to java.util.logging"));
     }
 
     private List<ArchRule> noWorldOfItsOwn() {
         var reaches =
-                new DescribedPredicate<JavaClass>("reach a file or a socket by themselves") {
+                new DescribedPredicate<JavaClass>("access files or sockets directly") {
                     @Override
                     public boolean test(JavaClass type) {
                         return FILES_AND_SOCKETS.contains(type.getName());
@@ -329,8 +321,7 @@ record ArchitectureRules(String root) {
                         .should()
                         .dependOnClassesThat(reaches)
                         .because(
-                                "files are reached through dev.odradek.base.disk.Disk, other nodes"
-                                        + " through what the broker hands in"),
+                                "files are accessed through dev.odradek.base.disk.Disk, and" + " other nodes through interfaces that the broker" + " passes in"),
                 noClasses()
                         .that(ours())
                         .and(
@@ -338,29 +329,28 @@ record ArchitectureRules(String root) {
                                         resideIn(
                                                 List.of(
                                                         "base",
-                                                        // sendfile wants the channel of an open
-                                                        // lease
+                                                        // sendfile needs the channel of an open
+                                                        // lease.
                                                         "broker.net",
-                                                        // properties are read before there is a
-                                                        // Disk
+                                                        // Properties are read before a Disk exists.
                                                         "broker.config",
-                                                        // what it writes must not depend on
-                                                        // the health of a log directory
+                                                        // Logging must not depend on the health of
+                                                        // a log directory.
                                                         "broker.logging",
-                                                        // users' classes are found on the
-                                                        // class path
+                                                        // Plug-ins are loaded from the class path.
                                                         "broker.plugin",
-                                                        // a client, played by the build
+                                                        // A client that the build runs.
                                                         "broker.training",
-                                                        // reads Kafka's definitions in the build
+                                                        // Reads Kafka's message definitions during
+                                                        // the build.
                                                         "wire.generator"))))
-                        // starts a JVM that plants bugs, and lists test classes
+                        // Starts a JVM with planted bugs, and lists test classes.
                         .and(not(resideIn(List.of("sim.planted"))))
-                        // the JDK's HTTPS client takes its TLS settings as a socket factory
+                        // The JDK's HTTPS client takes its TLS settings as a socket factory.
                         .and(not(exactly("broker.security.tls.ExternalTlsSocketFactory")))
                         .should()
                         .dependOnClassesThat(reaches)
-                        .because("files are reached through dev.odradek.base.disk.Disk"),
+                        .because("files are accessed through dev.odradek.base.disk.Disk"),
                 noClasses()
                         .that(ours())
                         .and(not(resideIn(List.of("base"))))
@@ -369,7 +359,7 @@ record ArchitectureRules(String root) {
                         .should()
                         .callMethodWhere(
                                 call(
-                                        "make the real clock, disk or tasks",
+                                        "create the real clock, disk or tasks",
                                         target ->
                                                 Set.of("RealDisk", "ThreadTasks")
                                                                 .contains(
@@ -379,7 +369,7 @@ record ArchitectureRules(String root) {
                                                                 .equals(
                                                                         root
                                                                                 + ".base.time.Clock.system()")))
-                        .because("the real ones are made once, in Main, and handed down"));
+                        .because("the real implementations are created once, in Main, and passed" + " down"));
     }
 
     private List<ArchRule> bans() {
@@ -402,7 +392,7 @@ record ArchitectureRules(String root) {
                                                     + "."
                                                     + (ban.names().isEmpty() ? "*" : ban.names()),
                                             ban::forbids))
-                            .because("nobody but base does this by itself: " + ban.instead()));
+                            .because("only base may call this directly: " + ban.instead()));
         }
         rules.add(
                 noClasses()
@@ -412,7 +402,7 @@ record ArchitectureRules(String root) {
                         .and(not(exactly("broker.net.loop.DetachingLoop$Runner")))
                         .should()
                         .beAssignableTo(Thread.class)
-                        .because("nobody but base makes threads: " + TASKS));
+                        .because("only base may create threads: " + TASKS));
         return rules;
     }
 
@@ -428,8 +418,7 @@ record ArchitectureRules(String root) {
                                         "io.netty.bootstrap..",
                                         "io.netty.handler.."))
                         .because(
-                                "channels and pipelines end at broker.net; elsewhere an event loop"
-                                        + " is a TaskQueue and bytes are a ByteBuf"),
+                                "channels and pipelines are confined to broker.net; elsewhere" + " an event loop is a TaskQueue and bytes are a" + " ByteBuf"),
                 noClasses()
                         .that(ours())
                         .and(not(resideIn(List.of("base"))))
@@ -442,8 +431,7 @@ record ArchitectureRules(String root) {
                         .should()
                         .dependOnClassesThat(resideInAPackage("org.apache.kafka.."))
                         .because(
-                                "Apache Kafka is never on our class path: users' classes are reached"
-                                        + " through broker.plugin"),
+                                "Apache Kafka is never on the broker's class path: plug-ins are" + " accessed through broker.plugin"),
                 noClasses()
                         .that(ours())
                         .and(not(resideIn(List.of("broker.security.sasl.oauth"))))
@@ -455,7 +443,7 @@ record ArchitectureRules(String root) {
                         .and(not(resideIn(List.of("broker.plugin.log4j"))))
                         .should()
                         .dependOnClassesThat(resideInAPackage("org.apache.logging.log4j.."))
-                        .because("only a logging configuration of the user's is worth loading it"));
+                        .because("only a node with a custom logging configuration should load it"));
     }
 
     private DescribedPredicate<JavaClass> ours() {

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.w3c.dom.Node;
 
-/// The house as `ArchitectureRules` draws it, and a planted house in which each wall is broken
-/// once.
+/// Checks the product against `ArchitectureRules`, and checks that the rules detect planted
+/// violations.
 class ArchitectureTest {
     private static final String PLANTED = "dev.odradek.planted";
     private static final JavaClasses HOUSE = ProductClasses.in("dev.odradek");
@@ -47,7 +47,7 @@ class ArchitectureTest {
         }
     }
 
-    /// Maven must draw the same lines as the rules.
+    /// The Maven dependencies must match the rules.
     @ParameterizedTest
     @EnumSource
     void aBrokerModuleHasItsPackagesAndDeclaresItsDirections(BrokerModule module) throws Exception {
@@ -74,27 +74,27 @@ class ArchitectureTest {
                                 .toList());
     }
 
-    /// Each planted class, and what its refusal must name.
+    /// Each planted class, with the text that its violation report must contain.
     static List<Planted> planted() {
         return List.of(
-                new Planted("raft.core.LooksAtTheClock", "base.time.Clock"),
-                new Planted("raft.core.OpensASocket", "no world"),
-                new Planted("raft.core.Logs", "let the owner log it"),
-                new Planted("groups.UsesTheLog", "groups is above"),
-                new Planted("groups.LocksItself", "no world"),
-                new Planted("metadata.ReachesUp", "metadata is above"),
+                new Planted("raft.core.ReadsClock", "base.time.Clock"),
+                new Planted("raft.core.OpensASocket", "does no I/O"),
+                new Planted("raft.core.Logs", "let the caller log it"),
+                new Planted("groups.UsesTheLog", "groups may depend only on"),
+                new Planted("groups.UsesLock", "does no I/O"),
+                new Planted("metadata.UsesController", "metadata may depend only on"),
                 new Planted(
-                        "controller.SeesTheLog", "raft.store is the metadata quorum's only door"),
+                        "controller.SeesTheLog", "only raft.store may access the log"),
                 new Planted("log.OpensAFile", "base.disk.Disk"),
                 new Planted("log.Sleeps", "TaskQueue.schedule"),
-                new Planted("log.MakesAThread", "base.task.Tasks"),
-                new Planted("broker.fetch.RollsDice", "RandomGenerator as an argument"),
+                new Planted("log.CreatesThread", "base.task.Tasks"),
+                new Planted("broker.fetch.CreatesRandom", "RandomGenerator as an argument"),
                 new Planted("broker.fetch.Uuids", "RandomGenerator as an argument"),
                 new Planted("broker.fetch.UsesAPool", "base.task.Tasks"),
-                new Planted("broker.request.TouchesAChannel", "end at broker.net"),
-                new Planted("broker.request.There", "Cycle detected"),
-                new Planted("broker.fetch.Back", "broker/replication may use only"),
-                new Planted("surprise.Unheard", "ArchitectureRules.DIRECTIONS"));
+                new Planted("broker.request.TouchesAChannel", "confined to broker.net"),
+                new Planted("broker.request.CycleStart", "Cycle detected"),
+                new Planted("broker.fetch.CycleEnd", "broker/replication may use only"),
+                new Planted("surprise.UnlistedPackage", "ArchitectureRules.ALLOWED_DEPENDENCIES"));
     }
 
     record Planted(String type, String says) {}

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// The Maven modules under `broker/`, from the bottom up. A module may use the modules that it
-/// names, and everything below those. The module `broker` itself may use all of them.
+/// lists and their dependencies. The module `broker` itself may use all of them.
 enum BrokerModule {
     CONFIG(List.of("config")),
     RPC(List.of("dispatch", "peer")),
@@ -37,17 +37,17 @@ enum BrokerModule {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /// Its packages, relative to `dev.odradek`.
+    /// Returns the packages of this module, relative to `dev.odradek`.
     List<String> packages() {
         return packages;
     }
 
-    /// The modules directly below it.
+    /// Returns the direct dependencies of this module.
     List<BrokerModule> uses() {
         return uses;
     }
 
-    /// The packages that it may use, including its own.
+    /// Returns the packages that this module may use, including its own.
     List<String> visible() {
         Set<String> visible = new TreeSet<>(BELOW_ALL);
         visible.addAll(packages);

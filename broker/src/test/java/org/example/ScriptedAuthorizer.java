@@ -6,8 +6,8 @@ import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
 
-/// Lets a test decide for the user `eve` and for the controller listener. Everything else is
-/// allowed.
+/// Lets a test make the authorization decisions for the user `eve` and for the controller listener.
+/// Everything else is allowed.
 public class ScriptedAuthorizer extends UserAuthorizers.ByName {
     /// System property that holds a `Predicate<List<String>>` over operation, resource type and
     /// resource name. Only JDK types are shared with a plug-in's class loader.

@@ -23,18 +23,19 @@ import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
 
-/// Authorizers as users write them.
+/// Custom authorizers for tests.
 public final class UserAuthorizers {
     private UserAuthorizers() {}
 
-    /// Who may create any topic may create a secret one, too.
+    /// Also denies `CREATE` on the cluster, which would allow creating a secret topic.
     private static boolean isRefused(Action action) {
         return action.resourcePattern().name().startsWith("secret")
                 || (action.operation() == AclOperation.CREATE
                         && action.resourcePattern().resourceType() == ResourceType.CLUSTER);
     }
 
-    /// Allows everything but topics that begin with `secret`, and fails at `broken`.
+    /// Allows everything except resources whose names start with `secret`, and throws for names
+    /// that start with `broken`.
     public static class ByName implements Authorizer {
         private static final AtomicInteger LISTS = new AtomicInteger();
 
@@ -92,7 +93,7 @@ public final class UserAuthorizers {
         public void close() {}
     }
 
-    /// Is never ready for clients.
+    /// Never becomes ready for the client listeners.
     public static class NeverReady extends ByName {
         @Override
         public Map<Endpoint, ? extends CompletionStage<Void>> start(AuthorizerServerInfo info) {
@@ -109,7 +110,7 @@ public final class UserAuthorizers {
         }
     }
 
-    /// Forgets a future.
+    /// Returns null instead of a future for each listener.
     public static class ReturnsNull extends ByName {
         @Override
         public Map<Endpoint, ? extends CompletionStage<Void>> start(AuthorizerServerInfo info) {
@@ -119,7 +120,7 @@ public final class UserAuthorizers {
         }
     }
 
-    /// Returns a future that fails as soon as somebody waits for it.
+    /// Returns futures that throw as soon as a callback is attached.
     public static class ReturnsBrokenFutures extends ByName {
         private static final class Broken extends CompletableFuture<Void> {
             @Override
@@ -136,13 +137,13 @@ public final class UserAuthorizers {
         }
     }
 
-    /// Has its rules for the controller when the test says so.
+    /// Becomes ready for the controller listener when the test completes a future.
     public static class Late extends ByName {
         /// System property with the future that the test completes.
         public static final String RULES = "org.example.rules";
 
         @Override
-        @SuppressWarnings("unchecked") // the test put it there
+        @SuppressWarnings("unchecked") // set by the test
         public Map<Endpoint, ? extends CompletionStage<Void>> start(AuthorizerServerInfo info) {
             Map<Endpoint, CompletionStage<Void>> ready = new HashMap<>();
             for (Endpoint each : info.endpoints()) {
@@ -154,12 +155,12 @@ public final class UserAuthorizers {
         }
     }
 
-    /// Does not answer questions about topics that begin with `hanging` before the test says so.
+    /// Blocks calls for topics whose names start with `hanging` until the test releases them.
     public static class Hanging extends ByName {
-        /// System property with a semaphore that tells how many questions hang.
+        /// System property with a semaphore that counts the blocked calls.
         public static final String QUESTIONS = "org.example.questions";
 
-        /// System property with the latch that ends them.
+        /// System property with the latch that releases the blocked calls.
         public static final String END = "org.example.end";
 
         @Override
@@ -177,7 +178,7 @@ public final class UserAuthorizers {
         }
     }
 
-    /// Kafka's own, with a rule before it.
+    /// Kafka's `StandardAuthorizer` with an additional rule that takes precedence.
     public static class Stricter extends StandardAuthorizer {
         @Override
         public List<AuthorizationResult> authorize(

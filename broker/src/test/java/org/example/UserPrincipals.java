@@ -9,11 +9,11 @@ import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
 
-/// Builders of principals as users write them, and an authorizer that knows their principals.
+/// Custom principal builders, and an authorizer that depends on their principal type.
 public final class UserPrincipals {
     private UserPrincipals() {}
 
-    /// Somebody with a badge, which only this class knows.
+    /// A principal with an extra field, `badge`, that the broker does not know.
     public static class Guest extends KafkaPrincipal {
         final int badge;
 
@@ -24,7 +24,7 @@ public final class UserPrincipals {
         }
     }
 
-    /// Names clients by address, and gives each a badge.
+    /// Names each client by its address, and gives it a badge.
     public static class ByAddress implements KafkaPrincipalBuilder {
         @Override
         public KafkaPrincipal build(AuthenticationContext context) {
@@ -42,7 +42,7 @@ public final class UserPrincipals {
         }
     }
 
-    /// Names nobody.
+    /// Always fails to build a principal.
     public static class Broken extends ByAddress {
         @Override
         public KafkaPrincipal build(AuthenticationContext context) {
@@ -50,7 +50,7 @@ public final class UserPrincipals {
         }
     }
 
-    /// Allows everything to those with a badge.
+    /// Allows everything for principals with a badge.
     public static class ByBadge extends UserAuthorizers.ByName {
         @Override
         public List<AuthorizationResult> authorize(

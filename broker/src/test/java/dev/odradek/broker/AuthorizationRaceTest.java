@@ -95,7 +95,7 @@ class AuthorizationRaceTest {
         resources = new RacedResources(admin, ids);
         shared = resources.topic(RacedResources.SHARED_TOPIC);
         shared.create();
-        // Creates the internal topics, which must not take a planned id later.
+        // Creates the internal topics now, so that they do not take a planned ID later.
         resources.next(ResourceType.GROUP).create();
         resources.next(ResourceType.TRANSACTIONAL_ID).create();
     }
@@ -337,14 +337,15 @@ class AuthorizationRaceTest {
                         .withNullWhereAllowed("cursor")
                         .withNullWhereAllowed("group_instance_id");
         if (Set.of(Apis.METADATA, Apis.DELETE_TOPICS).contains(row.api())) {
-            // By id, in the versions in which the name is optional.
+            // Identifies the topic by ID in the versions in which the name is optional.
             request.withNullWhereAllowed("name");
         }
         if (Set.of(Apis.OFFSET_COMMIT, Apis.OFFSET_FETCH).contains(row.api())) {
             request.with("", "member_id").with(-1, "member_epoch");
         }
         if (Set.of(Apis.FETCH, Apis.SHARE_FETCH, Apis.SHARE_ACKNOWLEDGE).contains(row.api())) {
-            // A fetch of an unknown id alone would not call the authorizer after it has begun.
+            // A fetch that names only an unknown ID would not call the authorizer once it has
+            // started.
             request.with(List.of(withTopic(request.copy(), shared), request.copy()), "topics");
         }
         row.fields().accept(request);
@@ -382,7 +383,7 @@ class AuthorizationRaceTest {
         return client.receive(api, version, 1);
     }
 
-    /// All error codes of a response, at any depth.
+    /// Returns all error codes of a response, at any depth.
     private static List<ErrorCode> errors(String response) {
         return ERROR_CODE
                 .matcher(response)

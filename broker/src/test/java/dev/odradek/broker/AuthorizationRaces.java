@@ -42,11 +42,11 @@ final class AuthorizationRaces {
 
     /// What the response must show. In every case the resource must stay as the admin left it.
     enum Outcome {
-        /// An authorization error, or that the topic is unknown.
+        /// An authorization error or an unknown-topic error.
         REJECTED,
         /// No mention of the resource.
         HIDDEN,
-        /// Anything: only the side effect needs the permission.
+        /// Any response. Only the side effect needs the permission.
         NO_EFFECT
     }
 
@@ -116,7 +116,7 @@ final class AuthorizationRaces {
         rejected(ALTER_CONFIGS, TOPIC, Apis.ALTER_CONFIGS, Apis.INCREMENTAL_ALTER_CONFIGS);
         add(Apis.ADD_PARTITIONS_TO_TXN, 3, WRITE, TOPIC, Outcome.REJECTED, AS_IS);
 
-        // Versions that take a name or an id use the id above.
+        // The rows above use the ID in versions that take either. These use the name.
         Consumer<SampleRequest> byName =
                 request -> request.with(Uuid.ZERO_UUID, "topic_id").copyField("topic", "name");
         add(Apis.DELETE_TOPICS, 6, DELETE, TOPIC, Outcome.REJECTED, byName);
@@ -287,7 +287,8 @@ final class AuthorizationRaces {
         }
     }
 
-    /// The oldest version identifies topics by name, the newest by id where the API has ids.
+    /// Adds the oldest version, which identifies topics by name, and the newest, which uses IDs if
+    /// the API has them.
     private void rejected(AclOperation denied, ResourceType type, Api<?, ?>... apis) {
         for (Api<?, ?> api : apis) {
             add(api, api.highestStableVersion(), denied, type, Outcome.REJECTED, AS_IS);

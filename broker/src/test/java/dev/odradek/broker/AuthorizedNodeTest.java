@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A whole node with an authorizer, whose access control list changes while it is asked.
+/// Tests a whole node with an authorizer whose ACLs change between requests.
 class AuthorizedNodeTest {
     private static final String TOPIC = "orders";
 

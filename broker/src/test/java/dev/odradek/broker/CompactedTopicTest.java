@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A whole node compacts what is to be compacted, by settings that change while it runs.
+/// Tests compaction on a whole node, with configs that change at run time.
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
 final class CompactedTopicTest {
     private static final String TABLE = "table";
@@ -33,7 +33,7 @@ final class CompactedTopicTest {
     void compactedTopicsKeepTheNewestOfEachKeyAndOthersKeepAll() throws Exception {
         try (var node =
                 new RunningNode(root)
-                        // The default would compact every topic: not those that say otherwise.
+                        // By default every topic is compacted, unless it overrides the policy.
                         .with("log.cleanup.policy", "compact")
                         .with("log.cleaner.min.cleanable.ratio", "0.01")
                         .with("log.cleaner.backoff.ms", "3600000")
@@ -53,7 +53,7 @@ final class CompactedTopicTest {
             node.restart();
             assertThat(records(node, TABLE)).containsExactly("19 a=19", "20 b=last");
             assertThat(records(node, STREAM)).hasSize(20);
-            // And by the settings that were changed at run time.
+            // After the restart, the cleaner still uses the dynamically updated config.
             produce(node, TABLE, "a", "20");
             produce(node, TABLE, "b", "21");
             long deadline = deadline();
@@ -107,7 +107,7 @@ final class CompactedTopicTest {
                 .isZero();
     }
 
-    /// `offset key=value` of all records, read as a consumer reads them.
+    /// Returns `offset key=value` for every record, fetched as a consumer would.
     private static List<String> records(RunningNode node, String name) throws IOException {
         var records = new ArrayList<String>();
         long next = 0;

@@ -13,7 +13,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Map;
 
-/// Asks the console of a node as its pages do.
+/// An HTTP client that calls the console API of a node as the console's pages do.
 final class ConsoleBrowser {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
@@ -24,9 +24,9 @@ final class ConsoleBrowser {
         this.port = port;
     }
 
-    /// What the console said.
+    /// A response from the console.
     record Answer(int status, Map<String, Object> json) {
-        /// A list of texts: the field `name` of each item.
+        /// Returns the field `name` of each item, as a string.
         List<String> items(String name) {
             return list("items").stream()
                     .map(each -> String.valueOf(((Map<?, ?>) each).get(name)))
@@ -37,7 +37,7 @@ final class ConsoleBrowser {
             return (List<?>) json.getOrDefault(name, List.of());
         }
 
-        /// A field of an object within.
+        /// Returns a field of a nested object.
         Object at(String object, String name) {
             Object field = ((Map<?, ?>) json.getOrDefault(object, Map.of())).get(name);
             return field == null ? "missing" : field;
@@ -52,7 +52,7 @@ final class ConsoleBrowser {
         }
     }
 
-    /// Has a node open its port when it starts.
+    /// Configures the node to open its HTTP port at startup, and returns a client for that port.
     static ConsoleBrowser of(RunningNode node) throws IOException {
         try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             node.with("odradek.http.port", Integer.toString(free.getLocalPort()));
@@ -60,12 +60,12 @@ final class ConsoleBrowser {
         }
     }
 
-    /// Somebody else at the same node.
+    /// Returns a second client of the same node, with its own session.
     ConsoleBrowser another() {
         return new ConsoleBrowser(port);
     }
 
-    /// The port opens after clients are served.
+    /// Waits for the HTTP port, which opens after the node starts serving clients.
     ConsoleBrowser awaitOpen() throws Exception {
         RunningCluster.await(
                 "the console is open",

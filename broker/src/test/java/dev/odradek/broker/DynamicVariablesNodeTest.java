@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Variables in the metadata log, on a whole node.
+/// Tests config variables stored in the metadata log, on a whole node.
 class DynamicVariablesNodeTest {
     @TempDir Path root;
 

@@ -114,7 +114,7 @@ class FailedAuthenticationTest {
         }
 
         awaitLines(1);
-        assertThat(log.lines().getFirst()).contains("OAUTHBEARER login failed: invalid token");
+        assertThat(log.lines().getFirst()).contains("OAUTHBEARER authentication failed: invalid token");
     }
 
     @Test

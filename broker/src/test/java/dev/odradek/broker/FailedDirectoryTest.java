@@ -21,8 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A whole node with two log directories, one of which fails: where a segment is to begin lies a
-/// directory that nobody can replace by a file.
+/// Tests a whole node with two log directories, one of which fails. The failure is caused by a
+/// non-empty directory at the path of the next segment file.
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
 final class FailedDirectoryTest {
     private static final String TOPIC = "orders";
@@ -71,7 +71,7 @@ final class FailedDirectoryTest {
             assertThat(directory(node, metadata).errorCode()).isZero();
             awaitLeader(node, hurt, -1);
             assertThat(leader(node, sound)).isEqualTo(1);
-            // It is not made again elsewhere.
+            // The partition is not recreated in another directory.
             assertThat(metadata.resolve(TOPIC + "-" + hurt)).doesNotExist();
 
             Files.delete(obstacle.resolve("in the way"));
@@ -125,12 +125,12 @@ final class FailedDirectoryTest {
                             assertThat(lost)
                                     .isInstanceOf(StorageLostException.class)
                                     .hasMessageContaining("metadata directory " + metadata)
-                                    .hasMessageContaining("start again"));
+                                    .hasMessageContaining("restart the node"));
             node.bugs.clear();
         }
     }
 
-    /// Puts a directory where the segment at `offset` would begin.
+    /// Creates a directory at the path of the segment that would start at `offset`.
     private Path obstruct(int partition, long offset) throws IOException {
         for (Path directory : new Path[] {metadata, other}) {
             Path log = directory.resolve(TOPIC + "-" + partition);
@@ -221,7 +221,7 @@ final class FailedDirectoryTest {
         }
     }
 
-    /// What a client is told may change with what the node has heard of the controller.
+    /// Retries, because the error can change as the node receives metadata from the controller.
     private static void awaitProduce(RunningNode node, int partition, ErrorCode wanted) {
         long deadline = deadline();
         try {
@@ -237,7 +237,7 @@ final class FailedDirectoryTest {
         }
     }
 
-    /// What the log had committed may be read until the node has let go of its partition.
+    /// Retries, because committed records stay readable until the node has released the partition.
     private static void awaitFetch(RunningNode node, int partition, ErrorCode wanted)
             throws IOException {
         long deadline = deadline();

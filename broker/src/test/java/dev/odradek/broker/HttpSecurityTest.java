@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The HTTP port of a node whose listener CLIENTS authenticates its clients.
+/// Tests the HTTP port of a node whose CLIENTS listener authenticates its clients.
 class HttpSecurityTest {
     private static final String SECRET = "secret";
     private static final String TOPICS = "/console/api/topics";
@@ -54,7 +54,7 @@ class HttpSecurityTest {
             return Integer.parseInt(text.split(" ", 3)[1]);
         }
 
-        /// The request header that continues the session.
+        /// Returns the `Cookie` request header that continues the session.
         String cookie() {
             assertThat(text).startsWith("HTTP/1.1 200");
             return "Cookie: " + text.split("Set-Cookie: ", 2)[1].split(";", 2)[0];
@@ -123,7 +123,7 @@ class HttpSecurityTest {
                 });
     }
 
-    /// @param subject of the client certificate; null for none
+    /// @param subject the subject of the client certificate, or null for no certificate
     private SocketFactory https(@Nullable String subject) throws Exception {
         var store = KeyStore.getInstance("JKS");
         store.load(null, null);

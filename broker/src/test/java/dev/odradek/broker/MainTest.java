@@ -8,11 +8,11 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Starts that fail, in processes of their own.
+/// Tests startup failures, each in a separate process.
 class MainTest {
     @TempDir Path root;
 
-    /// A node that runs out of threads when it has some.
+    /// A node that runs out of threads after it has started some.
     static final class NoMoreThreads {
         private NoMoreThreads() {}
 
@@ -40,7 +40,7 @@ class MainTest {
         Ended ended = NodeProcess.run(root, NoMoreThreads.class);
 
         assertThat(ended.output())
-                .contains("unable to create native thread; let this process have");
+                .contains("unable to create native thread; allow this process more threads");
         assertThat(ended.status()).isEqualTo(1);
     }
 
@@ -76,7 +76,7 @@ class MainTest {
 
             assertThat(second.output())
                     .contains(node.directory + ": is locked by another process")
-                    .contains("give this one another log.dirs");
+                    .contains("or change log.dirs");
             assertThat(second.status()).isEqualTo(1);
         }
     }
@@ -100,7 +100,7 @@ class MainTest {
 
             assertThat(second.output())
                     .contains(metadata + ": is locked by another process")
-                    .contains("give this one another metadata.log.dir");
+                    .contains("or change metadata.log.dir");
             assertThat(second.status()).isEqualTo(1);
         }
     }

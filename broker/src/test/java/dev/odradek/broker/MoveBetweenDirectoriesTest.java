@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A whole node with three log directories, one of them cordoned, between which logs move.
+/// Tests replica moves on a whole node with three log directories, one of which is cordoned.
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
 final class MoveBetweenDirectoriesTest {
     private static final String TOPIC = "orders";
@@ -68,7 +68,7 @@ final class MoveBetweenDirectoriesTest {
             assertThat(described(node, from, false)).isZero();
             await(() -> names(from).isEmpty());
             assertThat(names(to)).containsExactly(TOPIC + "-0");
-            // There already.
+            // The replica is already in the target directory.
             assertThat(move(node, TOPIC, 0, to)).isEqualTo(ErrorCode.NONE);
             assertThat(described(node, to, true)).isZero();
 
@@ -100,7 +100,7 @@ final class MoveBetweenDirectoriesTest {
             assertThat(move(node, TOPIC, 7, to)).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
             assertThat(move(node, "unheard", 0, second))
                     .isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-            // It is made where it was asked for.
+            // The replica is created in the directory that was requested earlier.
             createTopic(node, "unheard");
             await(() -> Files.isDirectory(second.resolve("unheard-0")));
         }
@@ -219,7 +219,7 @@ final class MoveBetweenDirectoriesTest {
                 .isZero();
     }
 
-    /// @return the offset; -1 when it was refused
+    /// Returns the offset of the record, or -1 if it was rejected.
     private static long produce(RunningNode node, String value) {
         try {
             var response =

@@ -24,7 +24,7 @@ import org.example.UserAuthorizers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The console of whole nodes.
+/// Tests the console against whole nodes.
 class NodeConsoleTest {
     private static final String TOPIC = "secret-topic";
     private static final String GROUP = "secret-group";
@@ -53,7 +53,7 @@ class NodeConsoleTest {
         Thread.startVirtualThread(next);
 
         assertThat(browser.post(path, body).status()).isEqualTo(200);
-        // Sooner than a wait ends by itself.
+        // The limit is shorter than the timeout of the long poll.
         assertThat(next.get(30, TimeUnit.SECONDS).at("changes")).isNotEqualTo(seen);
     }
 
@@ -121,7 +121,7 @@ class NodeConsoleTest {
         assertThat(browser.get("records?topic=orders&time=0&limit=2").at("next"))
                 .isEqualTo(Map.of("0", 0L, "1", 2L));
         assertThat(browser.get("records?topic=orders&from=0:0,1:2").list("records")).hasSize(1);
-        // Nothing comes, and it waits for that.
+        // No records arrive, so the request waits and returns none.
         assertThat(
                         browser.get("records?topic=orders&partition=0&offset=0&maxWaitMs=50")
                                 .list("records"))
@@ -174,7 +174,7 @@ class NodeConsoleTest {
                 .isEqualTo("409 NON_EMPTY_GROUP");
     }
 
-    /// What other brokers lead and coordinate is seen, too, and changed there.
+    /// Partitions and groups that other brokers lead or coordinate can also be viewed and changed.
     @Test
     void oneNodeShowsTheWholeCluster() throws Exception {
         try (var cluster = new RunningCluster(root, 3)) {
@@ -247,9 +247,9 @@ class NodeConsoleTest {
         assertThat(browser.post("groups/reset", two).list("offsets")).hasSize(2);
     }
 
-    /// A group reads on from offset 1 in each partition.
+    /// Commits offset 1 for the group in each partition.
     ///
-    /// @return the coordinator
+    /// @return the node ID of the coordinator
     private static int commit(
             IntFunction<RunningNode> nodes, String topicName, int partitions, String group)
             throws Exception {
@@ -291,8 +291,8 @@ class NodeConsoleTest {
         return found[0];
     }
 
-    /// Each operation with what it needs: alice gives that to eve step by step, who gets nowhere
-    /// before the last one.
+    /// For each operation, alice grants eve the required permissions one at a time. Eve must be
+    /// denied until the last one is granted.
     @Test
     void withoutAPermissionNothingIsSeenNorDone() throws Exception {
         RunningNode node = secured(new RunningNode(root));
@@ -413,7 +413,7 @@ class NodeConsoleTest {
         }
     }
 
-    /// Refused, or an answer that knows of nothing.
+    /// Whether the request was denied or the response reveals nothing.
     private static boolean isHidden(Answer answer) {
         return answer.status() == 403
                 || answer.status() == 404
@@ -421,7 +421,8 @@ class NodeConsoleTest {
                         && (answer.at("total").equals(0L) || answer.at("topics").equals(0L)));
     }
 
-    /// Nothing moves, and the entry is gone.
+    /// Whether the operation was authorized but found no reassignment to cancel or no ACL to
+    /// delete.
     private static boolean isNothingThere(Row row, Answer answer) {
         return answer.status() == 404
                 && List.of("moves/cancel", "acls/delete").contains(row.path());
@@ -484,7 +485,7 @@ class NodeConsoleTest {
         };
     }
 
-    /// Visitors log in by a listener of their own, and an authorizer knows what they may do.
+    /// Adds a separate listener for console logins, and an authorizer.
     private static RunningNode secured(RunningNode node) {
         String users =
                 "org.apache.kafka.common.security.plain.PlainLoginModule required"

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// A main class in a JVM of its own, with the class path of the tests.
+/// Runs a main class in a separate JVM, with the test class path.
 final class NodeProcess implements AutoCloseable {
     /// Exit status and output of the process.
     record Ended(int status, String output) {}

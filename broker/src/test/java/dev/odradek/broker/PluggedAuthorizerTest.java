@@ -36,7 +36,7 @@ import org.example.UserPrincipals;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A whole node that asks an authorizer of the user's.
+/// Tests a whole node with a custom authorizer.
 class PluggedAuthorizerTest {
     @TempDir Path root;
 
@@ -106,9 +106,7 @@ class PluggedAuthorizerTest {
         assertThatThrownBy(node::start)
                 .isInstanceOf(ExecutionException.class)
                 .hasMessageContaining(
-                        "authorizer.class.name=org.example.UserAuthorizers$NeverReady is not ready"
-                                + " for listener PLAINTEXT and will not be:"
-                                + " java.lang.IllegalStateException: no rules found");
+                        "authorizer.class.name=org.example.UserAuthorizers$NeverReady failed to" + " become ready for listener PLAINTEXT:" + " java.lang.IllegalStateException: no rules found");
         node.stop();
     }
 
@@ -132,8 +130,7 @@ class PluggedAuthorizerTest {
         assertThatThrownBy(node::start)
                 .isInstanceOf(ExecutionException.class)
                 .hasMessageEndingWith(
-                        "authorizer.class.name=org.example.UserAuthorizers$ReturnsBrokenFutures"
-                                + " cannot be started: java.lang.AssertionError: not finished");
+                        "authorizer.class.name=org.example.UserAuthorizers$ReturnsBrokenFutures" + " failed to start: java.lang.AssertionError: not finished");
         node.stop();
     }
 
@@ -153,7 +150,7 @@ class PluggedAuthorizerTest {
         }
     }
 
-    /// Votes and heartbeats come in there.
+    /// The controller listener must stay responsive, because it receives votes and heartbeats.
     @Test
     void questionsThatHangAtTheBrokerDoNotHoldUpTheController() throws Exception {
         var questions = new Semaphore(0);
@@ -174,7 +171,7 @@ class PluggedAuthorizerTest {
             var controller = new RawClient(node.port("CONTROLLER"));
             clients.add(controller);
             controller.send(Apis.DESCRIBE_CLUSTER, 1, 1, describesControllers());
-            // Whether the controller is registered by now does not matter.
+            // It does not matter whether the controller has registered yet.
             assertThat(controller.receive(Apis.DESCRIBE_CLUSTER, 1, 1).errorCode())
                     .isIn(ErrorCode.NONE.code(), ErrorCode.LEADER_NOT_AVAILABLE.code());
 
@@ -207,7 +204,7 @@ class PluggedAuthorizerTest {
                 .permissionType(PermissionType.DENY.code());
     }
 
-    /// It keeps its rules where Kafka's own does: in the cluster's metadata.
+    /// The subclass stores its ACLs in the cluster metadata, as `StandardAuthorizer` does.
     @Test
     void aSubclassOfKafkasOwnWorks() throws Exception {
         try (RunningNode node = node(UserAuthorizers.Stricter.class).start()) {
@@ -243,7 +240,7 @@ class PluggedAuthorizerTest {
         }
     }
 
-    /// Here and where the controller decides.
+    /// Covers authorization on both the broker and the controller.
     @Test
     void itSeesTheObjectsThatThePrincipalBuilderMade() throws Exception {
         RunningNode node =

@@ -37,8 +37,8 @@ final class RacedResources {
     private final PlannedIds ids;
     private int count;
 
-    /// The node's source of randomness. It lets a request carry the id of a topic before the topic
-    /// exists, as the request of a client does that has learned the id from a faster broker.
+    /// The node's source of randomness. It lets a request carry a topic ID before the topic exists,
+    /// as happens when a client has learned the ID from a broker with newer metadata.
     static final class PlannedIds implements RandomGenerator {
         private final Random random = new Random(1);
         private volatile long planned;
@@ -71,7 +71,7 @@ final class RacedResources {
         this.ids = ids;
     }
 
-    /// A resource with a new name, which does not exist yet.
+    /// Returns a resource with a new name that does not exist yet.
     Resource next(ResourceType type) {
         String name = "raced-" + ++count + "-end";
         return switch (type) {
@@ -140,7 +140,7 @@ final class RacedResources {
                 await(admin.fenceProducers(List.of(name)).all());
             }
 
-            /// No API deletes a transactional id; fencing ends its current incarnation.
+            /// No API deletes a transactional ID, so this fences its current incarnation.
             @Override
             void delete() {
                 create();
@@ -175,7 +175,7 @@ final class RacedResources {
             Thread.currentThread().interrupt();
             throw new AssertionError(e);
         } catch (ExecutionException | TimeoutException e) {
-            throw new AssertionError("An operation of the admin failed", e);
+            throw new AssertionError("An admin operation failed", e);
         }
     }
 }

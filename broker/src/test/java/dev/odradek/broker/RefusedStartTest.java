@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A start that fails leaves the log directory as it was, including the clean-shutdown marker.
+/// A failed startup leaves the log directory unchanged, including the clean-shutdown marker.
 @SuppressWarnings("NullAway.Init") // set before each test
 class RefusedStartTest {
     private static final String FIRST_SEGMENT = "00000000000000000000";
@@ -194,8 +194,8 @@ class RefusedStartTest {
         assertThat(files()).isEqualTo(before);
     }
 
-    /// Contents by path. Of the metadata log, whose indexes every start rebuilds, only the records
-    /// and the election state are included.
+    /// Returns the file contents by path. For the metadata log, whose indexes are rebuilt at every
+    /// startup, only the records and the election state are included.
     private Map<String, String> files() throws IOException {
         Map<String, String> files = new TreeMap<>();
         try (Stream<Path> paths = Files.walk(node.directory)) {
@@ -217,7 +217,8 @@ class RefusedStartTest {
         return rest;
     }
 
-    /// Does what Kafka's local retention does to a tiered log: the leader epochs stay.
+    /// Deletes the first segment as Kafka's local retention does in a tiered log, keeping the
+    /// leader epochs.
     private void deleteFirstSegment() throws IOException {
         for (String extension : List.of(".log", ".index", ".timeindex")) {
             Files.deleteIfExists(node.directory.resolve("t-0").resolve(FIRST_SEGMENT + extension));

@@ -19,11 +19,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/// Several nodes in this process, each broker and controller, whose controllers are one quorum.
+/// Several combined broker and controller nodes in this process, which form one quorum.
 final class RunningCluster implements AutoCloseable {
     private final TreeMap<Integer, RunningNode> nodes = new TreeMap<>();
 
-    /// Formats nodes 1 to `count`; none is started.
+    /// Configures nodes 1 to `count` without starting them.
     RunningCluster(Path root, int count) throws IOException {
         List<Integer> ports = freePorts(count);
         var voters = new ArrayList<String>();
@@ -50,7 +50,7 @@ final class RunningCluster implements AutoCloseable {
         return this;
     }
 
-    /// Starts all; returns when each serves clients.
+    /// Formats and starts all nodes, and waits until each serves clients.
     RunningCluster start() throws Exception {
         for (RunningNode node : nodes.values()) {
             node.format().begin();
@@ -61,23 +61,23 @@ final class RunningCluster implements AutoCloseable {
         return this;
     }
 
-    /// Something that is to become true.
+    /// A condition to wait for.
     interface Condition {
         boolean holds() throws Exception;
     }
 
-    /// Looks until it holds, at most a minute.
+    /// Polls the condition until it holds, for at most one minute.
     static void await(String what, Condition condition) throws Exception {
         long untilNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
         while (!condition.holds()) {
             if (System.nanoTime() > untilNanos) {
-                throw new AssertionError("not within a minute: " + what);
+                throw new AssertionError("Timed out after one minute waiting for: " + what);
             }
             TimeUnit.MILLISECONDS.sleep(5);
         }
     }
 
-    /// Creates a topic; returns when all replicas are in sync in the eyes of all nodes that run.
+    /// Creates a topic and waits until every running node reports all its replicas in the ISR.
     void createTopic(String name, int partitions, int replicas) throws Exception {
         var topic =
                 new CreateTopicsRequest.CreatableTopic()
@@ -109,7 +109,7 @@ final class RunningCluster implements AutoCloseable {
         return node.ask(Apis.METADATA, 12, request).topics().getFirst().partitions();
     }
 
-    /// The broker that leads, once those that run agree on one that does.
+    /// Waits until the running nodes agree on a running leader, and returns its ID.
     int leader(String topic, int partition) throws Exception {
         int[] found = {-1};
         await(
@@ -133,7 +133,8 @@ final class RunningCluster implements AutoCloseable {
         return requireNonNull(nodes.get(id), "no node " + id);
     }
 
-    /// Stops all together: one after the other the last ones would look for a majority.
+    /// Stops all nodes together. If they stopped one at a time, the last nodes would wait for a
+    /// majority.
     @Override
     public void close() throws IOException {
         nodes.values().forEach(RunningNode::leave);
@@ -142,7 +143,7 @@ final class RunningCluster implements AutoCloseable {
         }
     }
 
-    /// Ports that were free a moment ago, each another one.
+    /// Returns distinct ports that were free a moment ago.
     private static List<Integer> freePorts(int count) throws IOException {
         var held = new ArrayList<ServerSocket>();
         try {

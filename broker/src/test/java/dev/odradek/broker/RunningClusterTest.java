@@ -25,7 +25,7 @@ class RunningClusterTest {
             for (int id = 1; id <= 3; id++) {
                 RunningNode node = cluster.node(id);
                 RunningCluster.await(
-                        "three brokers in the eyes of " + id, () -> brokers(node) == 3);
+                        "node " + id + " reports three brokers", () -> brokers(node) == 3);
             }
         }
     }

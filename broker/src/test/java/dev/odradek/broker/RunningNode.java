@@ -37,12 +37,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A whole node in this process, on real threads, files and sockets; its ports are the system's
-/// choice. Its directory is formatted by Apache Kafka's own tool.
+/// A whole node in this process, with real threads, files and sockets, on ephemeral ports. Its
+/// directory is formatted by Apache Kafka's own tool.
 final class RunningNode implements AutoCloseable {
     private static final String CLUSTER_ID = "AAAAAAAAAAAAAAAAAAAAAQ";
 
-    /// What a task threw: each is a bug.
+    /// Exceptions thrown by tasks. Each one is a bug.
     final Queue<Throwable> bugs = new ConcurrentLinkedQueue<>();
 
     final Path directory;
@@ -110,17 +110,17 @@ final class RunningNode implements AutoCloseable {
         return this;
     }
 
-    /// Waits until clients are served after [#begin()].
+    /// Waits, after [#begin()], until the node serves clients.
     void awaitStarted() throws Exception {
         awaitStarted(60_000);
     }
 
-    /// As above, for another time.
+    /// Waits at most `ms` milliseconds until the node serves clients.
     void awaitStarted(long ms) throws Exception {
         started.get(ms, TimeUnit.MILLISECONDS);
     }
 
-    /// Starts without waiting for that to come to its end.
+    /// Starts the node without waiting for startup to complete.
     void begin() throws Exception {
         var clock = Clock.system();
         var opened =
@@ -155,7 +155,8 @@ final class RunningNode implements AutoCloseable {
         return server;
     }
 
-    /// Asks over one connection to the first listener, and waits for the answer.
+    /// Sends a request over a reused connection to the PLAINTEXT listener, and waits for the
+    /// response.
     <Q extends Message, R extends Message> R ask(Api<Q, R> api, int version, Q request)
             throws IOException {
         RawClient open = client;
@@ -192,7 +193,7 @@ final class RunningNode implements AutoCloseable {
                 .getFirst();
     }
 
-    /// Fetches at most 1 MB from an offset on, without waiting.
+    /// Fetches at most 1 MB starting at an offset, without waiting.
     FetchResponse.PartitionData fetch(String topicName, int partition, long offset)
             throws IOException {
         var topic = new FetchRequest.FetchTopic().topic(topicName);
@@ -208,7 +209,7 @@ final class RunningNode implements AutoCloseable {
         return ask(Apis.FETCH, 12, request).responses().getFirst().partitions().getFirst();
     }
 
-    /// Has the node hand over what it leads; [#stop] waits for that.
+    /// Begins a controlled shutdown. [#stop] waits for it to complete.
     void leave() {
         if (server != null) {
             left = server.controlledShutdown();

@@ -62,7 +62,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A whole node, asked through a socket.
+/// Tests a whole node through a socket.
 class ServerTest {
     private static final String TOPIC = "orders";
     private static final Set<MetadataRecordType> TRANSACTION_MARKS =
@@ -92,7 +92,7 @@ class ServerTest {
         assertThat(ErrorCode.of(result.errorCode())).isEqualTo(ErrorCode.NONE);
     }
 
-    /// No retries: what was answered as created is served.
+    /// Does not retry, because a topic must be served as soon as its creation is acknowledged.
     private static PartitionProduceResponse produce(
             RunningNode node, String name, long producerId, int sequence, String... values)
             throws IOException {
@@ -187,7 +187,7 @@ class ServerTest {
         }
     }
 
-    /// Clients come back as soon as the port is there, and take for the truth what they are told.
+    /// Clients reconnect as soon as the port opens, and they trust the metadata that they receive.
     @Test
     void aClientOfANodeThatStartsIsAnsweredWhenThatHasItsPlace() throws Exception {
         try (var node = new RunningNode(root).format().start()) {
@@ -205,12 +205,12 @@ class ServerTest {
         }
     }
 
-    /// That may take for ever, and they have other brokers to go to.
+    /// The controller may never become available, and clients can use other brokers.
     @Test
     void clientsOfABrokerWithoutAControllerAreTurnedAway() throws Exception {
         try (var nobody = new Socket();
                 var node = new RunningNode(root)) {
-            nobody.bind(new InetSocketAddress("127.0.0.1", 0)); // and does not listen
+            nobody.bind(new InetSocketAddress("127.0.0.1", 0)); // bound, but not listening
             node.with("process.roles", "broker")
                     .with("node.id", "2")
                     .with("listeners", "PLAINTEXT://127.0.0.1:0")
@@ -245,7 +245,7 @@ class ServerTest {
         }
     }
 
-    /// What a session of one partition has to tell.
+    /// Sends the next incremental fetch in a session with one partition.
     private static FetchResponse next(RunningNode node, FetchResponse begun, int epoch)
             throws IOException {
         return node.ask(
@@ -299,7 +299,7 @@ class ServerTest {
                 .lowWatermark();
     }
 
-    /// Nothing was written in epoch 1: it ended where epoch 0 did.
+    /// Nothing was written in epoch 1, so it ended at the same offset as epoch 0.
     private static long endOfEpochWithoutRecords(RunningNode node) throws IOException {
         var topic = new OffsetForLeaderEpochRequest.OffsetForLeaderTopic().topic(TOPIC);
         topic.partitions()
@@ -387,7 +387,8 @@ class ServerTest {
         }
     }
 
-    /// The first who asks has the topic made; that, and loading, take a moment.
+    /// The first request triggers the creation of the offsets topic. Creating and loading it take a
+    /// moment.
     private static void awaitCoordinator(RunningNode node) throws IOException {
         var find = new FindCoordinatorRequest().keyType((byte) 0);
         find.coordinatorKeys().add("g");
@@ -449,8 +450,8 @@ class ServerTest {
         }
     }
 
-    /// What each kind of listener serves is a part of what Kafka serves there, and each key has
-    /// Kafka's range.
+    /// Each listener type serves a subset of the APIs that Kafka serves on it, with Kafka's version
+    /// ranges.
     @Test
     void theAdvertisedRangesAreKafkas() throws Exception {
         try (var node = new RunningNode(root).format().start()) {
@@ -620,7 +621,8 @@ class ServerTest {
                 .isZero();
     }
 
-    /// By the broker's default everything would be gone before the topic's settings are read.
+    /// The broker's default retention would delete all records if it were applied before the
+    /// topic's configs are read.
     @Test
     void aTopicKeepsItsRecordsOverARestartThoughTheDefaultIsToDeleteThem() throws Exception {
         var node =
@@ -669,7 +671,7 @@ class ServerTest {
         }
     }
 
-    /// The lowest, the highest, and two between.
+    /// Covers the lowest level, the highest level, and two in between.
     @ParameterizedTest
     @ValueSource(shorts = {7, 14, 20, 30})
     void aDirectoryOfAnyMetadataVersionIsServedAndWrittenInThatVersion(short level)
@@ -716,7 +718,7 @@ class ServerTest {
                 .isEqualTo(version.isMetadataTransactionSupported());
     }
 
-    /// The controller registers in its own time.
+    /// Waits for the controller, which registers asynchronously.
     private static void awaitController(RunningNode node) throws Exception {
         var request = new DescribeClusterRequest().endpointType((byte) 2);
         try (var client = new RawClient(node.port("CONTROLLER"))) {
@@ -748,7 +750,7 @@ class ServerTest {
         return all;
     }
 
-    /// Else its replicas would count as incomplete once it registers.
+    /// Otherwise its replicas would be treated as incomplete when it registers.
     @Test
     void aNodeThatIsStoppedBeforeItRegistersLeavesItsLastEpochInPlace() throws Exception {
         try (var node =

@@ -26,7 +26,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Transactions of a whole node, asked in the way of clients before 4.0.
+/// Tests transactions on a whole node, with the requests that clients before 4.0 send.
 class ServerTransactionsTest {
     private static final String ID = "x";
     private static final String GROUP = "g";
@@ -35,8 +35,8 @@ class ServerTransactionsTest {
         R ask() throws IOException;
     }
 
-    /// The first who asks has the topic made, and the markers are written behind the answer: both
-    /// take a moment.
+    /// Repeats a request until the response is as expected. The first request triggers the creation
+    /// of the internal topic, and markers are written after the response, so both take a moment.
     private static <R> R until(Predicate<R> expected, Question<R> question) throws IOException {
         long untilNanos = System.nanoTime() + 20_000_000_000L;
         R answer = question.ask();
@@ -204,7 +204,7 @@ class ServerTransactionsTest {
             assertThat(state(node)).isEqualTo("Ongoing");
             assertThat(end(node, first)).isEqualTo(ErrorCode.NONE);
             until("CompleteCommit"::equals, () -> state(node));
-            // The marker.
+            // The log contains only the commit marker.
             assertThat(endOffset(node)).isEqualTo(1);
 
             node.restart();

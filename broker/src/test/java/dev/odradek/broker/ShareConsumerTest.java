@@ -28,7 +28,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Kafka's own share consumers at a whole node.
+/// Tests Kafka's own share consumers against a whole node.
 class ShareConsumerTest {
     private static final int RECORDS = 2_000;
 
@@ -61,7 +61,7 @@ class ShareConsumerTest {
                                     each,
                                     releases ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT);
                             if (!releases) {
-                                assertThat(seen.add(value)).as("record %d, again", value).isTrue();
+                                assertThat(seen.add(value)).as("first acceptance of record %d", value).isTrue();
                             }
                         }
                     }
@@ -122,7 +122,8 @@ class ShareConsumerTest {
                 .start();
     }
 
-    /// Creates the topic `t` with records, which the group `g` reads from the first one.
+    /// Creates the topic `t` with records, and configures the group `g` to start at the earliest
+    /// offset.
     private static void fill(Map<String, Object> config, int records) throws Exception {
         try (var admin = Admin.create(config)) {
             admin.createTopics(List.of(new NewTopic("t", 1, (short) 1))).all().get();

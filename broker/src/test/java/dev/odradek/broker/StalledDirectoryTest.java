@@ -31,7 +31,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Whole nodes on which every call in one directory blocks.
+/// Tests whole nodes on which every disk operation in one directory blocks.
 @SuppressWarnings("NullAway.Init") // JUnit sets the field
 final class StalledDirectoryTest {
     private static final String TIMEOUT = "log.dir.failure.timeout.ms";
@@ -72,7 +72,7 @@ final class StalledDirectoryTest {
             try (RawClient producer = beginProduce(node, waiting);
                     var committer = new RawClient(node.port("PLAINTEXT"))) {
                 committer.send(Apis.OFFSET_COMMIT, 8, 1, commit(stalledGroup, waiting));
-                // Before the stall is detected.
+                // These requests arrive before the stall is detected.
                 var deletion = new DeleteTopicsRequest().timeoutMs(10_000);
                 deletion.topicNames().add(deleted);
                 node.ask(Apis.DELETE_TOPICS, 5, deletion);
@@ -93,7 +93,8 @@ final class StalledDirectoryTest {
                 assertThat(get(http, "/health/ready").statusCode()).isEqualTo(200);
                 assertThat(commit(node, stalledGroup, waiting))
                         .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-                // Past the timeout, and past the review that would fail the directory.
+                // Waits past the timeout, and past the periodic check that would fail the
+                // directory.
                 await("a long stall", () -> stalledMs(http, stalled) >= 4_500);
                 assertThat(get(http, "/metrics").body()).contains("stalledlogdirectorycount 1");
 
@@ -138,7 +139,7 @@ final class StalledDirectoryTest {
             assertThat(healthy.resolve(".kafka_cleanshutdown")).exists();
             assertThat(stalled.resolve(".kafka_cleanshutdown")).doesNotExist();
             disk.resume();
-            // The threads that were left behind must be done before the directory is deleted.
+            // The abandoned threads must finish before the directory is deleted.
             await("the release of the directory", () -> isUnlocked(stalled));
         }
     }
@@ -200,7 +201,7 @@ final class StalledDirectoryTest {
         return ErrorCode.of(node.produce(topic, 0, 1_000, null, new byte[1]).errorCode());
     }
 
-    /// Sends a record with acks=1 on a connection of its own.
+    /// Sends a record with acks=1 on a new connection.
     private static RawClient beginProduce(RunningNode node, String name) throws IOException {
         ByteBuf batch = Unpooled.buffer();
         try (var builder = new RecordBatchBuilder(batch, Codec.NONE)) {

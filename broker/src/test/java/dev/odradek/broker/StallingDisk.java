@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/// The real disk, on which every call under one directory can be made to block.
+/// Wraps the real disk so that every operation under one directory can be made to block.
 final class StallingDisk implements AutoCloseable {
     /// The calls on an open file that the page cache does not serve.
     private static final Set<String> BLOCKING_FILE_CALLS =

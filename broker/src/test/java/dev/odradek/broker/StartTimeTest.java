@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Metrics are registered at their first read, which may come long after the start.
+/// Metrics are registered when they are first read, which may be long after startup.
 class StartTimeTest {
     private static final long START_MS = 1_800_000_000_000L;
 

@@ -13,7 +13,7 @@ public final class PlantedLog {
         return append.hasProducers() && append.origin() != AppendOrigin.REPLICATION;
     }
 
-    public static long offsetBehind(SequenceRange known) {
+    public static long offsetAfterBatch(SequenceRange known) {
         return known.lastOffset() + 1;
     }
 

@@ -1,4 +1,4 @@
-/// What the simulation plants in the log's classes.
+/// Faulty methods that the simulation plants in the log's classes.
 @NullMarked
 package dev.odradek.log;
 

@@ -28,20 +28,20 @@ import java.util.stream.Stream;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
 import org.junit.jupiter.api.Test;
 
-/// What the table says of each setting, that it is acted upon or not yet, against the code that
-/// reads it through its constant. A node repeats it in its log when it starts.
+/// Checks the declared support level of each setting against the code that reads the setting
+/// through its constant. A node logs these levels at startup.
 class SettingReadersTest {
-    /// Those that only judge values. What nobody but them reads has no effect.
+    /// Classes that only validate values. A setting that no other class reads has no effect.
     private static final Set<String> CHECKS =
             Set.of(
                     "CrossChecks",
                     "GroupChecks",
                     "GroupOverrides",
                     "ClientMetricsOverrides",
-                    "RunningChecks",
+                    "DynamicUpdateChecks",
                     "ConfigChanges",
                     "MetadataOutline",
-                    "StartWarnings");
+                    "StartupWarnings");
 
     private static final Set<SupportLevel> ACTS =
             EnumSet.of(
@@ -105,7 +105,7 @@ class SettingReadersTest {
         return type.getEnclosingClass().map(SettingReadersTest::outermost).orElse(type);
     }
 
-    /// Those that act on a setting, or on one for which it stands in.
+    /// Returns the classes that act on a setting, or on another setting of which it is a synonym.
     private static Set<String> actors(Setting<?> setting) {
         Set<String> actors = new TreeSet<>(READERS.getOrDefault(setting, Set.of()));
         for (Setting<?> each : Settings.all()) {
@@ -127,17 +127,14 @@ class SettingReadersTest {
                 wrong.put(
                         setting.scope() + " " + setting,
                         isSaidToAct
-                                ? "is read by nobody: its row needs notYet()"
-                                : "is read by "
-                                        + actors
-                                        + ": its row must not say "
-                                        + setting.supportLevel());
+                                ? "is never read: its definition needs notImplemented()"
+                                : "is read by " + actors + ": its support level must not be " + setting.supportLevel());
             }
         }
         assertThat(wrong).isEmpty();
     }
 
-    /// A warning is not enough for these: a node that starts must do what they say.
+    /// A warning is not enough for security settings: a node that starts must honor them.
     @Test
     void everySecuritySettingOfKafkaIsReadOrRejected() {
         List<String> names =
@@ -153,12 +150,12 @@ class SettingReadersTest {
                                     setting != null
                                             && (setting.supportLevel() == SupportLevel.UNSUPPORTED
                                                     || !actors(setting).isEmpty()))
-                            .as("%s is read, or stops the start", name)
+                            .as("%s is read, or fails startup", name)
                             .isTrue();
                 });
     }
 
-    /// A value that is read into a record whose component nobody asks for has no effect either.
+    /// A value also has no effect if it is read into a record component that is never accessed.
     @Test
     void whatIsReadIsUsed() {
         Set<String> unused = new TreeSet<>();
@@ -173,7 +170,8 @@ class SettingReadersTest {
         assertThat(unused).isEmpty();
     }
 
-    /// The records that are made where settings are read, be it by a builder.
+    /// Returns the records that are created, directly or through a builder, in code that reads
+    /// settings.
     private static Set<JavaClass> carriers() {
         return CLASSES.stream()
                 .flatMap(type -> type.getCodeUnits().stream())
@@ -194,8 +192,8 @@ class SettingReadersTest {
                 .anyMatch(access -> access.getTarget().getRawType().isEquivalentTo(Setting.class));
     }
 
-    /// Whether somebody asks for a component, be it through an interface, or another method of the
-    /// record reads it.
+    /// Whether the component's accessor is called, directly or through an interface, or another
+    /// method of the record reads the component.
     private static boolean isUsed(JavaClass carrier, JavaField component) {
         JavaCodeUnit accessor = carrier.getMethod(component.getName());
         return accessor.getAccessesToSelf().stream()

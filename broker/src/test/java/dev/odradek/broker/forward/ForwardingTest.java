@@ -35,7 +35,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Three nodes on the loopback interface: a client asks broker 1, whose controller is node 2 or 3.
+/// Three nodes on the loopback interface. A client sends requests to broker 1, and the active
+/// controller is node 2 or 3.
 class ForwardingTest {
     private static final int WAIT_MS = 9000;
 
@@ -120,7 +121,7 @@ class ForwardingTest {
         }
     }
 
-    /// Its handlers need the way that its own network opens.
+    /// Opens the server before installing the handlers, because they need its peer connections.
     private NetworkServer broker() {
         var dispatcher = new RequestDispatcher();
         NetworkServer server = open("node 1", dispatcher, new ArrayList<>());

@@ -27,7 +27,7 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
-/// The guard on the thread of a real event loop.
+/// Tests the guard on the thread of a real event loop.
 class LoopGuardTest {
     private final Disk disk = new RealDisk();
     private final LoopWatchdog watchdog = new LoopWatchdog();
@@ -148,14 +148,14 @@ class LoopGuardTest {
                                 .build(),
                         listener);
 
-        // The harness of process tests looks for the same text.
+        // The process test harness searches for the same text.
         assertThat(listener.getSummary().getFailures())
                 .singleElement()
                 .extracting(failure -> failure.getException().getMessage())
                 .isEqualTo("An event loop may block on the disk");
     }
 
-    /// Run by the test above, with the configuration that all tests of the module have.
+    /// Run by the test above, with the JUnit configuration that applies to all tests of the module.
     static class Unaware {
         @Test
         void passesByItself() {

@@ -31,8 +31,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The classic protocol as eager stock clients speak it: all give up what they have, join again,
-/// and one of them assigns.
+/// The classic group protocol with eager rebalancing, as Kafka's clients use it: all members revoke
+/// their partitions and rejoin, and the leader computes the assignment.
 final class ClassicMembership implements GroupMember.Membership {
     private static final String PROTOCOL_TYPE = "consumer";
     private static final String ASSIGNOR = "range";
@@ -48,8 +48,8 @@ final class ClassicMembership implements GroupMember.Membership {
     private boolean leads;
     private long sentMs;
 
-    /// @param topics that the member subscribes to
-    /// @param partitions of all topics, as clients know them; may grow
+    /// @param topics the topics that the member subscribes to
+    /// @param partitions the partitions of all topics that clients know of; the list may grow
     ClassicMembership(GroupMember member, List<String> topics, List<TopicPartition> partitions) {
         this.member = member;
         this.topics = List.copyOf(topics);
@@ -228,7 +228,7 @@ final class ClassicMembership implements GroupMember.Membership {
                 });
     }
 
-    /// As members say it to each other: the version, and the message in it.
+    /// Serializes a consumer protocol message, prefixed with its version.
     private static byte[] bytes(Message message, short version) {
         var writer = new MessageWriter(Unpooled.buffer());
         writer.writeShort(version);

@@ -12,10 +12,10 @@ import io.netty.buffer.Unpooled;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Successive values of one producer for one partition.
+/// A batch of consecutive values from one producer for one partition.
 ///
-/// @param transactionalId null for records outside of transactions
-/// @param firstValue as [History#value] makes it
+/// @param transactionalId null for non-transactional records
+/// @param firstValue the first value, as created by [History#value]
 record ClientBatch(
         @Nullable String transactionalId,
         long producerId,

@@ -1,20 +1,19 @@
 package dev.odradek.broker.simulation;
 
-/// What some of the clients do, beside those that write and read.
+/// The kind of clients that run in addition to the plain producers and readers.
 enum ClientKind {
     PLAIN,
 
-    /// They work in transactions.
+    /// Clients that use transactions.
     TRANSACTIONAL,
 
-    /// They consume in groups.
+    /// Clients that consume in groups.
     IN_GROUPS,
 
-    /// They consume in share groups, and some are leaders of share partitions.
+    /// Clients that consume in share groups. Some of them act as share-partition leaders.
     SHARING;
 
-    /// The one that system properties ask for: `-Dtransactions=true`, `-Dgroups=true`,
-    /// `-Dshares=true`.
+    /// Returns the kind selected by the system property `transactions`, `groups` or `shares`.
     static ClientKind asked() {
         return Boolean.getBoolean("transactions")
                 ? TRANSACTIONAL
@@ -23,7 +22,7 @@ enum ClientKind {
                         : Boolean.getBoolean("shares") ? SHARING : PLAIN;
     }
 
-    /// As `bin/odradek-simulate.sh` wants it.
+    /// Returns the matching option of `bin/odradek-simulate.sh`.
     String option() {
         return switch (this) {
             case PLAIN -> "";

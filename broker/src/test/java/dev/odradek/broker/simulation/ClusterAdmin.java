@@ -24,8 +24,9 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Makes topics, and then changes them at random as an operator does: more partitions, other
-/// replicas, preferred leaders, other settings, topics that come and go.
+/// Creates topics and then changes them at random, as an operator would: it adds partitions,
+/// reassigns replicas, elects preferred leaders, alters configs, and creates and deletes temporary
+/// topics.
 final class ClusterAdmin {
     private static final int TIMEOUT_MS = 5_000;
     private static final int PARTITIONS_MAX = 6;
@@ -44,10 +45,11 @@ final class ClusterAdmin {
     private boolean over;
     private int passing;
 
-    /// @param losesNothing whether no machine loses what it had not flushed. Where one may, no
-    ///   partition is reassigned, as the replicas that have it all could be those that are taken
-    ///   away; and two replicas at least must have a record, as one alone could be that machine's
-    /// @param onPartition told of each partition once it is there
+    /// @param losesNothing whether unflushed data is never lost. If it can be lost, no partition is
+    ///   reassigned, because the removed replicas could be the only complete ones, and at least two
+    ///   replicas must have each record, because a single copy could be on the machine that loses
+    ///   it
+    /// @param onPartition called for each partition once it exists
     ClusterAdmin(
             ClusterClient client,
             ClusterPlan plan,
@@ -61,12 +63,12 @@ final class ClusterAdmin {
         this.onPartition = onPartition;
     }
 
-    /// Tells of each change from now on.
+    /// Sets the consumer that receives a trace line for each later change.
     void notes(Consumer<String> lines) {
         notes = lines;
     }
 
-    /// How many topics are there.
+    /// Returns the number of topics created.
     int topics() {
         return partitionCounts.size();
     }
@@ -77,12 +79,12 @@ final class ClusterAdmin {
         return requestedCounts.getOrDefault(name, 0);
     }
 
-    /// Makes a topic, trying until that is done.
+    /// Creates a topic, retrying until it succeeds.
     void createTopic(String name, int partitionCount) {
         createTopic(name, partitionCount, Map.of());
     }
 
-    /// The same with topic settings.
+    /// Creates a topic with configs, retrying until it succeeds.
     void createTopic(String name, int partitionCount, Map<String, String> configs) {
         requestedCounts.merge(name, partitionCount, Math::max);
         var topic =
@@ -128,7 +130,7 @@ final class ClusterAdmin {
         }
     }
 
-    /// Changes something every now and then.
+    /// Starts making changes at random intervals.
     void begin(long meanGapMs) {
         client.loop()
                 .schedule(
@@ -143,7 +145,7 @@ final class ClusterAdmin {
                         });
     }
 
-    /// Changes nothing any more.
+    /// Stops making changes.
     void end() {
         over = true;
     }
@@ -190,7 +192,7 @@ final class ClusterAdmin {
                 client.any(),
                 api,
                 _ -> request,
-                outcome -> notes.accept("admin is told " + outcome));
+                outcome -> notes.accept("admin receives " + outcome));
     }
 
     private void grow(String name) {
@@ -199,7 +201,7 @@ final class ClusterAdmin {
             return;
         }
         requestedCounts.merge(name, count, Math::max);
-        notes.accept("admin: " + name + " gets " + count + " partitions");
+        notes.accept("admin: increase " + name + " to " + count + " partitions");
         client.send(
                 client.any(),
                 Apis.CREATE_PARTITIONS,

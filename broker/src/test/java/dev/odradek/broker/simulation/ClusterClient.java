@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What stock clients have in common: connections to brokers, and what these say of the cluster.
+/// The part that all Kafka clients have in common: broker connections and cached cluster metadata.
 final class ClusterClient {
     static final long BACKOFF_MS = 100;
     private static final int REQUEST_TIMEOUT_MS = 5_000;
@@ -39,10 +39,10 @@ final class ClusterClient {
     private final Map<String, Uuid> topicIds = new TreeMap<>();
     private boolean refreshing;
 
-    /// Where a partition's leader is, as far as the client knows.
+    /// The last known leader of a partition.
     record Leader(PeerAddress address, int epoch) {}
 
-    /// @param cap the highest versions that the client knows
+    /// @param cap the highest API versions that the client supports
     ClusterClient(
             SimMachine machine,
             List<PeerAddress> bootstrap,
@@ -61,7 +61,7 @@ final class ClusterClient {
         return loop;
     }
 
-    /// Some broker.
+    /// Returns a random bootstrap broker.
     PeerAddress any() {
         return bootstrap.get(random.nextInt(bootstrap.size()));
     }
@@ -83,13 +83,13 @@ final class ClusterClient {
                 .send(api, request, REQUEST_TIMEOUT_MS, onDone);
     }
 
-    /// Ends all connections; what is asked from now on opens others.
+    /// Closes all connections. Later requests open new ones.
     void disconnect() {
         opened.values().forEach(PeerChannel::close);
         opened.clear();
     }
 
-    /// Asks some broker how the cluster is, unless that is under way.
+    /// Requests metadata from a random broker, unless a request is already in flight.
     void refresh() {
         if (refreshing) {
             return;

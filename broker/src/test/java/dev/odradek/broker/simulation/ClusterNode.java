@@ -32,7 +32,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One node of the cluster on a machine of its own, through all its lives.
+/// One node of the cluster on its own simulated machine, across restarts.
 final class ClusterNode {
     static final String CLUSTER_ID = "AAAAAAAAAAAAAAAAAAAAAQ";
 
@@ -52,12 +52,13 @@ final class ClusterNode {
     private RequestMemory memory;
     private boolean serving;
     private boolean isLeaving;
-    // Since it may have lost what it had not flushed, and until all have everything again.
+    // True from the time the node may have lost unflushed records until all replicas have caught
+    // up.
     private boolean lacksRecords;
 
-    /// @param operator starts and stops nodes
-    /// @param flushes whether a record is acknowledged only when it is on the device
-    /// @param onFailure told what a node must never come to
+    /// @param operator the queue that starts and stops nodes
+    /// @param flushes whether records are acknowledged only after they are flushed
+    /// @param onFailure receives failures that must never occur on a node
     ClusterNode(
             int id,
             SimMachine machine,
@@ -171,9 +172,9 @@ final class ClusterNode {
         }
     }
 
-    /// The process ends by itself, and whoever looks after it starts it again. After an error of
-    /// the disk the page cache shows what the device never got: what the node finds next is what
-    /// the device has.
+    /// Handles a fatal error: the process exits, and its supervisor restarts it. After a disk error
+    /// the page cache may hold data that never reached the device, so the power is cut and the node
+    /// restarts with only the data on the device.
     private void givesUp(SimProcess process, Throwable failure) {
         if (process.hasEnded()) {
             return;
@@ -187,7 +188,7 @@ final class ClusterNode {
             machine.kill();
         } else {
             if (!reason.contains(DISK_ERROR)) {
-                onFailure.accept(new AssertionError(this + " gives up", failure));
+                onFailure.accept(new AssertionError(this + " exited with a fatal error", failure));
             }
             machine.cutPower();
         }
@@ -204,8 +205,8 @@ final class ClusterNode {
                 });
     }
 
-    /// Stops in good order, as after a SIGTERM, and starts again. From now on nobody may count on
-    /// its records: it leaves the in-sync replicas when the controller gets to it.
+    /// Shuts down cleanly, as on SIGTERM, and restarts. From this point the node's records cannot
+    /// be relied on, because the controller may remove it from the ISR at any time.
     void restart() {
         EmbeddedNode leaving = node;
         if (leaving == null) {
@@ -242,20 +243,20 @@ final class ClusterNode {
         return config.logDirs();
     }
 
-    /// The partitions on the broker that runs; none when none does.
+    /// Returns the partitions of the broker, or none if it is not running.
     Collection<Partition> partitions() {
         return node == null || !machine.isRunning() ? List.of() : node.partitions();
     }
 
-    /// The cluster as the node knows it.
+    /// Returns the node's metadata image.
     ClusterImage image() {
         return node == null || !machine.isRunning() ? ClusterImage.EMPTY : node.image();
     }
 
-    /// Has the broker do something that it asks share coordinators for, on a queue that ends with
-    /// it.
+    /// Runs work that calls share coordinators from this broker, on a queue that stops with the
+    /// process.
     ///
-    /// @return false when it is not there
+    /// @return false if the broker is not serving
     boolean share(BiConsumer<ShareStates, TaskQueue> work) {
         ShareStates states = isServing() && node != null ? node.shareStates() : null;
         if (states == null) {
@@ -274,7 +275,7 @@ final class ClusterNode {
         return lacksRecords;
     }
 
-    /// All replicas have everything.
+    /// Records that all replicas have caught up.
     void whole() {
         lacksRecords = false;
     }

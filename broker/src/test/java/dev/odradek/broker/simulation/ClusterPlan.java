@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/// How a cluster is made: which nodes there are, and their settings.
+/// The layout of a cluster: its nodes and their configs.
 ///
-/// @param controllers nodes 1 to this have the role; all vote
-/// @param combined whether those are brokers, too
-/// @param brokers how many brokers there are
-/// @param replicas of each partition
+/// @param controllers the number of controllers, which have the IDs from 1 and are all voters
+/// @param combined whether the controllers are also brokers
+/// @param brokers the number of brokers
+/// @param replicas the replication factor
 /// @param inSyncMin `min.insync.replicas`
-/// @param flushes whether a record is acknowledged only when it is on the device
+/// @param flushes whether records are acknowledged only after they are flushed
 record ClusterPlan(
         int controllers,
         boolean combined,
@@ -47,7 +47,7 @@ record ClusterPlan(
                 random.nextInt(1_000, 10_000));
     }
 
-    /// Ids of the nodes that have the broker role.
+    /// Returns the IDs of the nodes that have the broker role.
     List<Integer> brokerIds() {
         List<Integer> ids = new ArrayList<>();
         for (int id = combined ? 1 : controllers + 1; ids.size() < brokers; id++) {

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Random clusters under random faults, with each kind of clients. [Seeds] describes the options;
-/// `-Dtrace=true` prints all frames.
+/// Runs random clusters under random faults, with each kind of client. [Seeds] describes the
+/// options; `-Dtrace=true` prints all frames.
 class ClusterSimulationTest {
     private static final int BROKERS_MAX = Integer.getInteger("brokers", 5);
 
@@ -20,7 +20,7 @@ class ClusterSimulationTest {
         Seeds.forEach(2, seed -> run(seed, kind));
     }
 
-    /// Two JVMs give the same objects other hashes, and immutable sets another order.
+    /// Identity hash codes and the iteration order of immutable sets differ between JVMs.
     @Test
     void theSameSeedHasTheSameTraceInAnotherJvm() throws Exception {
         long seed = 7;

@@ -11,9 +11,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The state of a cluster, as an observer of all its nodes sees it.
+/// A global view of the state of all nodes in a cluster.
 record ClusterState(List<ClusterNode> nodes) {
-    /// The newest image that any node has.
+    /// Returns the newest metadata image of any node.
     ClusterImage image() {
         return nodes.stream()
                 .map(ClusterNode::image)
@@ -51,7 +51,7 @@ record ClusterState(List<ClusterNode> nodes) {
                 && partition.isr().size() == partition.replicas().size();
     }
 
-    /// As [ShareGroupHistory.Leaders] has it.
+    /// Implements [ShareGroupHistory.Leaders].
     int leaderEpoch(PeerAddress broker, TopicPartition partition) {
         return nodes.stream()
                 .filter(node -> broker.host().equals(ClusterPlan.host(node.id)))
@@ -65,7 +65,7 @@ record ClusterState(List<ClusterNode> nodes) {
                 .orElse(ShareGroupHistory.Leaders.NONE);
     }
 
-    /// As [IdempotentProducer.Leaders] has it.
+    /// Implements [IdempotentProducer.Leaders].
     boolean isNewestLeader(PeerAddress broker, TopicPartition partition) {
         TopicImage topic = image().topics().topic(partition.topic());
         PartitionRegistration newest =
@@ -73,7 +73,7 @@ record ClusterState(List<ClusterNode> nodes) {
         return newest != null && leaderEpoch(broker, partition) == newest.leaderEpoch();
     }
 
-    /// A hash over the calls to all disks.
+    /// Returns a hash of the operations on all disks.
     long diskHash() {
         long hash = 0;
         for (ClusterNode node : nodes) {

@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster with clients, as a seed has it: a while with faults, then a healed cluster that must
-/// take and show everything soon.
+/// A cluster with clients, determined by a seed. It runs for a while with faults and is then
+/// healed, after which all writes and reads must complete within a time limit.
 final class ClusterWorld implements SimulatedRun {
     static final String PROGRESS = "ProgressWhenHealed";
 
@@ -65,8 +65,8 @@ final class ClusterWorld implements SimulatedRun {
     private @Nullable ShareGroupLifecycle recreated;
     private @Nullable Throwable failure;
 
-    /// @param brokersMax how many brokers there may be; at least 1
-    /// @param kind the same seed is another run with another one
+    /// @param brokersMax the maximum number of brokers, at least 1
+    /// @param kind the kind of clients; the same seed gives a different run for each kind
     ClusterWorld(long seed, int brokersMax, ClientKind kind) {
         var root = new SplittableRandom(seed);
         this.tasks = new SimTasks(new SimClock(), root.split());
@@ -182,7 +182,7 @@ final class ClusterWorld implements SimulatedRun {
         return shareGroups.getLast();
     }
 
-    /// Has brokers lead share partitions, too.
+    /// Adds workloads in which brokers act as share-partition leaders.
     private void share(SplittableRandom random) {
         TaskQueue elections = tasks.queue("share-elections", Integer.MAX_VALUE);
         int count = 1 + random.nextInt(SHARE_PARTITIONS_MAX);
@@ -191,7 +191,7 @@ final class ClusterWorld implements SimulatedRun {
         }
     }
 
-    /// What clients know that are older than KIP-890.
+    /// Returns the highest version of an API that clients from before KIP-890 support.
     private static short highestOfOlderClient(Api<?, ?> api) {
         int highest =
                 switch (api.key()) {
@@ -207,7 +207,7 @@ final class ClusterWorld implements SimulatedRun {
         return new SimMachine(tasks, network, name, root.split(), order);
     }
 
-    /// What the cluster's settings promise to survive.
+    /// Returns the kinds of fault that the cluster's configuration guarantees to survive.
     private Set<FaultKind> possible() {
         Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
         if (plan.flushes()) {
@@ -309,7 +309,7 @@ final class ClusterWorld implements SimulatedRun {
         writes = false;
         admin.end();
         boolean there = until(() -> admin.topics() == topics, PROGRESS_MS_MAX);
-        ViolationException.check(there, PROGRESS, "topics cannot be created");
+        ViolationException.check(there, PROGRESS, "the topics were not created");
         transactions.end();
         if (groups != null) {
             groups.end();
@@ -341,7 +341,7 @@ final class ClusterWorld implements SimulatedRun {
         ViolationException.check(
                 progress,
                 brokenLiveness(),
-                "%d ms after all faults ended not everything is written, read and in sync: %s",
+                "%d ms after all faults ended, the cluster has not finished writing, reading" + " and replicating: %s",
                 PROGRESS_MS_MAX,
                 this);
         history.check();
@@ -423,7 +423,7 @@ final class ClusterWorld implements SimulatedRun {
         }
     }
 
-    /// What keeps it from being healed.
+    /// Describes the work that the healed cluster has not finished.
     @Override
     public String toString() {
         return ("not serving %s, to be written %s, all read %s, not in sync %s, transactions %s,"
@@ -439,17 +439,17 @@ final class ClusterWorld implements SimulatedRun {
                         recreated);
     }
 
-    /// How many records were acknowledged.
+    /// Returns the number of acknowledged records.
     long acknowledged() {
         return history.acknowledged();
     }
 
-    /// How many transactions were.
+    /// Returns the number of committed transactions.
     long committed() {
         return transactions.committed();
     }
 
-    /// How many states of share partitions were.
+    /// Returns the number of acknowledged writes of share-partition state.
     long shared() {
         return shares.stream().mapToLong(SharePartitionWork::acknowledged).sum();
     }

@@ -17,18 +17,18 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Asks coordinators as stock clients do: looks for them, and asks again until there is an answer
-/// that will not change by itself.
+/// Sends requests to coordinators as Kafka's clients do: it finds the coordinator, and retries
+/// until it receives a success or a non-retriable error.
 final class CoordinatorClient {
     private final ClusterClient client;
     private final Map<Key, PeerAddress> known = new HashMap<>();
 
-    /// A group, or a transactional id.
+    /// A group ID or a transactional ID.
     record Key(CoordinatorType type, String id) {}
 
     /// A request to a coordinator.
     ///
-    /// @param error finds it in the response
+    /// @param error extracts the error code from the response
     record Question<Q extends Message, R extends Message>(
             Api<Q, R> api, Supplier<Q> request, Function<R, Short> error) {}
 
@@ -36,8 +36,8 @@ final class CoordinatorClient {
         this.client = client;
     }
 
-    /// @param awaited whether somebody still wants to know
-    /// @param onAnswer not told of errors after which a client tries again
+    /// @param awaited whether the caller still needs the response
+    /// @param onAnswer not called for retriable errors
     <Q extends Message, R extends Message> void ask(
             Key key,
             Question<Q, R> question,

@@ -16,7 +16,7 @@ final class CoordinatorProbe extends LatencyProbe {
     private final Uuid topicId;
     private long offset;
 
-    /// @param topic for whose first partition it commits
+    /// @param topic the topic for whose first partition offsets are committed
     CoordinatorProbe(
             PartitionHealth target,
             ClusterClient client,

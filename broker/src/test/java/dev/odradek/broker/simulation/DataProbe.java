@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 
-/// Writes, reads and describes a partition.
+/// Sends produce, fetch, ListOffsets and describe requests for a partition.
 final class DataProbe extends LatencyProbe {
     private static final int FETCH_BYTES = 1024;
     private static final long LATEST = -1;
@@ -19,7 +19,7 @@ final class DataProbe extends LatencyProbe {
     private final LongSupplier values;
     private long highWatermark;
 
-    /// @param values for records; each is new
+    /// @param values supplies unique record values
     DataProbe(
             PartitionHealth target,
             ClusterClient client,
@@ -95,7 +95,7 @@ final class DataProbe extends LatencyProbe {
                 response -> response.topics().getFirst().partitions().getFirst().errorCode());
     }
 
-    /// DescribeLogDirs needs every directory of the broker, and Metadata none.
+    /// DescribeLogDirs depends on every directory of the broker. Metadata depends on none.
     private void describe() {
         if (!target.hasHealthyLeader() && random.nextBoolean()) {
             var request = new DescribeLogDirsRequest().topics(null);

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What the members of a group hold and what they were told of their offsets, and what must follow
-/// from it.
+/// Tracks the partitions that the members of a group own and the offsets that they commit and
+/// fetch, and checks the group invariants.
 final class GroupHistory {
     static final String ONE_OWNER = "OneOwnerPerPartition";
     static final String OFFSETS_KEPT = "CommittedOffsetsKept";
@@ -31,8 +31,8 @@ final class GroupHistory {
         members.add(member);
     }
 
-    /// A member was given a partition. Others may hold it only if the coordinator could have given
-    /// them up by now.
+    /// Records that a partition was assigned to a member. Another member may still own it only if
+    /// the coordinator could have removed one of the two by now.
     void took(GroupMember owner, TopicPartition partition) {
         for (GroupMember other : members) {
             ViolationException.check(
@@ -41,26 +41,26 @@ final class GroupHistory {
                             || !other.isSurelyMember()
                             || !owner.isSurelyMember(),
                     ONE_OWNER,
-                    "%s is held by %s and given to %s",
+                    "%s is owned by %s and assigned to %s",
                     partition,
                     other,
                     owner);
         }
     }
 
-    /// The highest offset that a member knows to be committed; 0 when there is none.
+    /// Returns the highest offset whose commit was acknowledged, or 0 if there is none.
     long committed(TopicPartition partition) {
         return committed.getOrDefault(partition, 0L);
     }
 
-    /// A commit was acknowledged.
+    /// Records an acknowledged commit.
     ///
-    /// @param before what was committed when the member asked
+    /// @param before the committed offset when the request was sent
     void acknowledged(GroupMember by, TopicPartition partition, long offset, long before) {
         ViolationException.check(
                 offset >= before,
                 OFFSETS_KEPT,
-                "%s commits offset %d of %s, which had %d",
+                "%s committed offset %d for %s, below the earlier commit %d",
                 by,
                 offset,
                 partition,
@@ -68,21 +68,21 @@ final class GroupHistory {
         committed.merge(partition, offset, Math::max);
     }
 
-    /// A member was told from where to go on.
+    /// Records the committed offset that a member fetched.
     ///
-    /// @param before what was committed when it asked
+    /// @param before the committed offset when the request was sent
     void fetched(GroupMember by, TopicPartition partition, long offset, long before) {
         ViolationException.check(
                 offset >= before,
                 OFFSETS_KEPT,
-                "%s is told offset %d of %s, where %d was committed",
+                "%s fetched offset %d for %s, but %d was committed",
                 by,
                 offset,
                 partition,
                 before);
     }
 
-    /// Whether each partition has one owner that goes on with it.
+    /// Whether each partition has exactly one owner that is consuming it.
     boolean isSettled(Collection<TopicPartition> partitions) {
         return partitions.stream()
                 .allMatch(partition ->

@@ -26,8 +26,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/// A consumer in a group: it works through the partitions that it holds and commits how far it is.
-/// How it comes to them is its [Membership].
+/// A consumer in a group. It consumes the partitions that it owns and commits its positions. Its
+/// [Membership] obtains the assignment.
 final class GroupMember {
     static final int SESSION_MS = 6_000;
     static final int REBALANCE_MS = 12_000;
@@ -48,11 +48,11 @@ final class GroupMember {
     private long undisturbedMs;
     private boolean over;
 
-    /// How a consumer speaks with its coordinator about what it holds.
+    /// The group protocol through which a consumer obtains its assignment from the coordinator.
     interface Membership {
         void begin();
 
-        /// Tells the coordinator that the member leaves, and waits for nothing.
+        /// Notifies the coordinator that the member is leaving, without waiting for the response.
         void leave();
 
         String memberId();
@@ -61,7 +61,7 @@ final class GroupMember {
     }
 
     /// @param client the member's own connections
-    /// @param nowMs true time
+    /// @param nowMs the true simulated time
     GroupMember(
             String name,
             GroupHistory history,
@@ -96,12 +96,13 @@ final class GroupMember {
         return over;
     }
 
-    /// Its process stands still for a while.
+    /// Pauses the member's process for `ms` milliseconds.
     void pause(long ms) {
         pausedUntilMs = nowMs() + ms;
     }
 
-    /// Its process ends, without a word if `silently`.
+    /// Stops the member's process. If `silently` is true, the member does not leave the group
+    /// first.
     void end(boolean silently) {
         positions.clear();
         if (!silently && !over) {
@@ -110,7 +111,7 @@ final class GroupMember {
         over = true;
     }
 
-    /// Does something as soon as the process runs, unless it has ended by then.
+    /// Runs a task after the delay and any pause, unless the member has stopped by then.
     void act(long delayMs, Runnable task) {
         client.loop()
                 .schedule(
@@ -124,12 +125,12 @@ final class GroupMember {
                         });
     }
 
-    /// Does something once the records at hand are worked through.
+    /// Runs a task after a random time that stands for processing the current records.
     void actLater(Runnable task) {
         act(random.nextLong(1, WORK_MS_MAX), task);
     }
 
-    /// Asks the coordinator until it has an answer.
+    /// Sends a request to the coordinator, retrying until there is a final response.
     <Q extends Message, R extends Message> void ask(
             Question<Q, R> question, BiConsumer<ErrorCode, R> onAnswer) {
         coordinators.ask(
@@ -145,9 +146,9 @@ final class GroupMember {
                 });
     }
 
-    /// The coordinator knows this member, as of a request that was sent at `sentMs`.
+    /// Records that the coordinator recognized this member in a request sent at `sentMs`.
     ///
-    /// @param undisturbed whether the member was asked to give nothing up
+    /// @param undisturbed whether the response required no revocation
     void heard(long sentMs, boolean undisturbed) {
         heardMs = sentMs;
         if (undisturbed) {
@@ -155,13 +156,13 @@ final class GroupMember {
         }
     }
 
-    /// Whether the coordinator has ever known this member.
+    /// Whether the coordinator has ever recognized this member.
     boolean wasMember() {
         return heardMs > 0;
     }
 
-    /// Whether the coordinator cannot have given the member up yet: its timers begin when it gets
-    /// what the member has sent.
+    /// Whether the coordinator cannot have removed the member yet. The coordinator's timers start
+    /// when it receives a request, which is after the member sent it.
     boolean isSurelyMember() {
         return !over && nowMs() < heardMs + SESSION_MS && nowMs() < undisturbedMs + REBALANCE_MS;
     }
@@ -201,7 +202,7 @@ final class GroupMember {
                         return;
                     }
                     if (error != ErrorCode.NONE) {
-                        // Its epoch is another one by now, or it is no member any more.
+                        // The member's epoch has changed, or it is no longer in the group.
                         act(ClusterClient.BACKOFF_MS, () -> askForPosition(partition));
                         return;
                     }
@@ -248,7 +249,7 @@ final class GroupMember {
         });
     }
 
-    /// How far the member is, as of the moment when the request goes out.
+    /// A commit of the member's positions at the time the request is sent.
     private final class Commit {
         private final Map<TopicPartition, Long> offsets = new TreeMap<>();
         private final Map<TopicPartition, Long> before = new TreeMap<>();

@@ -16,12 +16,12 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Consumers in groups, some of the classic protocol and some of that of KIP-848, also in one
-/// group, and threads of Streams applications; or consumers in share groups. They join, leave, die,
-/// stand still, and are replaced by consumers of the other protocol. Some groups are an application
-/// at times, and classic between.
+/// The group workload. A group has classic consumers, KIP-848 consumers or a mix of both, or
+/// threads of a Streams application, or share consumers. Members join, leave, crash, pause, and are
+/// replaced by consumers of the other protocol. Some groups alternate between a Streams application
+/// and classic consumers.
 final class GroupWork {
-    /// How many members there may be at a time.
+    /// The maximum number of concurrent members.
     static final int CLIENTS = 8;
 
     static final List<String> GROUP_IDS = List.of("group0", "group1");
@@ -43,11 +43,11 @@ final class GroupWork {
     private int started;
     private boolean ending;
 
-    /// @param operator starts and ends members
-    /// @param clients connections of one's own for each member that there may be
-    /// @param topics that all subscribe to
-    /// @param nowMs true time
-    /// @param shares makes the history of a share group; null for groups of other consumers
+    /// @param operator the queue that starts and stops members
+    /// @param clients one client for each possible member
+    /// @param topics the topics that all members subscribe to
+    /// @param nowMs the true simulated time
+    /// @param shares creates the history of a share group; null if the groups are not share groups
     GroupWork(
             TaskQueue operator,
             List<ClusterClient> clients,
@@ -63,9 +63,9 @@ final class GroupWork {
         this.shares = shares;
     }
 
-    /// Makes groups with members, and changes them now and then.
+    /// Creates groups with members, and changes their membership at random intervals.
     ///
-    /// @param topicCount how many of the topics there will be
+    /// @param topicCount the number of topics that will be created
     void begin(int topicCount) {
         int count = 1 + random.nextInt(GROUP_IDS.size());
         for (int i = 0; i < count; i++) {
@@ -83,24 +83,24 @@ final class GroupWork {
         }
     }
 
-    /// A partition is there to be read.
+    /// Adds a newly created partition.
     void onPartition(TopicPartition partition) {
         partitions.add(partition);
     }
 
-    /// Members come and go no more.
+    /// Stops changing the membership.
     void end() {
         ending = true;
         groups.forEach(Group::end);
     }
 
-    /// Whether each partition has one owner in each group, or each share group is done with all
+    /// Whether each partition has one owner in each group, or each share group has finished all
     /// records.
     boolean isSettled() {
         return groups.stream().allMatch(Group::isSettled);
     }
 
-    /// Tells share groups that miss records from those that are late.
+    /// Checks for skipped records, to distinguish share groups that lose records from slow ones.
     void checkNothingSkipped() {
         for (Group group : groups) {
             if (group.shared != null) {
@@ -124,7 +124,7 @@ final class GroupWork {
         private final Map<GroupMember, ClusterClient> members = new LinkedHashMap<>();
         private final Queue<ClusterClient> free;
 
-        /// @param read topics that an application reads
+        /// @param read the source topics of a Streams application
         Group(String groupId, List<ClusterClient> clients, List<String> read) {
             history = new GroupHistory(groupId);
             shared = shares == null ? null : shares.apply(groupId);
@@ -136,7 +136,7 @@ final class GroupWork {
             }
         }
 
-        /// An application takes the place of classic consumers, or the other way round.
+        /// Switches the group between classic consumers and a Streams application.
         private void turn() {
             application =
                     application == null
@@ -210,7 +210,8 @@ final class GroupWork {
                 join();
                 return;
             }
-            // The group is what its last members were, and keeps the topology of an application.
+            // A group keeps the type of its last members, and the topology of a Streams
+            // application.
             if (isStreams
                     && members.keySet().stream().anyMatch(GroupMember::wasMember)
                     && random.nextInt(TURNS) == 0) {

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The consumer protocol of KIP-848, as stock clients speak it: the coordinator assigns, and
-/// heartbeats carry what has changed.
+/// The KIP-848 consumer protocol, as Kafka's clients use it: the coordinator computes the
+/// assignment, and heartbeats carry only the fields that changed.
 final class HeartbeatMembership implements GroupMember.Membership {
     private static final int JOINING = 0;
     private static final int LEAVING = -1;
@@ -31,7 +31,7 @@ final class HeartbeatMembership implements GroupMember.Membership {
     private ConsumerGroupHeartbeatResponse.@Nullable Assignment assignment;
     private long sentMs;
 
-    /// @param topics that the member subscribes to
+    /// @param topics the topics that the member subscribes to
     HeartbeatMembership(
             GroupMember member, ClusterClient client, List<String> topics, Uuid memberId) {
         this.member = member;
@@ -82,7 +82,7 @@ final class HeartbeatMembership implements GroupMember.Membership {
                 this::onAnswer);
     }
 
-    /// Says everything unless the coordinator surely knows it.
+    /// Includes every field unless the coordinator is known to have its current value.
     private ConsumerGroupHeartbeatRequest request() {
         sentMs = member.nowMs();
         Set<TopicPartition> held = member.held();
@@ -93,7 +93,7 @@ final class HeartbeatMembership implements GroupMember.Membership {
         if (!held.equals(told)) {
             request.topicPartitions(byTopic(held));
         }
-        // If there is no answer to this one, the next says it all again.
+        // If this heartbeat gets no response, the next one includes all fields again.
         told = null;
         return request;
     }
@@ -112,7 +112,7 @@ final class HeartbeatMembership implements GroupMember.Membership {
 
     private void onAnswer(ErrorCode error, ConsumerGroupHeartbeatResponse response) {
         if (error != ErrorCode.NONE) {
-            // No member any more: nothing that it holds is its own.
+            // The member is no longer in the group, so it has lost all its partitions.
             member.giveUp(member.held());
             epoch = JOINING;
             assignment = null;
@@ -128,8 +128,9 @@ final class HeartbeatMembership implements GroupMember.Membership {
         member.act(changed ? 0 : response.heartbeatIntervalMs(), this::heartbeat);
     }
 
-    /// Gives up what is not assigned any more; only when there is nothing of that takes what is
-    /// new.
+    /// Revokes the partitions that are no longer assigned and takes the newly assigned ones.
+    ///
+    /// @return whether the set of owned partitions changed
     private boolean reconcile() {
         Set<TopicPartition> held = member.held();
         Set<TopicPartition> assigned = assigned();
@@ -141,7 +142,8 @@ final class HeartbeatMembership implements GroupMember.Membership {
         return !member.held().equals(held);
     }
 
-    /// Topics that the client has not heard of yet are left for later.
+    /// Returns the assigned partitions. Topics that are not in the client's metadata yet are
+    /// deferred.
     private Set<TopicPartition> assigned() {
         Set<TopicPartition> assigned = new TreeSet<>();
         if (assignment == null) {

@@ -6,8 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What clients were told, and what follows from it. Every value is written once, and tells its
-/// producer and its place among that producer's values for the partition.
+/// Records the acknowledgments and reads of clients, and checks the log invariants. Every value is
+/// written once, and encodes its producer and its sequence among that producer's values for the
+/// partition.
 final class History implements PartitionReader.Sink {
     static final String ACKNOWLEDGED_KEPT = "AcknowledgedRecordsKept";
     static final String WRITTEN_ONCE = "WrittenOnce";
@@ -34,9 +35,9 @@ final class History implements PartitionReader.Sink {
         return partitions.computeIfAbsent(partition, _ -> new Partition());
     }
 
-    /// A producer was told that a value is in the log.
+    /// Records that a value was acknowledged to a producer.
     ///
-    /// @param offset negative when it was not told where
+    /// @param offset negative if the response had no offset
     void acknowledged(TopicPartition partition, long value, long offset) {
         acknowledged++;
         of(partition).acknowledged.put(value, offset);
@@ -45,20 +46,20 @@ final class History implements PartitionReader.Sink {
         }
     }
 
-    /// A consumer read a value.
+    /// Records that a consumer read a value.
     @Override
     public void read(TopicPartition partition, long value, long offset) {
         place(partition, value, offset);
     }
 
-    /// A consumer has read all before `offset`.
+    /// Records that a consumer has read everything before `offset`.
     @Override
     public void readTo(TopicPartition partition, long offset) {
         Partition known = of(partition);
         known.readTo = Math.max(known.readTo, offset);
     }
 
-    /// The offset before which a consumer has read everything.
+    /// Returns the offset before which a consumer has read everything.
     long readTo(TopicPartition partition) {
         return of(partition).readTo;
     }
@@ -69,7 +70,7 @@ final class History implements PartitionReader.Sink {
         ViolationException.check(
                 other == null || other == value,
                 OFFSETS_AGREE,
-                "%s offset %d has value %x for one and %x for another",
+                "%s offset %d has value %x for one client and %x for another",
                 partition,
                 offset,
                 other,
@@ -85,20 +86,20 @@ final class History implements PartitionReader.Sink {
                 offset);
     }
 
-    /// How many values were acknowledged so far.
+    /// Returns the number of values acknowledged so far.
     long acknowledged() {
         return acknowledged;
     }
 
-    /// Whether somebody has read all that is known to be in the log.
+    /// Whether every value known to be in the log has been read.
     boolean isAllRead() {
         return partitions.values().stream()
                 .allMatch(p -> p.valueAt.isEmpty() || p.valueAt.lastKey() < p.readTo);
     }
 
-    /// The same of somebody else.
+    /// Whether another reader has read every value known to be in the log.
     ///
-    /// @param readTo the offsets before which that one has read all
+    /// @param readTo the offsets before which that reader has read everything
     boolean isReadBy(Map<TopicPartition, Long> readTo) {
         return partitions.entrySet().stream()
                 .allMatch(each -> {
@@ -108,14 +109,14 @@ final class History implements PartitionReader.Sink {
                 });
     }
 
-    /// Looks at the whole: everything was read from the beginning to the end.
+    /// Checks the complete history. All partitions must have been read from start to end.
     void check() {
         partitions.forEach((partition, known) -> {
             known.acknowledged.forEach((value, offset) ->
                     ViolationException.check(
                             known.offsetOf.containsKey(value),
                             ACKNOWLEDGED_KEPT,
-                            "%s lacks value %x, acknowledged at offset %d",
+                            "%s is missing value %x, acknowledged at offset %d",
                             partition,
                             value,
                             offset));
@@ -130,7 +131,7 @@ final class History implements PartitionReader.Sink {
             ViolationException.check(
                     before == null || before < value,
                     ORDER_KEPT,
-                    "%s has value %x at offset %d behind %x",
+                    "%s has value %x at offset %d after %x",
                     partition,
                     value,
                     offset,

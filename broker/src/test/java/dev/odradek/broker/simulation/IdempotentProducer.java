@@ -15,10 +15,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Writes as a stock producer with idempotence does: at most five batches of a partition under way,
-/// each tried until it is acknowledged, one that is tried again only when all before it are done.
-/// It sends nothing to a new leader while the old one may still answer: a stock one does, and what
-/// the new leader then sees first of an unknown producer is not its first batch.
+/// Produces as Kafka's idempotent producer does: at most five batches per partition are in flight,
+/// each batch is retried until it is acknowledged, and a batch is retried only when all earlier
+/// batches are complete. Unlike Kafka's producer, it sends nothing to a new leader while the old
+/// one may still respond. Otherwise the first batch that the new leader sees from an unknown
+/// producer might not be that producer's first batch.
 final class IdempotentProducer {
     static final String SEQUENCES_GAPLESS = "SequencesGapless";
 
@@ -33,9 +34,9 @@ final class IdempotentProducer {
     private long id = -1;
     private short epoch;
 
-    /// Knows what producers do not.
+    /// Global knowledge of leadership, which real producers do not have.
     interface Leaders {
-        /// Whether the cluster has chosen no leader of the partition since that broker.
+        /// Whether this broker is the most recently elected leader of the partition.
         boolean isNewest(PeerAddress broker, TopicPartition partition);
     }
 
@@ -46,7 +47,7 @@ final class IdempotentProducer {
         this.leaders = leaders;
     }
 
-    /// Asks for a producer id until it gets one.
+    /// Requests a producer ID, retrying until it succeeds.
     void begin() {
         client.send(
                 client.any(),
@@ -69,7 +70,8 @@ final class IdempotentProducer {
         lines.computeIfAbsent(partition, Line::new).write(count);
     }
 
-    /// Whether its buffer has room for the partition; a stock producer's caller waits until then.
+    /// Whether the buffer has room for the partition. Kafka's producer blocks its caller until it
+    /// does.
     boolean hasRoom(TopicPartition partition) {
         Line line = lines.get(partition);
         return line == null || line.unfinished.size() < BUFFERED_MAX;
@@ -82,7 +84,7 @@ final class IdempotentProducer {
 
     @Override
     public String toString() {
-        return "producer %d, id %d, waits for %s"
+        return "producer %d (ID %d), pending %s"
                 .formatted(
                         number,
                         id,
@@ -97,7 +99,7 @@ final class IdempotentProducer {
         final int count;
         boolean tried;
         boolean underWay;
-        // To a connection, and neither answered nor failed since.
+        // Written to a connection, and has neither received a response nor failed since.
         boolean written;
 
         Batch(int sequence, long firstNumber, int count) {
@@ -122,9 +124,7 @@ final class IdempotentProducer {
 
         @Override
         public String toString() {
-            return "%s from sequence %d, %d under way, leader %s"
-                    .formatted(
-                            partition, unfinished.firstKey(), underWay, client.leader(partition));
+            return "%s from sequence %d, %d in flight, leader %s".formatted(partition, unfinished.firstKey(), underWay, client.leader(partition));
         }
 
         void write(int count) {
@@ -178,11 +178,12 @@ final class IdempotentProducer {
                     });
         }
 
-        /// Called when there is a connection. A stock producer keeps its batches until then: what
-        /// waited here while one before it waited too long must not go first.
+        /// Builds the request once a connection exists. Kafka's producer holds its batches until
+        /// then, so a batch must not overtake an earlier one that timed out while waiting for the
+        /// connection.
         private ProduceRequest request(Batch batch, short version) {
             if (!unfinished.headMap(batch.sequence).values().stream().allMatch(b -> b.written)) {
-                throw UnsupportedVersionException.version("a batch before its turn", version);
+                throw UnsupportedVersionException.version("an out-of-order batch", version);
             }
             batch.written = true;
             return new ClientBatch(
@@ -216,12 +217,13 @@ final class IdempotentProducer {
                     pump();
                 }
                 case OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID -> {
-                    // A broker that does not know yet of its successor lacks what that one took.
+                    // A leader that does not yet know of its successor lacks the successor's
+                    // batches.
                     ViolationException.check(
                             unfinished.firstKey() < batch.sequence
                                     || !leaders.isNewest(broker, partition),
                             SEQUENCES_GAPLESS,
-                            "%s of producer %d answers %s to sequence %d, and has all before it",
+                            "%s returned to producer %d the error %s for sequence %d, although" + " all earlier batches were acknowledged",
                             partition,
                             id,
                             error,
@@ -232,7 +234,7 @@ final class IdempotentProducer {
                     ViolationException.check(
                             error.retriable(),
                             SEQUENCES_GAPLESS,
-                            "%s of producer %d answers %s to sequence %d",
+                            "%s returned to producer %d the error %s for sequence %d",
                             partition,
                             id,
                             error,

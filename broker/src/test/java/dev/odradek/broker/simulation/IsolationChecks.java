@@ -25,10 +25,12 @@ final class IsolationChecks {
     /// `log.dir.failure.timeout.ms`.
     static final long FAILURE_TIMEOUT_MS = 3_000;
 
-    /// Adds the time until a call blocks, and the intervals of the watchdog and of the handover.
+    /// The failure timeout, plus the time until a call blocks and the intervals of the watchdog and
+    /// the leadership handover.
     private static final long HANDED_OVER_AFTER_MS_MAX = FAILURE_TIMEOUT_MS + 2_500;
 
-    /// Followers withdraw two seconds after leaders; the next review fails the directory.
+    /// Followers withdraw two seconds after leaders, and the next periodic check fails the
+    /// directory.
     static final long FAILED_AFTER_MS_MAX = HANDED_OVER_AFTER_MS_MAX + 3_500;
 
     /// The time after which an append is abandoned.
@@ -42,7 +44,7 @@ final class IsolationChecks {
     private final Slowdown slowdown;
     private final ArrayDeque<Obligation> obligations = new ArrayDeque<>();
 
-    /// A condition that must hold at a later time.
+    /// A condition that must hold by a deadline.
     private record Obligation(
             long dueMs, BooleanSupplier isMet, String invariant, Object subject, long offset) {}
 
@@ -52,8 +54,8 @@ final class IsolationChecks {
         this.slowdown = slowdown;
     }
 
-    /// @param elapsedMs since the slowdown began
-    /// @throws ViolationException when an invariant does not hold
+    /// @param elapsedMs the time since the slowdown began
+    /// @throws ViolationException if an invariant does not hold
     void check(long elapsedMs) {
         ClusterImage image = cluster.image();
         for (ClusterNode node : cluster.nodes()) {
@@ -132,7 +134,7 @@ final class IsolationChecks {
         }
     }
 
-    /// A frame is released after the append, however long the response waits.
+    /// A frame must be released after the append, regardless of how long the response waits.
     private void checkMemory(ClusterNode node) {
         for (RequestMemory.Frame frame : node.memory().held()) {
             long diskMs =

@@ -43,7 +43,7 @@ abstract class LatencyProbe {
         isOver = true;
     }
 
-    /// The number of healthy requests that have succeeded.
+    /// Returns the number of healthy requests that have succeeded.
     long served() {
         return served;
     }

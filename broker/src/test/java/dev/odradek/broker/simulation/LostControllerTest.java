@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/// A broker whose only controller ends while the broker starts.
+/// Tests a broker whose only controller is killed during the broker's startup.
 class LostControllerTest {
     private static final int CONTROLLER = 1;
     private static final int BROKER = 2;

@@ -9,7 +9,7 @@ import java.util.List;
 
 /// The replicas of a partition that a [Slowdown] does not affect.
 ///
-/// @param leader when the slowdown begins
+/// @param leader the leader when the slowdown begins
 /// @param healthy the replicas that are neither in the slow directory nor slow followers
 record PartitionHealth(
         TopicPartition partition,

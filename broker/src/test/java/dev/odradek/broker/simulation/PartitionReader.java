@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a partition from its beginning, and tells of a log that changed behind it.
+/// Reads a partition from the beginning, and reports a violation if records that it has read are
+/// truncated.
 final class PartitionReader {
     static final String NO_TRUNCATION_SEEN = "NoTruncationSeen";
 
@@ -34,15 +35,15 @@ final class PartitionReader {
     private long position;
     private int lastEpoch = -1;
 
-    /// Takes what was read.
+    /// Receives the records that were read.
     interface Sink {
         void read(TopicPartition partition, long value, long offset);
 
-        /// All before `offset` has been read.
+        /// Reports that everything before `offset` has been read.
         void readTo(TopicPartition partition, long offset);
     }
 
-    /// @param committedOnly whether records of transactions are read once these are committed
+    /// @param committedOnly whether to use the `read_committed` isolation level
     PartitionReader(
             TopicPartition partition, ClusterClient client, Sink sink, boolean committedOnly) {
         this.partition = partition;
@@ -99,7 +100,7 @@ final class PartitionReader {
             ViolationException.check(
                     error.retriable() && error != ErrorCode.OFFSET_OUT_OF_RANGE,
                     NO_TRUNCATION_SEEN,
-                    "%s answers %s to a read at %d",
+                    "%s returned %s for a fetch at offset %d",
                     partition,
                     error,
                     position);
@@ -110,7 +111,7 @@ final class PartitionReader {
         ViolationException.check(
                 told.divergingEpoch().epoch() < 0,
                 NO_TRUNCATION_SEEN,
-                "%s diverges from what was read before %d: %s",
+                "%s diverges from the records read before offset %d: %s",
                 partition,
                 position,
                 told.divergingEpoch());
@@ -121,7 +122,7 @@ final class PartitionReader {
         read();
     }
 
-    /// The first offsets of aborted transactions, by producer id.
+    /// Returns the first offsets of aborted transactions, by producer ID.
     private static Map<Long, TreeSet<Long>> aborted(@Nullable List<AbortedTransaction> told) {
         var aborted = new HashMap<Long, TreeSet<Long>>();
         for (AbortedTransaction each : told == null ? List.<AbortedTransaction>of() : told) {
@@ -137,7 +138,7 @@ final class PartitionReader {
             TreeSet<Long> begun = aborted.getOrDefault(batch.producerId(), new TreeSet<>());
             boolean isAborted = begun.floor(batch.lastOffset()) != null;
             if (batch.isControl()) {
-                // The end of the transaction, whichever it was.
+                // The transaction ends here, whether it was committed or aborted.
                 begun.headSet(batch.lastOffset()).clear();
             } else if (!batch.isTransactional() || !isAborted) {
                 read(batch);

@@ -141,7 +141,7 @@ final class PlantedClusterBugs {
                                             "append",
                                             "firstOffset",
                                             "dev.odradek.log.producer.SequenceRange",
-                                            "log.PlantedLog#offsetBehind"))
+                                            "log.PlantedLog#offsetAfterBatch"))
                             .foundBy(History.WRITTEN_ONCE, 1, LONG),
                     bug(30, "PRODUCERS_NOT_TRUNCATED")
                             .describedAs(

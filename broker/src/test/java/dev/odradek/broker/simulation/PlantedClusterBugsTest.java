@@ -5,7 +5,7 @@ import dev.odradek.sim.planted.PlantedBugSuite;
 import dev.odradek.sim.planted.Simulation;
 import java.util.List;
 
-/// The simulations of whole clusters find planted bugs.
+/// Checks that the cluster simulations find planted bugs.
 class PlantedClusterBugsTest extends PlantedBugSuite {
     private static final int BROKERS_MAX = 3;
     private static final int SEEDS_MAX = 100;
@@ -20,7 +20,8 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                 new Simulation(seed -> new SlowWorld(seed).run(), SEEDS_MAX, PlantedSlowBugs.ALL));
     }
 
-    /// The tests of these modules do not touch replication, and some need their own directory.
+    /// Excludes the console, net and security tests. They do not exercise replication, and some
+    /// need their own working directory.
     @Override
     protected boolean isUnitTest(String className) {
         return super.isUnitTest(className)

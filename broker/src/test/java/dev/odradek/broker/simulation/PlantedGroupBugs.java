@@ -98,7 +98,7 @@ final class PlantedGroupBugs {
                                             "groups.streams.TaskOwners",
                                             "onMemberChanged",
                                             "revoking",
-                                            "groups.streams.PlantedTasks#givenUpAtOnce"))
+                                            "groups.streams.PlantedTasks#revokedImmediately"))
                             .foundBy(StreamsApplication.ONCE_IN_A_PROCESS, 6, SEARCH),
                     bug(REBALANCES, "TASK_TWICE_IN_A_PROCESS")
                             .describedAs(

@@ -76,7 +76,7 @@ final class PlantedTransactionBugs {
                                             "groups.transaction.TransactionCompleter",
                                             "onMarkerResults",
                                             "isSettled",
-                                            "groups.transaction.PlantedTransactions#isAnswered"))
+                                            "groups.transaction.PlantedTransactions#hasResponse"))
                             .foundBy(TransactionHistory.ABORTED_UNREAD, 9, LONG),
                     bug(33, "MARKERS_BEFORE_THE_DECISION_IS_SAFE")
                             .describedAs(
@@ -86,7 +86,7 @@ final class PlantedTransactionBugs {
                                             "groups.transaction.TransactionCompleter",
                                             "prepare",
                                             "whenCommitted",
-                                            "groups.transaction.PlantedTransactions#atOnce"))
+                                            "groups.transaction.PlantedTransactions#skipCommitWait"))
                             .foundBy(TransactionHistory.WHOLE_OR_NOT_AT_ALL, 13, SEARCH),
                     bug(33, "PREPARED_TRANSACTIONS_FORGOTTEN")
                             .describedAs(

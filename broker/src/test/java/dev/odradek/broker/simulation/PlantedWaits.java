@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The methods that [PlantedSlowBugs] call instead of the right ones.
+/// The faulty replacement methods that [PlantedSlowBugs] plant.
 public final class PlantedWaits {
-    // A node creates the pools of its directories one after the other.
+    // A node creates the pools of its directories in order.
     private static @Nullable WorkerPool firstBackgroundPool;
 
     private PlantedWaits() {}

@@ -23,8 +23,9 @@ final class RecordDeletions {
     private final SplittableRandom random;
     private boolean isOver;
 
-    /// @param partitions a view of those that exist
-    /// @param groups a view, not empty once this has begun
+    /// @param partitions a live view of the existing partitions
+    /// @param groups a live view of the share groups, which is not empty once the workload has
+    ///   started
     RecordDeletions(
             ClusterClient client,
             History history,

@@ -17,8 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Reads whole logs, once a run is over: what is committed is the same on all replicas, byte by
-/// byte, and each producer's sequence numbers go on without a gap.
+/// Reads all logs at the end of a run. Checks that the committed data is byte-identical on all
+/// replicas, and that each producer's sequence numbers have no gaps.
 final class ReplicaContents {
     static final String LOGS_MATCH = "LogsMatch";
 
@@ -26,7 +26,7 @@ final class ReplicaContents {
 
     private final Map<Object, Committed> known = new HashMap<>();
 
-    /// @param startOffset of the log; its batch is the first
+    /// @param startOffset the log start offset, which lies in the first batch
     private record Committed(long startOffset, ByteBuf batches) {
         /// Records may be deleted on one replica before they are on another.
         boolean matches(Committed other) {
@@ -47,7 +47,7 @@ final class ReplicaContents {
         }
     }
 
-    /// @throws ViolationException when an invariant does not hold
+    /// @throws ViolationException if an invariant does not hold
     void check(List<ClusterNode> nodes) {
         for (ClusterNode node : nodes) {
             for (Partition partition : node.partitions()) {
@@ -58,7 +58,7 @@ final class ReplicaContents {
                 ViolationException.check(
                         other == null || content.matches(other),
                         LOGS_MATCH,
-                        "%s of %s is not what another replica has",
+                        "%s on %s differs from another replica",
                         partition.topicPartition(),
                         node);
             }
@@ -88,7 +88,7 @@ final class ReplicaContents {
                 offset = scanner.batch().nextOffset();
                 end = begin + scanner.batch().endAt();
             }
-            // A piece may end within a batch.
+            // A read may end in the middle of a batch.
             content.writerIndex(end);
         }
         return content;
@@ -96,7 +96,7 @@ final class ReplicaContents {
 
     private static void checkSequences(Partition partition, ByteBuf content) {
         Map<Long, Integer> next = new HashMap<>();
-        // Coordinators number nothing.
+        // Coordinators write batches without sequence numbers.
         boolean isInternal = InternalTopics.isInternal(partition.topicPartition().topic());
         Map<Long, Short> epochs = new HashMap<>();
         var scanner = new BatchScanner().over(content);
@@ -108,7 +108,7 @@ final class ReplicaContents {
                 ViolationException.check(
                         before == null || before <= epoch,
                         TransactionHistory.EPOCHS_MONOTONE,
-                        "%s has epoch %d of producer %d at offset %d behind epoch %d",
+                        "%s has epoch %d of producer %d at offset %d after epoch %d",
                         partition.topicPartition(),
                         epoch,
                         batch.producerId(),
@@ -124,8 +124,7 @@ final class ReplicaContents {
                 ViolationException.check(
                         expected == null || expected == batch.baseSequence(),
                         IdempotentProducer.SEQUENCES_GAPLESS,
-                        "%s has sequence %d of epoch %d of producer %d at offset %d, where %d comes"
-                                + " next",
+                        "%s has sequence %d in epoch %d of producer %d at offset %d, but %d was" + " expected",
                         partition.topicPartition(),
                         batch.baseSequence(),
                         batch.producerEpoch(),

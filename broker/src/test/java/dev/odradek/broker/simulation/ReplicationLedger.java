@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What brokers have shown of each partition so far, and what must follow from it. Looks at one
-/// broker after each event, in turn, and closely at the replicas that have changed.
+/// Tracks the observed state of each partition and checks the replication invariants. After each
+/// event it inspects the next broker in turn, and fully checks only the replicas that have changed.
 final class ReplicationLedger {
     static final String LOG_REACHES_HIGH_WATERMARK = "LogReachesHighWatermark";
     static final String HIGH_WATERMARK_MONOTONE = "HighWatermarkMonotone";
@@ -31,23 +31,24 @@ final class ReplicationLedger {
 
     private record Place(Uuid topicId, int partition) {}
 
-    /// What is known of a partition, whoever said it.
+    /// The state of a partition, combined from all its replicas.
     private static final class Facts {
         private long committed;
         private int newestEpoch = -1;
         private final Map<Integer, Integer> leaders = new HashMap<>();
-        // Of the last record below each high watermark.
+        // The leader epoch of the last record below each high watermark.
         private final Map<Long, Integer> epochBefore = new HashMap<>();
     }
 
-    /// What a replica showed when it was looked at last.
+    /// The state of a replica at its last inspection.
     static final class Seen {
         private long highWatermark;
         private @Nullable Leadership leadership;
-        // The leader heard of a change before the metadata told who is eligible.
+        // The leader learned of a change before its metadata showed the ELR.
         private boolean lacksEligible;
         private int copies;
-        // Logs may have been opened since, and do not know of all that was flushed before.
+        // Logs may have been reopened since, and a reopened log does not know of all earlier
+        // flushes.
         private boolean logsOpened;
     }
 
@@ -55,7 +56,7 @@ final class ReplicationLedger {
         this.nodes = nodes;
     }
 
-    /// The highest high watermark that a replica has, or was seen to have.
+    /// Returns the highest high watermark that any replica has now or had at an earlier inspection.
     long committed(Uuid topicId, int partition) {
         Facts known = facts.get(new Place(topicId, partition));
         long committed = known == null ? 0 : known.committed;
@@ -70,13 +71,14 @@ final class ReplicationLedger {
         return committed;
     }
 
-    /// Looks at the next broker.
+    /// Inspects the next broker.
     ///
-    /// @throws ViolationException when an invariant does not hold
+    /// @throws ViolationException if an invariant does not hold
     void look() {
         turn = turn + 1 < nodes.size() ? turn + 1 : 0;
         ClusterNode node = nodes.get(turn);
-        // Who is eligible to lead may come back without what was committed meanwhile.
+        // A replica that is eligible to lead may come back without the records committed in the
+        // meantime.
         int copies = 0;
         for (ClusterNode each : nodes) {
             copies += each.partitions().size();
@@ -92,7 +94,7 @@ final class ReplicationLedger {
                         LOG_REACHES_HIGH_WATERMARK,
                         node,
                         partition,
-                        "committed is all up to " + highWatermark);
+                        "records are committed up to offset " + highWatermark);
             }
             Leadership leadership = partition.leadership();
             boolean moved =
@@ -108,7 +110,8 @@ final class ReplicationLedger {
         }
     }
 
-    /// Whether what a leader counts on may be different though nothing has changed at the leader.
+    /// Whether the replicas that a leader relies on may have changed although the leader itself has
+    /// not.
     private static boolean othersMoved(
             ClusterNode node, Partition partition, Seen seen, int copies) {
         return partition.leadership() instanceof Leading leading
@@ -127,7 +130,7 @@ final class ReplicationLedger {
                 HIGH_WATERMARK_MONOTONE,
                 node,
                 partition,
-                "the high watermark goes from " + seen.highWatermark + " to " + highWatermark);
+                "the high watermark fell from " + seen.highWatermark + " to " + highWatermark);
         if (partition.leadership() instanceof Leading leading) {
             Integer leader = known.leaders.putIfAbsent(leading.epoch(), node.id);
             check(
@@ -135,7 +138,7 @@ final class ReplicationLedger {
                     ONE_LEADER_PER_EPOCH,
                     node,
                     partition,
-                    "node " + leader + " leads in the same epoch");
+                    "node " + leader + " is the leader in the same epoch");
             if (leading.epoch() > known.newestEpoch) {
                 known.newestEpoch = leading.epoch();
                 check(
@@ -143,7 +146,7 @@ final class ReplicationLedger {
                         LEADER_COMPLETENESS,
                         node,
                         partition,
-                        "committed is all up to " + known.committed);
+                        "records are committed up to offset " + known.committed);
             }
             if (seen.leadership instanceof Leading) {
                 if (leading.epoch() == known.newestEpoch) {
@@ -163,18 +166,12 @@ final class ReplicationLedger {
                     COMMITTED_EPOCHS_AGREE,
                     node,
                     partition,
-                    "the record before "
-                            + highWatermark
-                            + " is of epoch "
-                            + epoch
-                            + " of "
-                            + log.epochs()
-                            + ", and elsewhere of "
-                            + elsewhere);
+                    "the record before offset " + highWatermark + " has epoch " + epoch + " in " + log.epochs() + ", but on another replica it has epoch " + elsewhere);
         }
     }
 
-    /// Who may be elected without a loss has all that is committed, as durably as is asked for.
+    /// Checks that every replica in the ISR or ELR has all committed records, as durably as
+    /// configured.
     private void checkInSync(
             ClusterNode leader, Partition partition, Seen seen, Leading leading, long committed) {
         Set<Integer> eligible = new LinkedHashSet<>(leading.isr());
@@ -200,13 +197,14 @@ final class ReplicationLedger {
                 && copy.topicPartition().equals(of.topicPartition());
     }
 
-    /// Whether a copy was taken away and given back while its leader heard nothing of it: it is
-    /// another one than that leader speaks of.
+    /// Whether a replica was removed and added again without this leader's knowledge, so that it is
+    /// not the replica that the leader tracks.
     private static boolean isLater(Partition copy, Leading leading) {
         return copy.leadership().epoch() > leading.epoch();
     }
 
-    /// The partition as the metadata has it; null while the leader knows more, or less.
+    /// Returns the partition's registration in the leader's metadata, or null if its partition
+    /// epoch differs from the leader's.
     private static @Nullable PartitionRegistration registration(
             ClusterNode leader, Partition partition, Leading leading) {
         PartitionRegistration known =
@@ -229,7 +227,7 @@ final class ReplicationLedger {
                     whole ? COMMITTED_IS_FLUSHED : COMMITTED_ON_ALL_IN_SYNC,
                     node,
                     copy,
-                    "committed is all up to " + committed + " with it as " + leading);
+                    "records are committed up to offset " + committed + " with this replica eligible under " + leading);
         }
     }
 
@@ -238,7 +236,7 @@ final class ReplicationLedger {
         if (!holds) {
             throw new ViolationException(
                     invariant,
-                    "%s has %s up to %d as %s; %s",
+                    "%s has %s with log end offset %d as %s; %s",
                     node,
                     partition.topicPartition(),
                     partition.log().logEndOffset(),

@@ -39,7 +39,7 @@ final class RequestMemory {
             return clock.monotonicMs() - startMs;
         }
 
-        /// Does nothing the second time.
+        /// Releases the frame. Later calls do nothing.
         void release() {
             if (held.remove(this) && !bytes.release()) {
                 retained.removeIf(each -> each.refCnt() == 0);

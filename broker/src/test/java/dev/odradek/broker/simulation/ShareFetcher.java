@@ -28,8 +28,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The session of a member of a share group with one broker: it fetches, works, and tells what it
-/// has made of the records, one request after the other.
+/// The share session of a share group member with one broker. It fetches, processes and
+/// acknowledges records, one request at a time.
 final class ShareFetcher {
     private static final int FIRST = 0;
     private static final int LAST = -1;
@@ -51,17 +51,17 @@ final class ShareFetcher {
     private final SplittableRandom random;
     private final RecordCursor cursor = new RecordCursor(BYTES_MAX);
 
-    /// What the session reads.
+    /// The partitions in the session.
     private final Set<TopicPartition> read = new TreeSet<>();
 
     private final List<Held> held = new ArrayList<>();
     private Object session = new Object();
     private int epoch = FIRST;
 
-    /// Records that the member has.
+    /// A range of records that the member has acquired.
     private record Held(TopicPartition partition, long first, long last, int deliveries) {}
 
-    /// What it makes of them.
+    /// The acknowledgment of a range of records.
     private record Given(Held records, byte type) {}
 
     ShareFetcher(
@@ -79,7 +79,7 @@ final class ShareFetcher {
         this.random = random;
     }
 
-    /// Sends the next request, which the one after it follows.
+    /// Sends the next request. Its response schedules the one after it.
     void next() {
         Set<TopicPartition> wanted = membership.assigned(broker);
         if (wanted.isEmpty() && read.isEmpty() && held.isEmpty()) {
@@ -98,7 +98,7 @@ final class ShareFetcher {
         member.act(delayMs, this::next);
     }
 
-    /// The process stops in good order: what it still has goes back, or is done.
+    /// Closes the session on a clean shutdown. The remaining records are acknowledged or released.
     void leave() {
         if (epoch != FIRST) {
             new Request(given()).acknowledge(LAST);
@@ -109,7 +109,8 @@ final class ShareFetcher {
         return epoch++;
     }
 
-    /// What the member says now of what it has, in order. Of some it says nothing, ever.
+    /// Chooses the acknowledgments to send now, in offset order. Some records are never
+    /// acknowledged.
     private Map<TopicPartition, List<Given>> given() {
         var given = new TreeMap<TopicPartition, List<Given>>();
         held.sort((a, b) -> Long.compare(a.first, b.first));
@@ -136,8 +137,7 @@ final class ShareFetcher {
         return given;
     }
 
-    /// The next request begins another session. What the broker makes of the last one is its own
-    /// affair.
+    /// Makes the next request open a new session. The old session is left to the broker.
     private void beginAnew() {
         read.forEach(partition -> history.of(partition).ended(session));
         read.clear();
@@ -147,7 +147,7 @@ final class ShareFetcher {
         later(ClusterClient.BACKOFF_MS);
     }
 
-    /// One request, and what comes of it.
+    /// One request and the handling of its response.
     private final class Request {
         private final Map<TopicPartition, List<Given>> given;
         private final boolean renews;
@@ -296,12 +296,12 @@ final class ShareFetcher {
                     ViolationException.check(
                             values.contains(offset),
                             Law.NOTHING_SKIPPED.toString(),
-                            "%s: record %d is handed out without its value",
+                            "%s: record %d was acquired but is missing from the response",
                             shared,
                             offset);
                 }
                 shared.handedOut(by, first, last, each.deliveryCount());
-                // Its parts may have other fates.
+                // Splits the range, so that its parts can be acknowledged differently.
                 long middle = random.nextLong(first, last + 1);
                 held.add(new Held(partition, first, middle, each.deliveryCount()));
                 if (middle < last) {
@@ -310,7 +310,7 @@ final class ShareFetcher {
             }
         }
 
-        /// @param sessionEpoch the last one ends the session
+        /// @param sessionEpoch the final epoch closes the session
         void acknowledge(int sessionEpoch) {
             var request =
                     new ShareAcknowledgeRequest()
@@ -363,7 +363,8 @@ final class ShareFetcher {
             onResults(errors, false);
         }
 
-        /// Whether the broker knows the session no more, or does not serve share groups yet.
+        /// Resets the session and returns true if the broker no longer knows it or does not serve
+        /// share groups yet.
         private boolean isRefused(short error) {
             if (error == ErrorCode.NONE.code()) {
                 return false;
@@ -372,7 +373,7 @@ final class ShareFetcher {
             return true;
         }
 
-        /// Nobody knows whether the broker has done it.
+        /// Handles a lost response. It is unknown whether the broker applied the acknowledgments.
         private void onLost() {
             given.forEach((partition, all) ->
                     all.forEach(each -> onUnknown(history.of(partition), each)));
@@ -385,7 +386,7 @@ final class ShareFetcher {
             }
         }
 
-        /// @param isStale whether the client may know the wrong leaders
+        /// @param isStale whether the client's metadata may name the wrong leaders
         private void onResults(Map<TopicPartition, ErrorCode> errors, boolean isStale) {
             read.forEach(partition -> history.of(partition).goesOn(sentIn, sentMs));
             given.forEach((partition, all) -> {

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What the members of a share group were given and what they have made of it, in all partitions.
+/// Tracks the deliveries and acknowledgments of a share group in all partitions.
 final class ShareGroupHistory {
     static final int LOCK_MS = 5_000;
     static final int DELIVERIES_MAX = 5;
@@ -22,27 +22,28 @@ final class ShareGroupHistory {
     private final Map<TopicPartition, ShareHistory> partitions = new TreeMap<>();
     private final Bounds bounds;
 
-    /// By topic: partitions from this one on were added after the group had begun to read it.
+    /// By topic, the first partition that was added after the group started to read the topic.
     private final Map<String, Integer> firstAdded = new HashMap<>();
 
     private boolean isCalm;
 
-    /// Upper bounds at this moment, which members do not know either.
+    /// Current upper bounds, which real members do not know.
     interface Bounds {
         long highWatermark(Uuid topicId, int partition);
 
         int partitionCount(String topic);
     }
 
-    /// Knows what members do not: the epoch in which a broker leads a partition at this moment.
+    /// Global knowledge that real members do not have: the epoch in which a broker currently leads
+    /// a partition.
     interface Leaders {
         int NONE = -1;
 
-        /// @return [#NONE] when it does not lead it
+        /// @return [#NONE] if the broker is not the leader
         int epoch(PeerAddress broker, TopicPartition partition);
     }
 
-    /// @param written takes what members read, and tells what there is
+    /// @param written receives the records that members read, and knows which records exist
     ShareGroupHistory(String groupId, History written, Leaders leaders, Bounds bounds) {
         this.groupId = groupId;
         this.written = written;
@@ -56,7 +57,7 @@ final class ShareGroupHistory {
                 _ -> new ShareHistory(groupId + ":" + partition, LOCK_MS, DELIVERIES_MAX));
     }
 
-    /// A member was assigned partitions of a topic.
+    /// Records that a member was assigned partitions of a topic.
     void onAssigned(String topic) {
         firstAdded.computeIfAbsent(topic, bounds::partitionCount);
     }
@@ -85,7 +86,7 @@ final class ShareGroupHistory {
         return leaders;
     }
 
-    /// From now on members accept all that they get.
+    /// Makes members accept every record from now on.
     void calm() {
         isCalm = true;
     }
@@ -94,7 +95,7 @@ final class ShareGroupHistory {
         return isCalm;
     }
 
-    /// Whether the group is done with every record.
+    /// Whether the group has finished every record.
     boolean isSettled() {
         var doneTo = new HashMap<TopicPartition, Long>();
         partitions.forEach((partition, shared) -> doneTo.put(partition, shared.firstOpen()));

@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/// A share group that is created, deleted and created again under the same name. Now and then a
-/// request of the deleted group reaches the share coordinator afterwards, as after a time-out. Each
-/// new group must get partition 0 assigned, and have state for it.
+/// A share group that is repeatedly created and deleted under the same name. Occasionally a request
+/// for the deleted group reaches the share coordinator late, as happens after a timeout. Each new
+/// group must be assigned partition 0 and have state for it.
 final class ShareGroupLifecycle {
     static final String RECREATED_GROUPS_SERVED = "RecreatedGroupsServed";
 
@@ -53,7 +53,7 @@ final class ShareGroupLifecycle {
         later(() -> new Generation().join());
     }
 
-    /// The next group that is served is the last one.
+    /// Stops after the next group has been served.
     void end() {
         isEnding = true;
     }
@@ -66,14 +66,14 @@ final class ShareGroupLifecycle {
         client.loop().schedule(random.nextLong(PAUSE_MS_MAX), task);
     }
 
-    /// Sends from a random broker; nothing happens if that one is down.
+    /// Sends a request from a random broker. Does nothing if that broker is down.
     private void fromBroker(Consumer<ShareStates> request) {
         boolean _ =
                 nodes.get(random.nextInt(nodes.size()))
                         .share((states, _) -> request.accept(states));
     }
 
-    /// The group from its first member to its deletion.
+    /// One incarnation of the group, from its first member to its deletion.
     private final class Generation {
         private final String memberId = "member" + ++generation;
         private Uuid topicId = Uuid.ZERO;

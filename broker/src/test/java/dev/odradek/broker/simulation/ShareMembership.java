@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
-/// A member of a share group (KIP-932), as stock clients are: the coordinator tells it what to
-/// read, and it has a session with each broker that leads some of that.
+/// A share group member (KIP-932) that behaves like Kafka's clients. It receives its assignment
+/// from the coordinator, and has a share session with each broker that leads an assigned partition.
 final class ShareMembership implements GroupMember.Membership {
     private static final int JOINING = 0;
     private static final int LEAVING = -1;
@@ -34,7 +34,7 @@ final class ShareMembership implements GroupMember.Membership {
     private boolean isAnswered;
     private List<TopicPartitions> assignment = List.of();
 
-    /// @param topics that the member subscribes to
+    /// @param topics the topics that the member subscribes to
     ShareMembership(
             GroupMember member,
             ClusterClient client,
@@ -59,7 +59,7 @@ final class ShareMembership implements GroupMember.Membership {
         return epoch;
     }
 
-    /// In place of a process that has ended, and whose connections may end only now.
+    /// The member may replace a stopped process whose connections are closed only now.
     @Override
     public void begin() {
         if (random.nextBoolean()) {
@@ -80,7 +80,8 @@ final class ShareMembership implements GroupMember.Membership {
                 Apis.SHARE_GROUP_HEARTBEAT, this::request, ShareGroupHeartbeatResponse::errorCode);
     }
 
-    /// Says everything, and so hears everything, unless the last request was answered.
+    /// Builds a full heartbeat, which gets a full response, when joining or if the last heartbeat
+    /// had no response.
     private ShareGroupHeartbeatRequest request() {
         List<String> names = epoch == JOINING || !isAnswered ? topics : null;
         isAnswered = false;
@@ -98,7 +99,7 @@ final class ShareMembership implements GroupMember.Membership {
     private void onAnswer(ErrorCode error, ShareGroupHeartbeatResponse response) {
         isAnswered = true;
         if (error != ErrorCode.NONE) {
-            // No member any more.
+            // The member is no longer in the group.
             epoch = JOINING;
             assignment = List.of();
             member.act(ClusterClient.BACKOFF_MS, this::heartbeat);
@@ -121,7 +122,7 @@ final class ShareMembership implements GroupMember.Membership {
         return fetcher;
     }
 
-    /// What the member is to read of a broker.
+    /// Returns the assigned partitions that a broker leads.
     Set<TopicPartition> assigned(PeerAddress broker) {
         Set<TopicPartition> led = new TreeSet<>();
         forAssigned((partition, leader) -> {
@@ -147,7 +148,7 @@ final class ShareMembership implements GroupMember.Membership {
         }
     }
 
-    /// The name of a topic; empty while the client has not heard of it.
+    /// Returns the name of a topic, or an empty string if it is not in the client's metadata yet.
     String nameOf(Uuid topicId) {
         for (String topic : topics) {
             if (client.topicId(topic).equals(topicId)) {

@@ -17,10 +17,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
-/// The leaders of one share partition, one after the other on changing brokers: each reads what the
-/// ones before have written, and writes what becomes of records. Some do not know that they were
-/// replaced. Now and then an earlier write or the initialization arrives again, as after a
-/// time-out.
+/// The successive leaders of one share-partition, on changing brokers. Each reads the state that
+/// its predecessors wrote, and writes new record states. Some do not know that they have been
+/// replaced. Occasionally an earlier write or the initialization is delivered again, as happens
+/// after a timeout.
 final class SharePartitionWork {
     static final String STATE_KEPT = "AcknowledgedShareStateKept";
     static final String LEADERS_FENCED = "FencedShareLeadersWriteNothing";
@@ -38,7 +38,8 @@ final class SharePartitionWork {
     private final TaskQueue elections;
     private final SplittableRandom random;
 
-    /// Those that a leader was told are kept, and those that one has tried to write.
+    /// The offsets whose writes were acknowledged, and the offsets that any leader has tried to
+    /// write.
     private final TreeSet<Long> acknowledged = new TreeSet<>();
 
     private final TreeSet<Long> written = new TreeSet<>();
@@ -47,13 +48,13 @@ final class SharePartitionWork {
     private boolean initialized;
     private int leaderEpoch;
 
-    /// Of the last leader that has read the state: those before it are fenced.
+    /// The epoch of the latest leader that has read the state. Earlier leaders are fenced.
     private int readEpoch;
 
     private boolean ending;
     private boolean done;
 
-    /// @param elections decides who leads
+    /// @param elections the queue that elects leaders
     SharePartitionWork(
             String groupId, List<ClusterNode> nodes, TaskQueue elections, SplittableRandom random) {
         this.groupId = groupId;
@@ -66,7 +67,7 @@ final class SharePartitionWork {
         later(RETRY_MS, this::elect);
     }
 
-    /// One more leader reads all there is.
+    /// Elects one final leader, which reads the whole state.
     void end() {
         ending = true;
         later(0, this::elect);
@@ -76,7 +77,7 @@ final class SharePartitionWork {
         return done;
     }
 
-    /// How many offsets are known to be kept.
+    /// Returns the number of offsets whose writes were acknowledged.
     long acknowledged() {
         return acknowledged.size();
     }
@@ -105,10 +106,10 @@ final class SharePartitionWork {
         private final Uuid topicId;
         private final int epoch = ++leaderEpoch;
 
-        /// All below is done with.
+        /// All records below this offset are complete.
         private long startOffset;
 
-        /// Those that it has read or written.
+        /// The offsets that this leader has read or written.
         private final TreeSet<Long> known = new TreeSet<>();
 
         private final List<WriteShareGroupStateRequest> sent = new ArrayList<>();
@@ -191,7 +192,7 @@ final class SharePartitionWork {
             ViolationException.check(
                     known.containsAll(keptBefore),
                     STATE_KEPT,
-                    "%s was told that %s are kept, and leader %d reads %s",
+                    "%s: writes of %s were acknowledged, but leader %d read %s",
                     groupId,
                     keptBefore,
                     epoch,
@@ -199,15 +200,15 @@ final class SharePartitionWork {
             ViolationException.check(
                     written.containsAll(known),
                     STATE_KEPT,
-                    "%s has written %s, and leader %d reads %s",
+                    "%s: only %s were written, but leader %d read %s",
                     groupId,
                     written,
                     epoch,
                     state);
         }
 
-        /// Writes what has become of the next records, without waiting for the write before; the
-        /// offsets below those that are known to be kept may go.
+        /// Writes the state of the next records without waiting for the previous write. It may
+        /// advance the start offset past acknowledged offsets.
         private void write() {
             if (ending) {
                 return;
@@ -241,7 +242,7 @@ final class SharePartitionWork {
                             ViolationException.check(
                                     !isFenced,
                                     LEADERS_FENCED,
-                                    "%s: leader %d writes %s when leader %d has read the state",
+                                    "%s: leader %d wrote %s after leader %d had read the state",
                                     groupId,
                                     epoch,
                                     offsets,

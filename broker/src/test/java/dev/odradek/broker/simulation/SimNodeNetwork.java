@@ -18,7 +18,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/// A node's listeners on a simulated machine. What frames ask goes to the node's own dispatcher.
+/// A node's listeners on a simulated machine. Requests go to the node's real dispatcher.
 final class SimNodeNetwork implements NodeNetwork {
     private static final int LOOPS = 2;
 
@@ -105,7 +105,7 @@ final class SimNodeNetwork implements NodeNetwork {
                 return each;
             }
         }
-        throw new IllegalArgumentException("no listener " + listener);
+        throw new IllegalArgumentException("Unknown listener " + listener);
     }
 
     @Override
@@ -126,7 +126,7 @@ final class SimNodeNetwork implements NodeNetwork {
 
     @Override
     public void suspend(ListenerRole role) {
-        // The simulated clients give up by themselves.
+        // Simulated clients time out on their own.
     }
 
     @Override
@@ -141,12 +141,12 @@ final class SimNodeNetwork implements NodeNetwork {
 
     @Override
     public void rejectConnections(ListenerRole role) {
-        // The simulated clients give up by themselves.
+        // Simulated clients time out on their own.
     }
 
     @Override
     public void limits(ConnectionLimits changed) {
-        // The simulated clients are few.
+        // There are too few simulated clients to reach a limit.
     }
 
     @Override

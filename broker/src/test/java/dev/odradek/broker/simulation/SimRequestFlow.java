@@ -26,7 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One connection to a node: requests start in order, and are answered in order.
+/// One connection to a node. Requests start in order, and responses are sent in order.
 final class SimRequestFlow implements PeerEvents {
     static final String NO_BUG = "NoRequestEndsInABug";
 
@@ -39,7 +39,7 @@ final class SimRequestFlow implements PeerEvents {
     private final RequestDispatcher dispatcher;
     private final Clock clock;
     private final ConnectionState state;
-    // What came before the listener was served; null afterwards.
+    // Frames that arrived before the listener was served. Null afterwards.
     private @Nullable List<ByteBuf> early = new ArrayList<>();
     private final ArrayDeque<Slot> slots = new ArrayDeque<>();
     private final ArrayDeque<ByteBuf> unstarted = new ArrayDeque<>();
@@ -72,7 +72,7 @@ final class SimRequestFlow implements PeerEvents {
         return state.role();
     }
 
-    /// The listener is served.
+    /// Starts processing requests once the listener is served.
     void begin() {
         List<ByteBuf> frames = early;
         early = null;
@@ -81,7 +81,7 @@ final class SimRequestFlow implements PeerEvents {
         }
     }
 
-    /// Ends the connection.
+    /// Closes the connection.
     void end() {
         unstarted.clear();
         if (state.isOpen()) {
@@ -109,7 +109,8 @@ final class SimRequestFlow implements PeerEvents {
         }
     }
 
-    /// A request starts when the one before it has released its frame, even if its client has left.
+    /// Starts a request once the previous one has released its frame, even if the client has
+    /// disconnected.
     private void startNext() {
         if (isStarting) {
             return;
@@ -147,14 +148,14 @@ final class SimRequestFlow implements PeerEvents {
             }
             OutgoingResponse answer = slot.answer;
             if (answer != null) {
-                // AnswerStream has cold reads done by workers.
+                // In production, worker threads perform the cold reads of a response.
                 process.withoutBlocking(() -> send(answer));
             }
         }
     }
 
-    /// Whether the next response has to wait for a slow client or follower. It keeps its files and
-    /// buffers meanwhile, as it does behind a full socket.
+    /// Whether the next response must wait for a slow client or follower. Meanwhile it holds its
+    /// files and buffers, as it does when a socket buffer is full.
     private boolean awaitsReader() {
         Slot next = slots.element();
         long delayMs = role() == ListenerRole.BROKER ? SimHost.peerReadDelayMs(connection) : 0;
@@ -173,7 +174,8 @@ final class SimRequestFlow implements PeerEvents {
         return true;
     }
 
-    /// An answer whose records cannot be read ends the connection, as a part of it may have left.
+    /// Closes the connection if the records of the response cannot be read, because part of the
+    /// response may already have been sent.
     private void send(OutgoingResponse answer) {
         try {
             connection.send(InMemoryResponse.read(answer));
@@ -239,7 +241,7 @@ final class SimRequestFlow implements PeerEvents {
                         releaseFrame();
                     });
             if (!taken && how != null) {
-                // The node has ended, and its connections with it.
+                // The node has stopped, which closed its connections.
                 how.discard(UnpooledByteBufAllocator.DEFAULT);
             }
         }

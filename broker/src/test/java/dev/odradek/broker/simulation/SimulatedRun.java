@@ -5,12 +5,12 @@ import java.util.function.Consumer;
 
 /// The simulation of one seed.
 interface SimulatedRun {
-    /// Reports faults and frames from now on.
+    /// Reports all later faults and frames to `lines`.
     void trace(Consumer<String> lines);
 
-    /// @throws ViolationException when an invariant does not hold
+    /// @throws ViolationException if an invariant does not hold
     void run();
 
-    /// The same for the same seed, whatever the machine.
+    /// Returns a hash of the run, which is the same for the same seed on any machine.
     long traceHash();
 }

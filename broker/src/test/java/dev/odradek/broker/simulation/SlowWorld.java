@@ -36,7 +36,7 @@ final class SlowWorld implements SimulatedRun {
     private static final String TOPIC = "topic";
     private static final String LATE_TOPIC = "late";
     private static final int LAG_MS_MAX = 1_500;
-    // More than a pool has threads.
+    // More than the number of threads in a pool.
     private static final int EXTRA_SLOW_CONNECTIONS = 6;
     private static final long CHECK_MS = 100;
     private static final long SETTLE_MS = 500;
@@ -95,7 +95,7 @@ final class SlowWorld implements SimulatedRun {
         this.producer = new IdempotentProducer(0, client, history, cluster::isNewestLeader);
     }
 
-    /// Short time-outs keep a run short, and small pools are exhausted by a few blocked tasks.
+    /// Short timeouts keep a run short, and small pools are exhausted by a few blocked tasks.
     private static Map<String, String> settings(boolean hasMetadataDir) {
         var values = new HashMap<String, String>();
         values.put(
@@ -155,7 +155,7 @@ final class SlowWorld implements SimulatedRun {
         admin.createTopic(TOPIC, count, Map.of("internal.segment.bytes", segmentBytes));
         producer.begin();
         await(() -> partitions.size() == count, "the topic is created");
-        // A committed record in each partition shows that all its replicas are at work.
+        // A committed record in each partition shows that all its replicas are running.
         partitions.forEach(partition -> producer.write(partition, 1));
         await(() -> producer.isDone() && cluster.isInSync(), "the first records are replicated");
         if (random.nextInt(3) == 0) {
@@ -182,7 +182,7 @@ final class SlowWorld implements SimulatedRun {
         }
         probes.forEach(LatencyProbe::begin);
         writeAgain();
-        // The slowdown meets writes and flushes at any stage.
+        // Lets the slowdown begin at any stage of a write or flush.
         runFor(random.nextLong(400));
         notes.accept("slowdown begins: " + health);
         applySlowdown();
@@ -311,7 +311,7 @@ final class SlowWorld implements SimulatedRun {
         ViolationException.check(
                 until(condition, PROGRESS_MS_MAX),
                 ClusterWorld.PROGRESS,
-                "it takes more than %d ms until %s: %s, %s",
+                "timed out after %d ms waiting until %s: %s, %s",
                 PROGRESS_MS_MAX,
                 goal,
                 producer,
@@ -338,7 +338,7 @@ final class SlowWorld implements SimulatedRun {
         return met;
     }
 
-    /// The number of healthy requests that succeeded in time.
+    /// Returns the number of healthy requests that succeeded in time.
     long served() {
         return probes.stream().mapToLong(LatencyProbe::served).sum();
     }

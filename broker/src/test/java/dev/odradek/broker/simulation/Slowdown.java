@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The slow parts of a cluster in one seed of [SlowWorld]. Everything else is healthy.
 ///
-/// @param directory null when all log directories are healthy
-/// @param follower id of the broker that reads fetch responses slowly, or [#NO_BROKER]
-/// @param readDelayMs that this broker and the slow client take for each response
+/// @param directory null if all log directories are healthy
+/// @param follower the ID of the broker that reads fetch responses slowly, or [#NO_BROKER]
+/// @param readDelayMs the time that this broker and the slow client take to read each response
 record Slowdown(@Nullable Directory directory, int follower, long readDelayMs, long durationMs) {
     static final int NO_BROKER = -1;
 
@@ -20,7 +20,7 @@ record Slowdown(@Nullable Directory directory, int follower, long readDelayMs, l
     /// @param flushMs mean latency of flushes, unless it is stalled
     record Directory(int broker, Path path, boolean isStalled, long callMs, long flushMs) {}
 
-    /// @param directories of each broker that may be slow
+    /// @param directories the directories that may be slow on any broker
     static Slowdown draw(SplittableRandom random, ClusterPlan plan, List<Path> directories) {
         List<Integer> brokers = plan.brokerIds();
         boolean hasSlowFollower = plan.replicas() > 1 && random.nextInt(4) == 0;

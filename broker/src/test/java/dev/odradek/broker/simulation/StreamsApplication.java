@@ -12,8 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// An application of Kafka Streams: what it reads in which tasks, and what its threads have of
-/// them.
+/// A Kafka Streams application: its tasks, their partitions, and the threads that own them.
 ///
 /// ```
 /// topics of the cluster -> subtopology 0 [-> repartition topic -> subtopology 1, with state]
@@ -32,7 +31,7 @@ final class StreamsApplication {
     private final List<StreamsMembership> threads = new ArrayList<>();
     private boolean known;
 
-    /// A part of the work, with the partitions of its number.
+    /// A Streams task, which reads the source partitions with its partition number.
     record Task(String subtopology, int partition) implements Comparable<Task> {
         @Override
         public int compareTo(Task other) {
@@ -41,11 +40,11 @@ final class StreamsApplication {
         }
     }
 
-    /// @param epoch of the topology; at least 1
-    /// @param topics that the first subtopology reads
-    /// @param partitions of all topics, as clients know them; may grow
-    /// @param repartitions how many partitions the topic between the subtopologies has; 0 for one
-    ///   subtopology alone
+    /// @param epoch the topology epoch, at least 1
+    /// @param topics the source topics of the first subtopology
+    /// @param partitions the partitions of all topics that clients know of; the list may grow
+    /// @param repartitions the partition count of the repartition topic, or 0 for a single
+    ///   subtopology
     StreamsApplication(
             String groupId,
             int epoch,
@@ -59,21 +58,21 @@ final class StreamsApplication {
         this.repartitions = repartitions;
     }
 
-    /// Another thread is there.
+    /// Adds a thread.
     ///
-    /// @return its process
+    /// @return the ID of its process
     String add(StreamsMembership thread) {
         threads.add(thread);
         return name + "-process" + threads.size() % PROCESSES;
     }
 
-    /// The epoch of the topology that a thread has whose process may not have been upgraded yet.
-    /// The first that the group hears of is the newest: the group's topology stays as it is.
+    /// Returns the topology epoch for a thread whose process may not have been upgraded yet. The
+    /// first thread to join always has the newest topology, so the group's topology never changes.
     int epoch(boolean upgraded) {
         return upgraded || !known ? epoch : epoch - 1;
     }
 
-    /// The coordinator has taken a thread into the group, and the topology with it.
+    /// Records that the coordinator has accepted a thread, and with it the topology.
     void known() {
         known = true;
     }
@@ -98,7 +97,7 @@ final class StreamsApplication {
         return name + "-counts-repartition";
     }
 
-    /// All that is to be read.
+    /// Returns all partitions that the application reads.
     Set<TopicPartition> partitions() {
         Set<TopicPartition> all = new TreeSet<>();
         partitions.stream().filter(each -> topics.contains(each.topic())).forEach(all::add);
@@ -108,7 +107,7 @@ final class StreamsApplication {
         return all;
     }
 
-    /// What is read in a task.
+    /// Returns the partitions that a task reads.
     List<TopicPartition> partitions(Task task) {
         return partitions().stream()
                 .filter(each ->
@@ -118,10 +117,10 @@ final class StreamsApplication {
                 .toList();
     }
 
-    /// A thread is given tasks. Its process must have none of them, be it in another role: its
-    /// threads share a folder for state.
+    /// Checks the tasks newly assigned to a thread. Its process must not own any of them in any
+    /// role, because the threads of a process share a state directory.
     ///
-    /// @param tasks that the thread does not have in that role
+    /// @param tasks the tasks that the thread does not yet own in that role
     void given(StreamsMembership thread, Map<Task, Role> tasks) {
         for (StreamsMembership other : threads) {
             if (!other.processId().equals(thread.processId()) || !other.isSurelyMember()) {
@@ -131,7 +130,7 @@ final class StreamsApplication {
                     ViolationException.check(
                             !other.tasks().containsKey(task) || !thread.isSurelyMember(),
                             ONCE_IN_A_PROCESS,
-                            "%s is given to %s as %s, and %s of the same process has it as %s",
+                            "%s is assigned to %s as %s, but %s in the same process owns it as" + " %s",
                             task,
                             thread,
                             role,
@@ -140,7 +139,7 @@ final class StreamsApplication {
         }
     }
 
-    /// Whether each task with state has one copy, if there is another process for it.
+    /// Whether each stateful task has exactly one standby, provided that there is a second process.
     boolean isCopied() {
         List<StreamsMembership> running =
                 threads.stream().filter(thread -> !thread.isOver()).toList();

@@ -20,9 +20,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The protocol of KIP-1071, as a thread of a Streams application speaks it: the coordinator
-/// assigns tasks, to work on them or to keep a copy of their state. There are no warm-up tasks and
-/// no offsets of tasks in it, as Kafka 4.3.1 refuses both.
+/// The KIP-1071 protocol, as a thread of a Streams application uses it: the coordinator assigns
+/// active and standby tasks. Warm-up tasks and task offsets are omitted, because Kafka 4.3.1
+/// rejects both.
 final class StreamsMembership implements GroupMember.Membership {
     private static final int JOINING = 0;
     private static final int LEAVING = -1;
@@ -38,7 +38,7 @@ final class StreamsMembership implements GroupMember.Membership {
     private @Nullable Map<Task, Role> told;
     private long sentMs;
 
-    /// What a thread does with a task.
+    /// The role in which a thread owns a task.
     enum Role {
         ACTIVE,
         STANDBY
@@ -113,7 +113,7 @@ final class StreamsMembership implements GroupMember.Membership {
         ask(this::request, this::onAnswer);
     }
 
-    /// Says which tasks it has unless the coordinator surely knows it.
+    /// Includes the owned tasks unless the coordinator is known to have them.
     private StreamsGroupHeartbeatRequest request() {
         sentMs = member.nowMs();
         StreamsGroupHeartbeatRequest request = named();
@@ -127,7 +127,7 @@ final class StreamsMembership implements GroupMember.Membership {
                     .standbyTasks(ids(Role.STANDBY))
                     .warmupTasks(List.of());
         }
-        // If there is no answer to this one, the next says it again.
+        // If this heartbeat gets no response, the next one includes the tasks again.
         told = null;
         return request;
     }
@@ -147,7 +147,7 @@ final class StreamsMembership implements GroupMember.Membership {
 
     private void onAnswer(ErrorCode error, StreamsGroupHeartbeatResponse response) {
         if (error != ErrorCode.NONE) {
-            // No member any more: nothing that it has is its own.
+            // The thread is no longer in the group, so it has lost all its tasks.
             member.giveUp(member.held());
             tasks = Map.of();
             assigned = Map.of();
@@ -168,7 +168,7 @@ final class StreamsMembership implements GroupMember.Membership {
         if (keepsAll) {
             reconcile(response.heartbeatIntervalMs());
         } else {
-            // A thread ends what it does in a task before it gives it up.
+            // A thread finishes its current work on a task before it revokes the task.
             member.actLater(() -> reconcile(0));
         }
     }
@@ -180,15 +180,15 @@ final class StreamsMembership implements GroupMember.Membership {
                 ViolationException.check(
                         assigned.put(task, role) == null,
                         StreamsApplication.ONCE_IN_A_PROCESS,
-                        "%s is given to %s in two roles at once",
+                        "%s is assigned to %s in two roles at once",
                         task,
                         this);
             }
         }
     }
 
-    /// Gives up what is not assigned any more, and takes what is new. The partitions of a task may
-    /// become more.
+    /// Revokes the tasks that are no longer assigned and takes the new ones. A task may also gain
+    /// partitions.
     private void reconcile(int heartbeatMs) {
         Map<Task, Role> taken = new TreeMap<>(assigned);
         taken.entrySet().removeAll(tasks.entrySet());

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// What clients were told of transactions, what readers of committed records saw, and what must
-/// follow from it.
+/// Records the transaction outcomes that producers received and the records that `read_committed`
+/// consumers read, and checks the transaction invariants.
 final class TransactionHistory implements PartitionReader.Sink {
     static final String WHOLE_OR_NOT_AT_ALL = "TransactionsWhole";
     static final String ABORTED_UNREAD = "AbortedRecordsUnread";
@@ -27,16 +27,16 @@ final class TransactionHistory implements PartitionReader.Sink {
     private final Map<Long, Short> epochs = new HashMap<>();
     private final Map<String, Long> committedOffsets = new TreeMap<>();
 
-    /// How a transaction ends, as far as its producer knows.
+    /// The outcome of a transaction, as far as its producer knows.
     private enum End {
-        /// Nobody has asked for a commit.
+        /// No commit has been requested.
         NONE,
         ASKED_TO_COMMIT,
         COMMITTED,
         ABORTED
     }
 
-    /// Values that are to be seen together or not at all.
+    /// Values that must be visible either all together or not at all.
     static final class Transaction {
         private final String transactionalId;
         private final long inputFrom;
@@ -67,41 +67,42 @@ final class TransactionHistory implements PartitionReader.Sink {
         }
     }
 
-    /// A producer begins a transaction.
+    /// Records that a producer began a transaction.
     ///
-    /// @param inputFrom the offset of the first record that it was made of
-    /// @param inputTo the offset that it commits with it
+    /// @param inputFrom the offset of the first input record of the transaction
+    /// @param inputTo the input offset that the transaction commits
     Transaction begun(String transactionalId, long inputFrom, long inputTo) {
         var transaction = new Transaction(transactionalId, inputFrom, inputTo);
         transactions.add(transaction);
         return transaction;
     }
 
-    /// A value is about to be written.
+    /// Records that a value is about to be written.
     void writes(Transaction transaction, long value) {
         transaction.values.add(value);
         transactionOf.put(value, transaction);
     }
 
-    /// A producer took over a transactional id, or went on after an error.
+    /// Records that a producer took over a transactional ID, or reinitialized after an error.
     void initialized(String transactionalId, short epoch) {
         newestEpochs.merge(transactionalId, epoch, (a, b) -> a > b ? a : b);
     }
 
-    /// Producers with a lower epoch were replaced; -1 when nobody has the transactional id yet. No
-    /// run is so long that the epochs of a producer id are used up.
+    /// Returns the newest epoch of a transactional ID, or -1 if it has not been initialized.
+    /// Producers with a lower epoch are fenced. No run is long enough to exhaust the epochs of a
+    /// producer ID.
     short newestEpoch(String transactionalId) {
         return newestEpochs.getOrDefault(transactionalId, (short) -1);
     }
 
-    /// A coordinator gave a producer its epoch.
+    /// Records that a coordinator assigned an epoch to a producer.
     ///
-    /// @param before the highest epoch of that id when the producer asked
+    /// @param before the highest epoch of the producer ID when the request was sent
     void gaveEpoch(String transactionalId, long producerId, short epoch, int before) {
         ViolationException.check(
                 epoch > before,
                 EPOCHS_MONOTONE,
-                "%s gets epoch %d of producer id %d, which had %d",
+                "%s received epoch %d for producer ID %d, which already had epoch %d",
                 transactionalId,
                 epoch,
                 producerId,
@@ -109,7 +110,7 @@ final class TransactionHistory implements PartitionReader.Sink {
         epochs.merge(producerId, epoch, (a, b) -> a > b ? a : b);
     }
 
-    /// The highest epoch that anybody was given of each producer id.
+    /// Returns the highest epoch assigned so far, by producer ID.
     Map<Long, Short> epochs() {
         return Map.copyOf(epochs);
     }
@@ -118,13 +119,13 @@ final class TransactionHistory implements PartitionReader.Sink {
     public void read(TopicPartition partition, long value, long offset) {
         Transaction transaction = transactionOf.get(value);
         if (transaction == null) {
-            // Written without a transaction.
+            // The value was written outside a transaction.
             return;
         }
         ViolationException.check(
                 transaction.end == End.ASKED_TO_COMMIT || transaction.end == End.COMMITTED,
                 ABORTED_UNREAD,
-                "%s shows value %x at offset %d of a %s",
+                "%s exposes value %x at offset %d of a %s",
                 partition,
                 value,
                 offset,
@@ -137,39 +138,39 @@ final class TransactionHistory implements PartitionReader.Sink {
         readTo.merge(partition, offset, Math::max);
     }
 
-    /// What the group has once all transactions have ended.
+    /// Records the group's committed offset after all transactions have completed.
     void committedOffset(String transactionalId, long offset) {
         committedOffsets.put(transactionalId, offset);
     }
 
-    /// How many transactions were committed, as their producers were told.
+    /// Returns the number of commits that were acknowledged to producers.
     long committed() {
         return transactions.stream().filter(each -> each.end == End.COMMITTED).count();
     }
 
-    /// Whether readers of committed records have come as far as the others.
+    /// Whether the `read_committed` consumers have caught up with the other consumers.
     boolean isAllRead(History everything) {
         return everything.isReadBy(readTo);
     }
 
-    /// Looks at the whole: everything was read from the beginning to the end.
+    /// Checks the complete history. All partitions must have been read from start to end.
     void check() {
         for (Transaction each : transactions) {
             ViolationException.check(
                     each.end != End.COMMITTED || !each.read.isEmpty(),
                     COMMITTED_READ,
-                    "nothing is seen of a %s",
+                    "no records are visible of a %s",
                     each);
             ViolationException.check(
                     each.read.isEmpty() || each.read.size() == each.values.size(),
                     WHOLE_OR_NOT_AT_ALL,
-                    "only a part is seen of a %s",
+                    "only some records are visible of a %s",
                     each);
         }
         committedOffsets.forEach(this::checkOffsets);
     }
 
-    /// Each piece of the input went into one transaction that is seen.
+    /// Checks that each input record went into exactly one visible transaction.
     private void checkOffsets(String transactionalId, long committed) {
         long next = 0;
         for (Transaction each : transactions) {
@@ -177,7 +178,7 @@ final class TransactionHistory implements PartitionReader.Sink {
                 ViolationException.check(
                         each.inputFrom == next,
                         OFFSETS_MATCH_OUTPUT,
-                        "output of the input before %d is followed by that of a %s",
+                        "the output for input before offset %d is followed by the output of a" + " %s",
                         next,
                         each);
                 next = each.inputTo;
@@ -186,7 +187,7 @@ final class TransactionHistory implements PartitionReader.Sink {
         ViolationException.check(
                 committed == next,
                 OFFSETS_MATCH_OUTPUT,
-                "%s has output of the input before %d, and committed offset %d",
+                "%s has output for input before offset %d, but committed offset %d",
                 transactionalId,
                 next,
                 committed);

@@ -38,8 +38,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
-/// A loop that consumes, transforms and produces as a stock client does, one transaction after the
-/// other, until another producer takes over its transactional id.
+/// A consume-transform-produce loop that behaves like Kafka's client. It runs one transaction after
+/// another until another producer takes over its transactional ID.
 final class TransactionalProducer {
     private static final int RECORDS_MAX = 4;
     private static final int BATCHES_MAX = 3;
@@ -64,10 +64,11 @@ final class TransactionalProducer {
     private int committed;
     private boolean over;
 
-    /// What successive producers have in common.
+    /// The identity that successive producers share.
     ///
-    /// @param hasEpochPerTransaction whether it is a client of KIP-890, or one from before 4.0
-    /// @param input whose offsets it commits, in a group named after the transactional id
+    /// @param hasEpochPerTransaction true for a KIP-890 client, false for a client from before 4.0
+    /// @param input the partition whose offsets are committed, in a group named after the
+    ///   transactional ID
     record Identity(
             String transactionalId,
             boolean hasEpochPerTransaction,
@@ -81,7 +82,7 @@ final class TransactionalProducer {
             return new Key(CoordinatorType.GROUP, transactionalId);
         }
 
-        /// Asks for the group's offset once no transaction can change it.
+        /// Fetches the group's stable offset, which no pending transaction can change.
         void askForOffset(
                 ClusterClient client,
                 CoordinatorClient coordinators,
@@ -98,7 +99,7 @@ final class TransactionalProducer {
                         ViolationException.check(
                                 error == ErrorCode.NONE,
                                 TransactionHistory.OFFSETS_MATCH_OUTPUT,
-                                "%s asks for its offset and is told %s",
+                                "OffsetFetch for %s returned %s",
                                 this,
                                 error);
                         onOffset.accept(
@@ -133,8 +134,9 @@ final class TransactionalProducer {
         }
     }
 
-    /// @param partitions that it writes to; may grow
-    /// @param onFenced told when it ends because it was replaced, or took too long
+    /// @param partitions the partitions to write to; the list may grow
+    /// @param onFenced called when the producer stops because it was replaced or its transaction
+    ///   timed out
     TransactionalProducer(
             int number,
             Identity identity,
@@ -155,17 +157,17 @@ final class TransactionalProducer {
         this.onFenced = onFenced;
     }
 
-    /// Its process ends.
+    /// Stops the producer's process.
     void stop() {
         over = true;
     }
 
-    /// How many transactions it was told are committed.
+    /// Returns the number of acknowledged commits.
     int committed() {
         return committed;
     }
 
-    /// Takes over the transactional id, and works.
+    /// Takes over the transactional ID and starts running transactions.
     void begin() {
         initialize(NO_PRODUCER_ID, NO_EPOCH);
     }
@@ -222,13 +224,13 @@ final class TransactionalProducer {
                         });
     }
 
-    /// @param asking the epoch in which the producer asked; -1 for none
-    /// @param newest the epoch with which another one may have taken over before that
+    /// @param asking the producer's epoch when it sent the request, or -1 if it had none
+    /// @param newest the newest epoch of the transactional ID at that time
     private void checkNotFenced(short asking, short newest, Object what) {
         ViolationException.check(
                 asking == NO_EPOCH || asking >= newest,
                 TransactionHistory.FENCED_WRITE_NOTHING,
-                "%s is told in epoch %d, after another one got epoch %d, that it has done %s",
+                "%s succeeded in epoch %d after another producer had received epoch %d: %s",
                 this,
                 asking,
                 newest,
@@ -240,7 +242,7 @@ final class TransactionalProducer {
         onFenced.accept(this);
     }
 
-    /// @param onRefused told of an error that no retry would mend
+    /// @param onRefused called with a non-retriable error
     private <Q extends Message, R extends Message> void ask(
             Key key, Question<Q, R> question, Consumer<R> onDone, Consumer<ErrorCode> onRefused) {
         short asking = epoch;
@@ -313,7 +315,8 @@ final class TransactionalProducer {
                     .partitions(List.of(partition.partition()));
         }
 
-        /// Why none was added: others are then told that they were not looked at.
+        /// Returns the error that failed the request. The other partitions report
+        /// `OPERATION_NOT_ATTEMPTED`.
         private static short errorOf(AddPartitionsToTxnResponse response) {
             for (var topic : response.resultsByTopicV3AndBelow()) {
                 short error = topic.resultsByPartition().getFirst().partitionErrorCode();
@@ -378,7 +381,7 @@ final class TransactionalProducer {
                                     told.baseOffset(),
                                     newest);
                         } else if (random.nextInt(10) == 0) {
-                            // The batch has waited for too long.
+                            // Simulates the expiry of the batch's delivery timeout.
                             fail(ErrorCode.REQUEST_TIMED_OUT);
                         } else {
                             sendAgain(partition, batch);
@@ -411,7 +414,7 @@ final class TransactionalProducer {
                 ViolationException.check(
                         error != ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
                         IdempotentProducer.SEQUENCES_GAPLESS,
-                        "%s answers %s to %s",
+                        "%s returned %s for %s",
                         partition,
                         error,
                         batch);
@@ -481,7 +484,7 @@ final class TransactionalProducer {
             return response.topics().getFirst().partitions().getFirst().errorCode();
         }
 
-        /// The transaction cannot be committed any more.
+        /// Handles an error after which the transaction can no longer be committed.
         private void fail(ErrorCode error) {
             if (failed || over) {
                 return;
@@ -517,7 +520,7 @@ final class TransactionalProducer {
                             take(response.producerId(), response.producerEpoch(), epochs);
                             next();
                         } else if (failed) {
-                            // Some of its batches may still be on their way.
+                            // Bumps the epoch, because some batches may still be in flight.
                             initialize(producerId, epoch);
                         } else {
                             next();

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// Applications that work in transactions, and readers of what they have committed. Their processes
-/// end, are replaced while they still run, and leave transactions open.
+/// Transactional applications, and consumers of their committed records. The producers crash, are
+/// replaced while still running, and leave transactions open.
 final class TransactionalWork {
     private static final int APPLICATIONS_MAX = 4;
     private static final int TIMEOUT_MS_MAX = 10_000;
@@ -24,11 +24,11 @@ final class TransactionalWork {
     private final List<Application> applications = new ArrayList<>();
     private boolean ending;
 
-    /// @param clients of the older protocol first, and then, if the cluster serves it, of KIP-890;
-    ///   none for no work at all
-    /// @param readers reads what is committed: another one, as answers of a connection wait for the
-    ///   fetches before them
-    /// @param records knows of all records, committed or not
+    /// @param clients a client of the older protocol, followed by a KIP-890 client if the cluster
+    ///   supports it; empty to disable the workload
+    /// @param readers the client that reads committed records. It is separate because responses on
+    ///   a connection wait for earlier fetches
+    /// @param records the history of all records, committed or not
     TransactionalWork(
             List<ClusterClient> clients,
             ClusterClient readers,
@@ -40,7 +40,7 @@ final class TransactionalWork {
         this.random = random;
     }
 
-    /// Whether there are no such applications.
+    /// Whether the workload is disabled.
     boolean isNone() {
         return clients.isEmpty();
     }
@@ -55,7 +55,7 @@ final class TransactionalWork {
         }
     }
 
-    /// A partition is there to be written and read.
+    /// Adds a newly created partition to write and read.
     void onPartition(TopicPartition partition) {
         partitions.add(partition);
         if (!isNone()) {
@@ -63,24 +63,25 @@ final class TransactionalWork {
         }
     }
 
-    /// Some applications commit once more, others leave behind what they have begun.
+    /// Ends the workload. Some applications commit once more, and others abandon their open
+    /// transactions.
     void end() {
         ending = true;
         applications.forEach(Application::end);
     }
 
-    /// Whether all that was begun has come to its end.
+    /// Whether all applications have finished and their records have been read.
     boolean isDone() {
         return applications.stream().allMatch(application -> application.done)
                 && (isNone() || history.isAllRead(records));
     }
 
-    /// @throws ViolationException when an invariant does not hold
+    /// @throws ViolationException if an invariant does not hold
     void check() {
         history.check();
     }
 
-    /// How many transactions were committed.
+    /// Returns the number of committed transactions.
     long committed() {
         return history.committed();
     }
@@ -93,7 +94,7 @@ final class TransactionalWork {
                         isNone() || history.isAllRead(records));
     }
 
-    /// The successive producers of one transactional id.
+    /// The successive producers of one transactional ID.
     private final class Application {
         private final Identity identity;
         private final ClusterClient client;
@@ -104,7 +105,7 @@ final class TransactionalWork {
         Application(int index) {
             int protocol = random.nextInt(clients.size());
             client = clients.get(protocol);
-            // Beside those of producers without transactions.
+            // These numbers do not overlap those of the non-transactional producers.
             firstNumber = (index + 1) * PRODUCERS_PER_APPLICATION;
             identity =
                     new Identity(
@@ -114,7 +115,7 @@ final class TransactionalWork {
                             new TopicPartition("topic0", 0));
         }
 
-        /// Starts another producer, whatever the one before does.
+        /// Starts a new producer, whether or not the previous one is still running.
         void replace() {
             var producer =
                     new TransactionalProducer(

@@ -1,5 +1,5 @@
-/// Whole clusters in one thread: nodes as production assembles them, on simulated machines, with
-/// clients that know what they were promised.
+/// Simulates whole clusters in one thread. Nodes are assembled as in production and run on
+/// simulated machines, with clients that track the guarantees they were given.
 @NullMarked
 package dev.odradek.broker.simulation;
 

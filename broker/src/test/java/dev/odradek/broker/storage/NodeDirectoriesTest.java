@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a node says about its directories when it starts.
+/// Tests the validation of a node's directories at startup, and its error messages.
 class NodeDirectoriesTest {
     private static final String FORMAT = "bin/kafka-storage.sh format -c s.properties";
 
@@ -58,7 +58,7 @@ class NodeDirectoriesTest {
         assertThatThrownBy(() -> NodeDirectories.open(disk, config(), FORMAT))
                 .isInstanceOf(StorageException.class)
                 .message()
-                .startsWith("Log directory " + a + " is not formatted: no meta.properties in it.")
+                .startsWith("Log directory " + a + " is not formatted: no meta.properties found.")
                 .contains("otherwise run: " + FORMAT + " --standalone -t ")
                 .doesNotContain("\n");
 
@@ -80,9 +80,7 @@ class NodeDirectoriesTest {
 
         assertThatThrownBy(() -> NodeDirectories.open(disk, other, FORMAT))
                 .hasMessage(
-                        a.resolve("meta.properties")
-                                + " has node.id=1, the configuration has node.id=7: set node.id=1,"
-                                + " or use another directory");
+                        a.resolve("meta.properties") + " has node.id=1, but the configuration has node.id=7: set" + " node.id=1, or use another directory");
     }
 
     @Test
@@ -94,7 +92,7 @@ class NodeDirectoriesTest {
 
         assertThatThrownBy(() -> NodeDirectories.open(disk, config(), FORMAT))
                 .message()
-                .startsWith(file + " has cluster.id=other, expected " + clusterId + ": ");
+                .startsWith("Invalid cluster.id: " + file + " has cluster.id=other, expected " + clusterId + ": ");
     }
 
     @Test
@@ -168,7 +166,7 @@ class NodeDirectoriesTest {
         Files.delete(a.resolve(MetaProperties.FILE_NAME));
         Files.delete(b.resolve(MetaProperties.FILE_NAME));
         quickStart();
-        assertThat(clusterId()).as("a format that was broken off is done anew").isNotEmpty();
+        assertThat(clusterId()).as("an interrupted format is repeated").isNotEmpty();
 
         Files.delete(a.resolve(MetaProperties.FILE_NAME));
         Files.delete(b.resolve(MetaProperties.FILE_NAME));
@@ -176,7 +174,7 @@ class NodeDirectoriesTest {
         assertThatThrownBy(this::quickStart)
                 .isInstanceOf(StorageException.class)
                 .message()
-                .startsWith(a + " is not empty (it has orders-0) and has no meta.properties: ");
+                .startsWith(a + " is not empty (it contains orders-0) and has no meta.properties: ");
         assertThat(b.resolve(MetaProperties.FILE_NAME)).doesNotExist();
     }
 
@@ -186,7 +184,7 @@ class NodeDirectoriesTest {
         var format = new StorageFormat(disk, Clock.system(), nowhere);
         assertThatThrownBy(() -> format.forCluster(config(), "one"))
                 .message()
-                .startsWith("Cannot format " + a + ", for controller.quorum.voters does not say");
+                .startsWith("Cannot format " + a + ", because controller.quorum.voters does not name the initial" + " voters");
 
         BrokerConfig config =
                 BrokerConfig.of(
@@ -204,7 +202,7 @@ class NodeDirectoriesTest {
         assertThat(NodeDirectories.open(disk, config, FORMAT)).isEqualTo(first);
         assertThatThrownBy(() -> format.forCluster(config, "two"))
                 .message()
-                .startsWith(a.resolve("meta.properties") + " has cluster.id=one, expected two: ");
+                .startsWith("Invalid cluster.id: " + a.resolve("meta.properties") + " has cluster.id=one, expected two: ");
     }
 
     private void quickStart() throws IOException {

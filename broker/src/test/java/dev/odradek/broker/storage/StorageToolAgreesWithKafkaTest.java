@@ -21,8 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Our storage tool against Apache Kafka's, which runs in this process: the same arguments, the
-/// same files.
+/// Compares the storage tool with Apache Kafka's, which runs in this process. The same arguments
+/// must produce the same files.
 class StorageToolAgreesWithKafkaTest {
     private static final String CLUSTER = "4L6g3nShT-eMCtK--X86sw";
     private static final String COMBINED =
@@ -53,7 +53,7 @@ class StorageToolAgreesWithKafkaTest {
             log.dirs=ROOT/a
             """;
 
-    /// What a run left and said.
+    /// The exit status, output and error message of a run.
     record Run(int exit, String out, String problem) {}
 
     @TempDir Path dir;
@@ -170,12 +170,12 @@ class StorageToolAgreesWithKafkaTest {
         List<String> other = new ArrayList<>(format("static -g"));
         other.set(other.indexOf(CLUSTER), "MvDxzVmcRsaTz33bUuRU6A");
         assertThat(us(root, other).problem())
-                .startsWith(root.resolve("a/meta.properties") + " has cluster.id=" + CLUSTER);
+                .startsWith("Invalid cluster.id: " + root.resolve("a/meta.properties") + " has cluster.id=" + CLUSTER);
 
         Path file = root.resolve("a/meta.properties");
         Files.writeString(file, Files.readString(file).replace("node.id=1", "node.id=5"));
         assertThat(us(root, format("static -g")).problem())
-                .startsWith(file + " has node.id=5, the configuration has node.id=1: ");
+                .startsWith(file + " has node.id=5, but the configuration has node.id=1: ");
     }
 
     @Test
@@ -253,7 +253,8 @@ class StorageToolAgreesWithKafkaTest {
         return args;
     }
 
-    /// The arguments with the name of the configuration replaced by a file of its own.
+    /// Returns the arguments with the configuration name replaced by the path of a file with that
+    /// configuration.
     private static String[] withFile(Path root, List<String> args) throws IOException {
         Path file = root.resolveSibling(root.getFileName() + ".properties");
         List<String> real = new ArrayList<>(args);
@@ -311,8 +312,8 @@ class StorageToolAgreesWithKafkaTest {
                 .toList();
     }
 
-    /// Every file by its path, without what differs from run to run: times, and the ids of
-    /// directories that nobody gave.
+    /// Returns the file contents by path, without the parts that differ between runs: timestamps
+    /// and generated directory IDs.
     private static Map<String, String> files(Path root) throws IOException {
         Map<String, String> files = new TreeMap<>();
         try (Stream<Path> paths = Files.walk(root)) {
@@ -346,8 +347,8 @@ class StorageToolAgreesWithKafkaTest {
     private static String withoutTimes(byte[] batches) {
         var buffer = ByteBuffer.wrap(batches);
         for (int at = 0; at < batches.length; at += 12 + buffer.getInt(at + 8)) {
-            buffer.putInt(at + 17, 0); // crc
-            buffer.putLong(at + 27, 0).putLong(at + 35, 0); // least and most timestamp
+            buffer.putInt(at + 17, 0); // CRC
+            buffer.putLong(at + 27, 0).putLong(at + 35, 0); // base and max timestamps
             if (at == 0) {
                 buffer.putLong(73, 0); // last contained timestamp of the header
             }

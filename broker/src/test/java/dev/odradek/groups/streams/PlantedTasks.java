@@ -4,7 +4,7 @@ package dev.odradek.groups.streams;
 final class PlantedTasks {
     private PlantedTasks() {}
 
-    static AssignedTasks givenUpAtOnce(CurrentTasks current) {
+    static AssignedTasks revokedImmediately(CurrentTasks current) {
         return AssignedTasks.NONE;
     }
 }

@@ -8,11 +8,11 @@ import dev.odradek.wire.ErrorCode;
 public final class PlantedTransactions {
     private PlantedTransactions() {}
 
-    public static boolean isAnswered(ErrorCode error) {
+    public static boolean hasResponse(ErrorCode error) {
         return error != ErrorCode.NETWORK_EXCEPTION;
     }
 
-    public static void atOnce(CoordinatorResult result, CommitCallback next) {
+    public static void skipCommitWait(CoordinatorResult result, CommitCallback next) {
         next.onCommit(ErrorCode.NONE, result);
     }
 }

@@ -1,6 +1,6 @@
 package dev.odradek.planted.groups;
 
-/// Breaks a wall of the house on purpose: see `ArchitectureTest`.
+/// Deliberately violates an architecture rule. See `ArchitectureTest`.
 public final class UsesTheLog {
     private UsesTheLog() {}
 

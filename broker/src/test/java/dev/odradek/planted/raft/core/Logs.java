@@ -1,10 +1,10 @@
 package dev.odradek.planted.raft.core;
 
-/// Breaks a wall of the house on purpose: see `ArchitectureTest`.
+/// Deliberately violates an architecture rule. See `ArchitectureTest`.
 public final class Logs {
     private Logs() {}
 
-    static void say() {
-        org.slf4j.LoggerFactory.getLogger(Logs.class).info("said");
+    static void log() {
+        org.slf4j.LoggerFactory.getLogger(Logs.class).info("message");
     }
 }

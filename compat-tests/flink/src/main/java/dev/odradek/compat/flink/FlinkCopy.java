@@ -21,21 +21,22 @@ import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.jspecify.annotations.Nullable;
 
-/// A job of Flink in a process of its own, `<bootstrap> <from> <to> <partitions> <folder for
-/// checkpoints> <how transactions are named> <whether to end before a commit>`: it copies numbered
-/// records exactly once, record `n` to partition `n % partitions`, and goes on at the newest
-/// checkpoint in the folder.
+/// A Flink job that runs in a separate process. It copies numbered records exactly once, record `n`
+/// to partition `n % partitions`, and resumes from the newest checkpoint in the directory.
+///
+/// Arguments: `<bootstrap> <from> <to> <partitions> <checkpoint directory> <transaction naming
+/// strategy> <whether to halt before a commit>`.
 public final class FlinkCopy {
-    private static final int ENDED = 137;
+    private static final int KILLED_EXIT_STATUS = 137;
     private static final Logger COORDINATOR =
             Logger.getLogger("org.apache.flink.runtime.checkpoint.CheckpointCoordinator");
 
-    private static volatile boolean copies;
-    private static volatile boolean hasCopies;
+    private static volatile boolean hasCopied;
+    private static volatile boolean checkpointHasRecords;
 
     private FlinkCopy() {}
 
-    /// Runs until the process is ended.
+    /// Runs until the process is killed.
     public static void main(String[] arguments) throws Exception {
         String bootstrap = arguments[0];
         String to = arguments[2];
@@ -56,7 +57,7 @@ public final class FlinkCopy {
                         .setTransactionalIdPrefix(to)
                         .setTransactionNamingStrategy(
                                 TransactionNamingStrategy.valueOf(arguments[5]))
-                        // Flink's is longer than a broker allows.
+                        // Flink's default exceeds the broker's maximum.
                         .setProperty("transaction.timeout.ms", "600000")
                         .setRecordSerializer(
                                 KafkaRecordSerializationSchema.<String>builder()
@@ -71,7 +72,7 @@ public final class FlinkCopy {
                         partitions, settings(Path.of(arguments[4])));
         job.fromSource(source, WatermarkStrategy.noWatermarks(), "original").sinkTo(sink);
         if (Boolean.parseBoolean(arguments[6])) {
-            endBeforeCommit();
+            haltBeforeCommit();
         }
         job.execute();
     }
@@ -105,8 +106,8 @@ public final class FlinkCopy {
         return settings;
     }
 
-    /// A checkpoint is whole when its metadata are there, and its number is higher than those
-    /// before.
+    /// Returns the complete checkpoint with the highest number. A checkpoint is complete once its
+    /// metadata file exists.
     private static Optional<Path> newest(Path checkpoints) throws IOException {
         if (!Files.isDirectory(checkpoints)) {
             return Optional.empty();
@@ -122,14 +123,14 @@ public final class FlinkCopy {
         return Integer.parseInt(checkpoint.getFileName().toString().substring("chk-".length()));
     }
 
-    /// Ends the process, as a kill does, as soon as a checkpoint with copies is complete: its
-    /// coordinator logs that before it lets the sink commit them.
-    private static void endBeforeCommit() {
+    /// Halts the process, as a kill would, as soon as a checkpoint that includes copied records is
+    /// complete. The checkpoint coordinator logs the completion before it lets the sink commit.
+    private static void haltBeforeCommit() {
         COORDINATOR.setFilter(entry -> {
             if (entry.getMessage().startsWith("Triggering checkpoint")) {
-                hasCopies = copies;
-            } else if (hasCopies && entry.getMessage().startsWith("Completed checkpoint")) {
-                Runtime.getRuntime().halt(ENDED);
+                checkpointHasRecords = hasCopied;
+            } else if (checkpointHasRecords && entry.getMessage().startsWith("Completed checkpoint")) {
+                Runtime.getRuntime().halt(KILLED_EXIT_STATUS);
             }
             return true;
         });
@@ -141,7 +142,7 @@ public final class FlinkCopy {
         @Override
         public int partition(
                 String value, byte @Nullable [] key, byte[] bytes, String topic, int[] partitions) {
-            copies = true;
+            hasCopied = true;
             return (int)
                     (Long.parseLong(value.substring(0, value.indexOf(' '))) % partitions.length);
         }

@@ -1,4 +1,4 @@
-/// A program for the class path of Apache Flink, known outside by its command line alone.
+/// A program that runs on Apache Flink's class path. Its only interface is its command line.
 @NullMarked
 package dev.odradek.compat.flink;
 

@@ -20,8 +20,8 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import org.springframework.kafka.test.context.EmbeddedKafka;
 
-/// Runs a test with an annotation for a broker, several times in one JVM, and prints how long each
-/// took from when JUnit began until a consumer of a group had the first record.
+/// Runs a test with an embedded-broker annotation several times in one JVM. For each run it prints
+/// the time from the start of JUnit until a group consumer receives the first record.
 final class FirstRecord {
     private static final String TOPIC = "first";
     private static final int RUNS = 6;
@@ -32,21 +32,21 @@ final class FirstRecord {
     @WithOdradek(topics = @Topic(name = TOPIC))
     static class Odradek {
         @Test
-        void first(@BootstrapServers String servers) throws Exception {
+        void timeToFirstRecord(@BootstrapServers String servers) throws Exception {
             sendAndReceive(servers);
         }
     }
 
     @EmbeddedKafka(topics = TOPIC, partitions = 1)
-    static class SpringsKafka {
+    static class SpringKafka {
         @Test
-        void first(EmbeddedKafkaBroker broker) throws Exception {
+        void timeToFirstRecord(EmbeddedKafkaBroker broker) throws Exception {
             sendAndReceive(broker.getBrokersAsString());
         }
     }
 
     /// @param args the simple name of one of the classes above
-    @SuppressWarnings("SystemOut") // what its caller reads
+    @SuppressWarnings("SystemOut") // the caller reads the output
     public static void main(String[] args) throws Exception {
         Class<?> test = Class.forName(FirstRecord.class.getName() + "$" + args[0]);
         var request =
@@ -56,16 +56,16 @@ final class FirstRecord {
         var line = new StringBuilder(args[0]);
         for (int run = 0; run < RUNS; run++) {
             var summary = new SummaryGeneratingListener();
-            long beganNanos = System.nanoTime();
+            long startNanos = System.nanoTime();
             LauncherFactory.create().execute(request, summary);
             if (summary.getSummary().getTestsSucceededCount() != 1) {
                 throw new AssertionError(
                         args[0], summary.getSummary().getFailures().getFirst().getException());
             }
-            line.append(' ').append(TimeUnit.NANOSECONDS.toMillis(receivedNanos - beganNanos));
+            line.append(' ').append(TimeUnit.NANOSECONDS.toMillis(receivedNanos - startNanos));
         }
         System.out.println(line.append(" ms"));
-        // Clients of Spring's broker may still look for it.
+        // Clients of Spring's broker may still be trying to reconnect.
         System.exit(0);
     }
 
@@ -88,9 +88,9 @@ final class FirstRecord {
                                 settings, new StringDeserializer(), new StringDeserializer())) {
             producer.send(new ProducerRecord<>(TOPIC, "a spool")).get(60, TimeUnit.SECONDS);
             consumer.subscribe(List.of(TOPIC));
-            long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+            long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
             while (consumer.poll(Duration.ofSeconds(1)).isEmpty()) {
-                if (System.nanoTime() > untilNanos) {
+                if (System.nanoTime() > deadlineNanos) {
                     throw new AssertionError("no record within a minute");
                 }
             }

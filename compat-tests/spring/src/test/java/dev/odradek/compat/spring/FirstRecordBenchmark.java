@@ -7,22 +7,22 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Odradek beside Spring's embedded Kafka, each in new JVMs; prints a line for each JVM, the first
-/// figure of which is the cold one. Asserts no time. `mvn -pl compat-tests/spring test
-/// -Dtest=FirstRecordBenchmark`
+/// Compares Odradek with Spring's embedded Kafka, each in new JVMs. Prints one line per JVM, in
+/// which the first figure is the cold start. Asserts no timings. Run it with `mvn -pl
+/// compat-tests/spring test -Dtest=FirstRecordBenchmark`.
 class FirstRecordBenchmark {
-    @SuppressWarnings("SystemOut") // what it is for
+    @SuppressWarnings("SystemOut") // the output is the result
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "Odradek",
-                "SpringsKafka",
+                "SpringKafka",
                 "Odradek",
-                "SpringsKafka",
+                "SpringKafka",
                 "Odradek",
-                "SpringsKafka"
+                "SpringKafka"
             })
-    void first(String broker) throws Exception {
+    void timeToFirstRecord(String broker) throws Exception {
         Process process =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 
-/// On a Java that is too old for the broker a test says so, and what to do.
+/// On a Java version that is too old for the broker, a test fails with a message that names the
+/// required version.
 class OldJavaIT {
     private static final Path INSTALLED = Path.of("/usr/lib/jvm");
     private static final Pattern OLD = Pattern.compile("(?m)^JAVA_VERSION=\"(17|18|19|2[0-4])\\b");
@@ -34,7 +35,7 @@ class OldJavaIT {
     @TempDir Path directory;
 
     @Test
-    void theMessageSaysWhichJavaIsNeeded() throws Exception {
+    void reportsRequiredJavaVersion() throws Exception {
         Path home = oldJava().orElseGet(OldJavaIT::skip);
         Path source = Files.writeString(directory.resolve("Program.java"), PROGRAM);
         String classPath =
@@ -63,10 +64,10 @@ class OldJavaIT {
                                 "Program")
                         .redirectErrorStream(true)
                         .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
 
-        assertThat(said)
+        assertThat(output)
                 .contains("IllegalStateException: Odradek needs Java 25 or later")
                 .contains("this test runs on Java ");
     }

@@ -5,7 +5,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.kafka.annotation.KafkaListener;
 
-/// An application that listens to a topic. Where the brokers are is left to Spring Boot.
+/// An application that listens to a topic. Spring Boot supplies the bootstrap servers.
 @SpringBootApplication
 public class Orders {
     static final String TOPIC = "orders";

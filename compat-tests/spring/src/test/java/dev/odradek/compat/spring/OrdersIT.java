@@ -10,8 +10,8 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.kafka.core.KafkaTemplate;
 
-/// What a user writes: no address, no port. Spring keeps the application for other classes that
-/// want the same, and so they share the broker.
+/// A typical user's test, which names no address or port. Spring caches the application context for
+/// other test classes with the same configuration, so they share the broker.
 @WithOdradek(shared = true, topics = @Topic(name = Orders.TOPIC, partitions = 3))
 @SpringBootTest(properties = "spring.kafka.consumer.auto-offset-reset=earliest")
 class OrdersIT {
@@ -24,7 +24,7 @@ class OrdersIT {
     }
 
     @Test
-    void theListenerGetsWhatIsSent() throws Exception {
+    void listenerReceivesSentRecord() throws Exception {
         template.send(Orders.TOPIC, "a spool").get(60, TimeUnit.SECONDS);
 
         assertThat(orders.received.poll(60, TimeUnit.SECONDS)).isEqualTo("a spool");

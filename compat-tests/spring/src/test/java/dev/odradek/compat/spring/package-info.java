@@ -1,4 +1,4 @@
-/// An application with Spring Kafka, tested with the published artifact alone.
+/// A Spring Kafka application, tested with only the published artifact.
 @NullMarked
 package dev.odradek.compat.spring;
 

@@ -1,8 +1,8 @@
 package dev.odradek.planted.metadata;
 
-/// Breaks a wall of the house on purpose: see `ArchitectureTest`.
-public final class ReachesUp {
-    private ReachesUp() {}
+/// Deliberately violates an architecture rule. See `ArchitectureTest`.
+public final class UsesController {
+    private UsesController() {}
 
     static boolean use(java.nio.file.Path file) {
         return dev.odradek.planted.controller.SeesTheLog.use(file);

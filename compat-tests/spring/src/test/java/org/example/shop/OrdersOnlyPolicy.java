@@ -4,12 +4,12 @@ import java.util.Map;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
 
-/// A policy of an application: no topic but `orders`.
-public final class OneTopicAlone implements CreateTopicPolicy {
+/// An application's topic policy, which allows only `orders`.
+public final class OrdersOnlyPolicy implements CreateTopicPolicy {
     @Override
     public void validate(RequestMetadata request) {
         if (!request.topic().equals("orders")) {
-            throw new PolicyViolationException("nobody needs " + request.topic());
+            throw new PolicyViolationException("topic not allowed: " + request.topic());
         }
     }
 

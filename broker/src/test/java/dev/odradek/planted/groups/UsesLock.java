@@ -1,8 +1,8 @@
 package dev.odradek.planted.groups;
 
-/// Breaks a wall of the house on purpose: see `ArchitectureTest`.
-public final class LocksItself {
-    private LocksItself() {}
+/// Deliberately violates an architecture rule. See `ArchitectureTest`.
+public final class UsesLock {
+    private UsesLock() {}
 
     static Object lock() {
         return new java.util.concurrent.locks.ReentrantLock();

@@ -3,21 +3,21 @@ package dev.odradek.compat.spring;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.testing.TestCluster;
-import org.example.shop.OneTopicAlone;
+import org.example.shop.OrdersOnlyPolicy;
 import org.junit.jupiter.api.Test;
 
-/// The broker of a test finds classes of the application's own, and Kafka's interfaces, in the
-/// tests' class path.
-class OwnClassesIT {
+/// The embedded broker loads the application's plug-ins, and Kafka's interfaces, from the test
+/// class path.
+class PluginIT {
     @Test
-    void aPolicyDecides() {
+    void appliesCustomCreateTopicPolicy() {
         try (TestCluster cluster =
                 TestCluster.builder()
-                        .property("create.topic.policy.class.name", OneTopicAlone.class.getName())
+                        .property("create.topic.policy.class.name", OrdersOnlyPolicy.class.getName())
                         .topic(Orders.TOPIC, 1)
                         .start()) {
             assertThatThrownBy(() -> cluster.createTopic("refunds", 1))
-                    .hasMessageContaining("POLICY_VIOLATION, nobody needs refunds");
+                    .hasMessageContaining("POLICY_VIOLATION, topic not allowed: refunds");
         }
     }
 }
