@@ -6,7 +6,7 @@ import com.yammer.metrics.core.MetricName;
 import com.yammer.metrics.core.MetricsRegistryListener;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 
-/// A Java agent that looks for the broker's state in Kafka's registry, as that of Strimzi does.
+/// A Java agent that reads the broker state from Kafka's metrics registry, as Strimzi's agent does.
 public final class HouseAgent implements MetricsRegistryListener {
     public static void premain(String arguments) {
         KafkaYammerMetrics.defaultRegistry().addListener(new HouseAgent());

@@ -12,7 +12,7 @@ import org.apache.kafka.common.metrics.KafkaMetric;
 import org.apache.kafka.common.metrics.MetricsReporter;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 
-/// Says which metrics of the node come and go, those of both registries.
+/// A reporter that prints the metrics added to and removed from both of Kafka's registries.
 public final class HouseLedger
         implements MetricsReporter, KafkaMetricsReporter, MetricsRegistryListener {
     private static void say(String what, String metric) {

@@ -8,7 +8,7 @@ import org.apache.kafka.common.metrics.MetricsReporter;
 import org.apache.kafka.server.telemetry.ClientTelemetryExporter;
 import org.apache.kafka.server.telemetry.ClientTelemetryExporterProvider;
 
-/// Says which clients of the house have pushed metrics of producers.
+/// A reporter that prints which clients have pushed producer metrics.
 public final class HouseMetrics implements MetricsReporter, ClientTelemetryExporterProvider {
     @Override
     public ClientTelemetryExporter clientTelemetryExporter() {

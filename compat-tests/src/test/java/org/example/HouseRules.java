@@ -9,11 +9,11 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.server.policy.AlterConfigPolicy;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
 
-/// What the people of some house have written for their brokers, in a jar of its own.
+/// Sample policies and a config provider, packaged in a separate jar as a user's would be.
 public final class HouseRules {
     private HouseRules() {}
 
-    /// Topics begin with `house.prefix`, which is in the properties file.
+    /// Requires topic names to start with `house.prefix`, a setting in the properties file.
     public static class Names implements CreateTopicPolicy {
         private String prefix = "";
 
@@ -38,7 +38,7 @@ public final class HouseRules {
         }
     }
 
-    /// Nobody deletes a retention.
+    /// Forbids deleting the `retention.ms` override.
     public static class Retentions implements AlterConfigPolicy {
         @Override
         public void configure(Map<String, ?> configs) {}
@@ -55,7 +55,7 @@ public final class HouseRules {
         public void close() {}
     }
 
-    /// Knows where things stand.
+    /// Resolves each key to `<key>-in-<path>`.
     public static class Shelves implements ConfigProvider {
         @Override
         public void configure(Map<String, ?> configs) {}

@@ -44,28 +44,30 @@ import org.apache.kafka.server.quota.ClientQuotaCallback;
 import org.apache.kafka.server.quota.ClientQuotaEntity;
 import org.apache.kafka.server.quota.ClientQuotaType;
 
-/// Who may enter the house, and what they may do there; written for Apache Kafka's brokers.
+/// Sample security plug-ins, written against Apache Kafka's interfaces.
 public final class HouseSecurity {
     private HouseSecurity() {}
 
-    /// Somebody who lives here.
+    /// A custom principal type.
     public static class Resident extends KafkaPrincipal {
         private final boolean isOwner;
 
-        /// @param isOwner may go to the cellar
+        /// Creates a principal.
+        ///
+        /// @param isOwner whether the principal may access topics whose names start with `cellar`
         public Resident(String name, boolean isOwner) {
             super("Resident", name);
             this.isOwner = isOwner;
         }
     }
 
-    /// Makes residents of those who log in.
+    /// Builds a [Resident] for each client that authenticates with SASL.
     public static class Doorman implements KafkaPrincipalBuilder {
         @Override
         public KafkaPrincipal build(AuthenticationContext context) {
             if (context instanceof SaslAuthenticationContext login) {
                 if (login.sslSession().isEmpty()) {
-                    throw new IllegalStateException("nobody comes in unencrypted");
+                    throw new IllegalStateException("The connection is not encrypted");
                 }
                 String name = login.server().getAuthorizationID();
                 return new Resident(name, name.equals("alice"));
@@ -89,9 +91,10 @@ public final class HouseSecurity {
         }
     }
 
-    /// Lets only owners to the cellar, and nodes do everything.
+    /// An authorizer that restricts `cellar` topics to owners, and allows nodes everything on the
+    /// controller listener.
     public static class Guard implements Authorizer {
-        /// A node with two roles has two guards.
+        /// Static, because a combined node creates two authorizer instances.
         private static final List<AclBinding> NOTES = new CopyOnWriteArrayList<>();
 
         @Override
@@ -111,7 +114,7 @@ public final class HouseSecurity {
                 AuthorizableRequestContext context, List<Action> actions) {
             List<AuthorizationResult> results = new ArrayList<>();
             for (Action action : actions) {
-                // Who may create topics anywhere may do so in the cellar.
+                // CREATE on the cluster would also allow creating `cellar` topics.
                 boolean isCellar =
                         action.resourcePattern().resourceType() == ResourceType.TOPIC
                                 ? action.resourcePattern().name().startsWith("cellar")
@@ -163,7 +166,7 @@ public final class HouseSecurity {
         }
     }
 
-    /// Everybody's password is his name, twice.
+    /// Accepts the user name repeated twice as the password.
     public static class Passwords implements AuthenticateCallbackHandler {
         @Override
         public void configure(
@@ -193,7 +196,7 @@ public final class HouseSecurity {
         }
     }
 
-    /// The keys are opened with a password that no properties file has.
+    /// Opens the key store with a password that is not in the properties file.
     public static class Engines implements SslEngineFactory {
         private final DefaultSslEngineFactory kafkas = new DefaultSslEngineFactory();
 
@@ -240,7 +243,7 @@ public final class HouseSecurity {
         }
     }
 
-    /// Guests bring little.
+    /// Limits the produce rate of principals that are not owners.
     public static class Rations implements ClientQuotaCallback {
         @Override
         public void configure(Map<String, ?> configs) {}

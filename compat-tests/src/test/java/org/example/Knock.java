@@ -16,19 +16,20 @@ import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import javax.security.sasl.SaslServerFactory;
 
-/// A SASL mechanism of somebody's own: whoever knocks and is asked for his name comes in.
+/// A custom SASL mechanism: the client sends `knock`, the server asks for a name, and any name is
+/// accepted.
 public final class Knock extends Provider {
     private static final long serialVersionUID = 1;
     private static final String NAME = "KNOCK";
 
-    /// With both sides of the mechanism.
+    /// Registers the client and server factories of the mechanism.
     public Knock() {
         super("House", "1", "the mechanism " + NAME);
         var _ = put("SaslServerFactory." + NAME, Doors.class.getName());
         var _ = put("SaslClientFactory." + NAME, Doors.class.getName());
     }
 
-    /// Knows the name that its option `user` has.
+    /// A login module that takes the name from its `user` option.
     public static class Module implements LoginModule {
         @Override
         public void initialize(
@@ -60,7 +61,7 @@ public final class Knock extends Provider {
         }
     }
 
-    /// Makes both sides.
+    /// Creates the SASL clients and servers.
     public static class Doors implements SaslServerFactory, SaslClientFactory {
         @Override
         public SaslServer createSaslServer(
@@ -110,7 +111,7 @@ public final class Knock extends Provider {
                 return new byte[0];
             }
             if (!text.equals("knock")) {
-                throw new SaslException("nobody knocked");
+                throw new SaslException("Expected the initial response 'knock'");
             }
             hasKnocked = true;
             return bytes("who is there?");
@@ -174,7 +175,7 @@ public final class Knock extends Provider {
             try {
                 handler.handle(new Callback[] {name});
             } catch (IOException | UnsupportedCallbackException e) {
-                throw new SaslException("no name", e);
+                throw new SaslException("Failed to get the user name", e);
             }
             isComplete = true;
             return bytes(name.getName());

@@ -22,7 +22,7 @@ public final class BlockedLoops {
 
     private BlockedLoops() {}
 
-    /// Notes the first report in a file of output.
+    /// Records the first report in an output file.
     static void scan(Path output) {
         // Every byte is a character in this encoding, and tools print arbitrary bytes.
         try (BufferedReader reader = Files.newBufferedReader(output, StandardCharsets.ISO_8859_1)) {
@@ -35,7 +35,7 @@ public final class BlockedLoops {
                 reports.add(output + ":\n" + String.join("\n", report));
             }
         } catch (NoSuchFileException _) {
-            // The test has deleted its folder.
+            // The test has deleted its directory.
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -13,11 +13,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// A process that a test started: its output in files, its end awaited.
+/// A child process of a test, with its output redirected to files.
 public final class Child implements AutoCloseable {
     private static final long POLL_MS = 10;
 
-    /// What would outlive a JVM that is ended in the middle of a test.
+    /// Running processes, which are killed if the JVM exits in the middle of a test.
     private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
 
     static {
@@ -61,15 +61,15 @@ public final class Child implements AutoCloseable {
         }
     }
 
-    /// How a command ended.
+    /// The exit status and output of a command.
     public record Ended(int status, String out, String err) {
-        /// The lines of both outputs.
+        /// Returns the lines of standard output, followed by those of standard error.
         public List<String> lines() {
             return (out + err).lines().toList();
         }
     }
 
-    /// Runs a command to its end, which must come within four minutes.
+    /// Runs a command to completion, with a timeout of four minutes.
     public static Ended run(Path directory, Map<String, String> environment, List<String> command) {
         try (Child child = start(directory, "command", environment, command)) {
             int status = child.awaitExit(Duration.ofMinutes(4));
@@ -93,21 +93,21 @@ public final class Child implements AutoCloseable {
         return read(err);
     }
 
-    /// Writes a line to its standard input.
+    /// Writes a line to the standard input of the process.
     public void type(String line) {
         try {
             var input = process.outputWriter(StandardCharsets.UTF_8);
             input.write(line + "\n");
             input.flush();
         } catch (IOException e) {
-            throw new AssertionError("process " + pid() + " reads no more\n" + printed(), e);
+            throw new AssertionError("Failed to write to the standard input of process " + pid() + "\n" + printed(), e);
         }
     }
 
-    /// Waits until the process ends.
+    /// Waits for the process to exit.
     ///
-    /// @return its exit status
-    /// @throws AssertionError with what it printed when it does not end in time
+    /// @return the exit status
+    /// @throws AssertionError with the output of the process, if the wait times out
     public int awaitExit(Duration within) {
         try {
             if (process.waitFor(within.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -118,12 +118,13 @@ public final class Child implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         throw new AssertionError(
-                "process " + pid() + " did not end within " + within + "\n" + printed());
+                "Process " + pid() + " did not exit within " + within + "\n" + printed());
     }
 
-    /// Waits until its output satisfies `there`.
+    /// Waits until standard output satisfies `condition`.
     ///
-    /// @throws AssertionError with what it printed when it ends before, or is too slow
+    /// @throws AssertionError with the output of the process, if it exits first or the wait times
+    ///   out
     public void awaitOutput(String what, Predicate<String> there, Duration within) {
         long deadline = System.nanoTime() + within.toNanos();
         while (!there.test(out())) {
@@ -133,13 +134,13 @@ public final class Child implements AutoCloseable {
                     return;
                 }
                 throw new AssertionError(
-                        (late ? "too slow: " : "ended before: ") + what + "\n" + printed());
+                        (late ? "Timed out waiting for: " : "Process exited while waiting for: ") + what + "\n" + printed());
             }
             pause();
         }
     }
 
-    /// SIGTERM, then waits.
+    /// Sends SIGTERM and waits for the process to exit.
     ///
     /// @return the exit status
     public int terminate(Duration within) {
@@ -147,7 +148,7 @@ public final class Child implements AutoCloseable {
         return awaitExit(within);
     }
 
-    /// SIGKILL, then waits.
+    /// Sends SIGKILL and waits for the process to exit.
     public void kill() {
         process.destroyForcibly();
         awaitExit(Duration.ofSeconds(20));
@@ -168,7 +169,7 @@ public final class Child implements AutoCloseable {
         }
     }
 
-    /// All it printed, for a failing test's message.
+    /// Returns the tail of standard output and error, for failure messages.
     public String printed() {
         return "--- stdout\n" + tail(out()) + "\n--- stderr\n" + tail(err());
     }
@@ -178,7 +179,7 @@ public final class Child implements AutoCloseable {
             process.waitFor(POLL_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new AssertionError("interrupted while waiting for process " + pid(), e);
+            throw new AssertionError("Interrupted while waiting for process " + pid(), e);
         }
     }
 

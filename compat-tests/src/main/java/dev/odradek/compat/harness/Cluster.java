@@ -14,8 +14,8 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Several nodes as processes on this machine, each of either kind, all with the same settings.
-/// Clients, other brokers and other controllers each have a listener of their own.
+/// A cluster of Odradek or Kafka processes on this machine. Client, inter-broker and controller
+/// traffic each use a separate listener.
 public final class Cluster implements AutoCloseable {
     private static final String ODRADEK_HEAP = "-Xms64m -Xmx384m -XX:MaxDirectMemorySize=384m";
     private static final int REPLICAS_MAX = 3;
@@ -28,20 +28,20 @@ public final class Cluster implements AutoCloseable {
         this.shape = shape;
     }
 
-    /// A cluster on empty directories below the tests' work folder.
+    /// Creates a cluster with empty directories under the work directory.
     ///
-    /// @param name also the folder's name; what an earlier run left there is deleted
-    /// @param overrides settings of all nodes beside or instead of the usual ones
+    /// @param name the name of the cluster's directory; files from an earlier run are deleted
+    /// @param overrides settings for all nodes, which add to or replace the defaults
     public static Cluster create(String name, Shape shape, Map<String, String> overrides) {
         return create(name, shape, _ -> overrides, port -> port);
     }
 
-    /// The same with settings that differ.
+    /// Creates a cluster with per-node settings.
     ///
-    /// @param overrides the settings of the node with an id; a broker gets a listener for each name
-    ///   that they add to `listener.security.protocol.map`
-    /// @param door for a port on which brokers or controllers listen, the one that the others are
-    ///   told to use
+    /// @param overrides the settings for a node ID; a broker gets a listener for each name that
+    ///   they add to `listener.security.protocol.map`
+    /// @param advertisedPort maps the port of an inter-broker or controller listener to the port
+    ///   that is advertised to other nodes
     public static Cluster create(
             String name,
             Shape shape,
@@ -84,8 +84,8 @@ public final class Cluster implements AutoCloseable {
 
     /// The ports of one node.
     ///
-    /// @param brokers where other brokers reach it, if they are told the truth
-    /// @param brokersDoor where they are told to go
+    /// @param brokers the port that the inter-broker listener binds to
+    /// @param advertisedBrokers the port that the inter-broker listener advertises
     private record Listening(
             int clients, int brokers, int brokersDoor, int controllers, int controllersDoor) {
         static Listening free(IntUnaryOperator door) {
@@ -160,8 +160,8 @@ public final class Cluster implements AutoCloseable {
         return String.join(",", doors);
     }
 
-    /// A random id as Apache Kafka writes them; one that begins with a dash would be taken for an
-    /// option.
+    /// Returns a random ID in Kafka's format. It never starts with a dash, which would be parsed as
+    /// an option.
     private static String directoryId() {
         while (true) {
             UUID id = UUID.randomUUID();
@@ -177,7 +177,8 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    /// Says who serves the nodes, in the order of their ids; a single kind is that of all.
+    /// Sets the implementation of each node, in order of node ID. A single kind applies to all
+    /// nodes.
     public Cluster of(Kind... kinds) {
         for (Member member : members) {
             member.become(kinds.length == 1 ? kinds[0] : kinds[member.id() - 1]);
@@ -185,9 +186,9 @@ public final class Cluster implements AutoCloseable {
         return this;
     }
 
-    /// Formats all directories, each by the storage tool of its node's kind.
+    /// Formats the directories of each node with the storage tool of its kind.
     ///
-    /// @param more further arguments
+    /// @param more additional arguments
     public Cluster format(String... more) {
         for (Member member : members) {
             var arguments = new ArrayList<String>(quorum(member));
@@ -208,14 +209,14 @@ public final class Cluster implements AutoCloseable {
         };
     }
 
-    /// Starts all nodes at once and waits until all serve.
+    /// Starts all nodes concurrently and waits until all have started.
     public Cluster start() {
         members.forEach(Member::launch);
         members.forEach(member -> member.node().awaitStarted());
         return this;
     }
 
-    /// All nodes, in the order of their ids.
+    /// Returns all nodes in order of node ID.
     public List<Member> members() {
         return List.copyOf(members);
     }
@@ -224,17 +225,17 @@ public final class Cluster implements AutoCloseable {
         return members.get(id - 1);
     }
 
-    /// Those that are brokers.
+    /// Returns the nodes that have the broker role.
     public List<Member> brokers() {
         return members.stream().filter(member -> member.role().isBroker()).toList();
     }
 
-    /// Where clients reach the brokers.
+    /// Returns the bootstrap addresses of the brokers.
     public String bootstrap() {
         return addresses(Shape.Role::isBroker, false);
     }
 
-    /// Where tools reach the controllers.
+    /// Returns the bootstrap addresses of the controllers.
     public String bootstrapControllers() {
         return addresses(Shape.Role::isController, true);
     }
@@ -246,14 +247,14 @@ public final class Cluster implements AutoCloseable {
                 .collect(Collectors.joining(","));
     }
 
-    /// What all nodes printed last, for a failing test's message.
+    /// Returns the recent output of all nodes, for failure messages.
     public String printed() {
         return members.stream()
                 .map(member -> "=== " + member + "\n" + member.node().printed())
                 .collect(Collectors.joining("\n"));
     }
 
-    /// Kills all that still runs; output and data stay until the next run.
+    /// Kills all running nodes. Output and data are kept until the next run.
     @Override
     public void close() {
         members.forEach(member -> member.node().close());

@@ -74,7 +74,7 @@ public final class DiskFaults {
         return faults;
     }
 
-    /// Subjects the node's following processes to the faults.
+    /// Injects the faults into processes that the node starts from now on.
     public void applyTo(Node node) {
         // The dynamic linker splits LD_PRELOAD at spaces. The node's directory is its working
         // directory, and the relative path leaves out the location of the checkout.

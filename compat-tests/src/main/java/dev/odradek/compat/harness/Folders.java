@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 
-/// Whole folders.
+/// Operations on directory trees.
 public final class Folders {
     private Folders() {}
 
-    /// Deletes a folder and all in it; a missing one is fine.
+    /// Deletes a directory recursively, if it exists.
     public static void deleteTree(Path directory) {
         if (!Files.exists(directory)) {
             return;
@@ -25,7 +25,7 @@ public final class Folders {
         }
     }
 
-    /// All files and folders below `directory`, itself among them, sorted.
+    /// Returns `directory` and all files and directories below it, sorted.
     public static List<Path> walk(Path directory) {
         try (var paths = Files.walk(directory)) {
             return paths.sorted().toList();

@@ -2,38 +2,39 @@ package dev.odradek.compat.harness;
 
 import java.nio.file.Path;
 
-/// Where things are: the checkout, the client jars, room to work in. Maven passes these to the
-/// tests, and the script to the benchmarks.
+/// Locations of the checkout, the client jars and the work directory. Maven passes them to the
+/// tests, and the benchmark script to the benchmarks.
 public final class Home {
     private Home() {}
 
-    /// The checkout, with `bin/`.
+    /// Returns the root of the checkout, which contains `bin/`.
     public static Path checkout() {
         return path("odradek.home", "..").toAbsolutePath().normalize();
     }
 
-    /// Folder of old client jars, one folder a release.
+    /// Returns the directory of old client jars, with one subdirectory per release.
     public static Path clients() {
         return path("odradek.clients", "target/clients");
     }
 
-    /// Folder with the jars of an older release of Kafka's broker.
+    /// Returns the directory with the jars of an older Kafka broker release.
     public static Path olderKafka() {
         return path("odradek.older.kafka", "target/older-kafka").toAbsolutePath().normalize();
     }
 
-    /// Folder with the `node_modules` of the npm clients; `.ci/clients` fills it.
+    /// Returns the directory with the `node_modules` of the npm clients, which `.ci/clients`
+    /// installs.
     public static Path npm() {
         return path("odradek.npm", "target/npm").toAbsolutePath().normalize();
     }
 
-    /// A folder for what tests write.
+    /// Returns the directory for files that tests write.
     public static Path work() {
         return path("odradek.work", "target/work").toAbsolutePath().normalize();
     }
 
-    /// The class path of Apache Kafka: that of this JVM, unless `odradek.kafka.classpath` names one
-    /// of its own.
+    /// Returns the class path of Apache Kafka: `odradek.kafka.classpath` if set, otherwise the
+    /// class path of this JVM.
     public static String kafkaClassPath() {
         String own =
                 System.getProperty(
@@ -41,7 +42,7 @@ public final class Home {
         return System.getProperty("odradek.kafka.classpath", own);
     }
 
-    /// The `java` that runs this.
+    /// Returns the `java` executable of this JVM.
     public static String java() {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }

@@ -4,8 +4,7 @@ import dev.odradek.compat.harness.Node.Kind;
 import java.util.List;
 import java.util.Map;
 
-/// A node's place in a cluster: it keeps its id, its directory and its properties whoever serves
-/// it.
+/// A node of a cluster. It keeps its ID, directory and properties whether Odradek or Kafka runs it.
 public final class Member {
     private final int id;
     private final Shape.Role role;
@@ -28,73 +27,73 @@ public final class Member {
         return role;
     }
 
-    /// The process behind it, its directory and settings.
+    /// Returns the underlying node, with its process, directory and settings.
     public Node node() {
         return node;
     }
 
-    /// The process of its latest start.
+    /// Returns the ID of the most recently started process.
     public long pid() {
         return node.process().pid();
     }
 
-    /// Whether one of its listeners has this port.
+    /// Whether one of the node's listeners uses the port.
     public boolean listensOn(int port) {
         return (node.property("listeners") + ",").contains(":" + port + ",");
     }
 
-    /// Who serves it, or will at the next start.
+    /// Returns the implementation that runs the node, or will run it at the next start.
     public Kind kind() {
         return kind;
     }
 
-    /// The port of its controller, where nobody listens if it is none.
+    /// Returns the controller port, which is unused if the node is not a controller.
     public int controllerPort() {
         return controllerPort;
     }
 
-    /// Where its controller listens; nobody does if it is none.
+    /// Returns the controller address, which is unused if the node is not a controller.
     public String controllerAddress() {
         return "127.0.0.1:" + controllerPort;
     }
 
-    /// Has another kind serve it from its next start on.
+    /// Sets the implementation to use from the next start on.
     public Member become(Kind next) {
         kind = next;
         return this;
     }
 
-    /// Starts it and waits until it serves, which takes a quorum.
+    /// Starts the node and waits for startup to complete, which requires a quorum.
     public Member start() {
         launch();
         node.awaitStarted();
         return this;
     }
 
-    /// Starts it and does not wait.
+    /// Starts the node without waiting.
     public Member launch() {
         node.launch(kind);
         return this;
     }
 
-    /// SIGTERM, and the clean end that must follow.
+    /// Sends SIGTERM and asserts a clean shutdown.
     public Member stop() {
         node.stop();
         return this;
     }
 
-    /// SIGKILL.
+    /// Sends SIGKILL.
     public Member kill() {
         node.kill();
         return this;
     }
 
-    /// SIGSTOP: it keeps its connections and says nothing.
+    /// Sends SIGSTOP. The node keeps its connections open but does not respond.
     public void pause() {
         signal("STOP");
     }
 
-    /// SIGCONT.
+    /// Sends SIGCONT.
     public void resume() {
         signal("CONT");
     }
@@ -106,7 +105,7 @@ public final class Member {
                         Map.of(),
                         List.of("kill", "-s", name, Long.toString(pid())));
         if (ended.status() != 0) {
-            throw new AssertionError("SIG" + name + " to " + this + ": " + ended.lines());
+            throw new AssertionError("Failed to send SIG" + name + " to " + this + ": " + ended.lines());
         }
     }
 

@@ -17,19 +17,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One node as a process on a directory of its own, broker and controller at once unless it is told
-/// otherwise. The same properties file serves either kind, so a directory can be handed from one to
-/// the other.
+/// A node process with its own directory, in combined mode by default. Odradek and Kafka use the
+/// same properties file, so either can take over the directory from the other.
 public final class Node implements AutoCloseable {
-    /// The id of every cluster that is formatted here.
+    /// The ID of every cluster that the harness formats.
     public static final String CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qg";
 
     private static final Duration START = Duration.ofSeconds(240);
-    // The first JVM of Apache Kafka's writes down what it has loaded before it ends.
+    // The first Kafka JVM writes its class data archive before it exits.
     private static final Duration STOP = Duration.ofSeconds(240);
     private static final List<String> SERVER_JVM = quickJvm("kafka-server");
     private static final List<String> TOOL_JVM = quickJvm("kafka-tools");
-    // What kafka-server-start.sh and kafka-run-class.sh of 4.3.1 say.
+    // The flags that kafka-server-start.sh and kafka-run-class.sh of Kafka 4.3.1 set.
     private static final List<String> SHIPPED_JVM =
             List.of(
                     "-Xmx1G",
@@ -49,15 +48,15 @@ public final class Node implements AutoCloseable {
     private static final String LISTENERS = "listeners";
     static final String PROTOCOLS = "listener.security.protocol.map";
 
-    /// Who serves.
+    /// The broker implementation.
     public enum Kind {
-        /// Our broker, through `bin/`.
+        /// Odradek, started through `bin/`.
         ODRADEK,
-        /// Apache Kafka of the release we compare with.
+        /// The reference release of Apache Kafka.
         KAFKA;
 
-        /// The kind that the suite is about: ours, or with `-Dodradek.compat.kind=KAFKA` Apache
-        /// Kafka, which shows that a test asks for what Kafka really does.
+        /// Returns the implementation under test: Odradek by default. `-Dodradek.compat.kind=KAFKA`
+        /// selects Apache Kafka, to verify that a test expects Kafka's actual behavior.
         public static Kind underTest() {
             return valueOf(System.getProperty("odradek.compat.kind", ODRADEK.name()));
         }
@@ -84,10 +83,10 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /// A node on an empty directory below the tests' work folder.
+    /// Creates a node with an empty directory under the work directory.
     ///
-    /// @param name also the folder's name; what an earlier run left there is deleted
-    /// @param overrides settings beside or instead of the usual ones; every name that they add to
+    /// @param name the name of the node's directory; files from an earlier run are deleted
+    /// @param overrides settings that add to or replace the defaults; every name that they add to
     ///   `listener.security.protocol.map` gets a listener, see [#bootstrap(String)]
     public static Node create(String name, Map<String, String> overrides) {
         Path directory = Home.work().resolve(name);
@@ -122,7 +121,8 @@ public final class Node implements AutoCloseable {
         return with(directory, port, properties);
     }
 
-    /// Listeners on free ports, each after a comma, for the non-standard names in a protocol map.
+    /// Returns listeners on free ports, each preceded by a comma, for the non-standard names in a
+    /// protocol map.
     static String furtherListeners(String protocols) {
         return Stream.of(protocols.split(","))
                 .map(each -> each.split(":", 2)[0])
@@ -131,10 +131,10 @@ public final class Node implements AutoCloseable {
                 .collect(Collectors.joining());
     }
 
-    /// A node of a cluster.
+    /// Creates a node of a cluster.
     ///
-    /// @param port where clients reach it
-    /// @param properties all its settings
+    /// @param port the port for clients
+    /// @param properties the complete settings
     static Node with(Path directory, int port, Map<String, String> properties) {
         var node = new Node(directory, port, properties);
         node.writeProperties();
@@ -145,7 +145,7 @@ public final class Node implements AutoCloseable {
         return "127.0.0.1:" + port;
     }
 
-    /// The address of one of its listeners.
+    /// Returns the address of the named listener.
     public String bootstrap(String listener) {
         return "127.0.0.1:" + port(listener);
     }
@@ -154,21 +154,21 @@ public final class Node implements AutoCloseable {
         return port;
     }
 
-    /// The port of one of its listeners.
+    /// Returns the port of the named listener.
     public int port(String listener) {
         return Stream.of(property(LISTENERS).split(","))
                 .filter(each -> each.startsWith(listener + "://"))
                 .map(each -> Integer.parseInt(each.substring(each.lastIndexOf(':') + 1)))
                 .findFirst()
-                .orElseThrow(() -> new AssertionError("no listener " + listener));
+                .orElseThrow(() -> new AssertionError("Unknown listener " + listener));
     }
 
-    /// Folder of the node: its properties, data and output.
+    /// Returns the directory with the node's properties, data and output.
     public Path directory() {
         return directory;
     }
 
-    /// Folder of the files that it logs to.
+    /// Returns the directory of the node's application logs.
     public Path logs() {
         return directory.resolve("logs");
     }
@@ -177,7 +177,7 @@ public final class Node implements AutoCloseable {
         return Path.of(properties.get("log.dirs"));
     }
 
-    /// The value of one of its settings.
+    /// Returns the value of a setting.
     String property(String name) {
         return Objects.requireNonNull(properties.get(name), name);
     }
@@ -186,31 +186,30 @@ public final class Node implements AutoCloseable {
         return directory.resolve("server.properties");
     }
 
-    /// Sets an environment variable for the processes that follow.
+    /// Sets an environment variable for subsequent processes.
     public Node environment(String name, String value) {
         environment.put(name, value);
         return this;
     }
 
-    /// Lets Apache Kafka have the memory and the collector that its own scripts give it; ours has
-    /// those of its scripts anyway.
+    /// Runs Apache Kafka with the heap size and garbage collector that its scripts configure.
+    /// Odradek always runs through its own scripts.
     public Node asShipped() {
         return kafkaJvm(SHIPPED_JVM);
     }
 
-    /// What [#asShipped] gives to Apache Kafka's JVM.
+    /// Returns the JVM flags that [#asShipped] uses.
     public static List<String> shippedKafkaJvm() {
         return SHIPPED_JVM;
     }
 
-    /// Sets the flags of Apache Kafka's JVM for the processes that follow.
+    /// Sets the JVM flags for subsequent Apache Kafka processes.
     public Node kafkaJvm(List<String> flags) {
         kafkaJvm = List.copyOf(flags);
         return this;
     }
 
-    /// Runs [Kind#KAFKA] and its storage tool from the jars in a folder, which hold another
-    /// release.
+    /// Runs [Kind#KAFKA] and its storage tool from a directory with the jars of another release.
     public Node kafkaJars(Path folder) {
         kafkaJars = folder;
         return this;
@@ -222,14 +221,14 @@ public final class Node implements AutoCloseable {
         return this;
     }
 
-    /// Formats the data directory with `by`'s storage tool, as that of a cluster's only controller.
+    /// Formats the data directory for a standalone controller, with the storage tool of `kind`.
     public Node format(Kind by) {
         return format(by, List.of("--standalone"));
     }
 
-    /// Formats the data directory with `by`'s storage tool.
+    /// Formats the data directory with the storage tool of `kind`.
     ///
-    /// @param more further arguments, among them those that say who the controllers are
+    /// @param more additional arguments, including those that define the initial controllers
     public Node format(Kind by, List<String> more) {
         var arguments = new ArrayList<String>(List.of("format", "-t", CLUSTER_ID));
         arguments.addAll(List.of("-c", propertiesFile().toString()));
@@ -237,28 +236,28 @@ public final class Node implements AutoCloseable {
         try (Child tool =
                 Child.start(directory, "format", environment, storageTool(by, arguments))) {
             if (tool.awaitExit(START) != 0) {
-                throw new AssertionError("format failed\n" + tool.printed());
+                throw new AssertionError("Formatting failed\n" + tool.printed());
             }
         }
         return this;
     }
 
-    /// Starts `kind` on the directory and waits until it serves.
+    /// Starts `kind` on the directory and waits for startup to complete.
     public Node start(Kind kind) {
         launch(kind);
         return awaitStarted();
     }
 
-    /// Waits until the process of the latest start serves.
+    /// Waits for the most recently launched process to complete startup.
     public Node awaitStarted() {
         process().awaitOutput("\"" + READY + "\"", out -> out.contains(READY), START);
         return this;
     }
 
-    /// Starts `kind` and does not wait.
+    /// Starts `kind` without waiting.
     public Child launch(Kind kind) {
         if (process != null && process.isAlive()) {
-            throw new AssertionError("the node runs already, as process " + process.pid());
+            throw new AssertionError("The node is already running as process " + process.pid());
         }
         starts++;
         String name = "server-" + starts + "-" + kind.name().toLowerCase(java.util.Locale.ROOT);
@@ -266,35 +265,35 @@ public final class Node implements AutoCloseable {
         return process;
     }
 
-    /// The process of the latest start.
+    /// Returns the most recently started process.
     public Child process() {
         if (process == null) {
-            throw new AssertionError("the node was never started");
+            throw new AssertionError("The node was never started");
         }
         return process;
     }
 
-    /// What the process of the latest start printed last, for a failing test's message.
+    /// Returns the tail of the latest process's output, for failure messages.
     String printed() {
         return process == null ? "not started by the test itself" : process.printed();
     }
 
-    /// SIGTERM, and the clean end that must follow.
+    /// Sends SIGTERM and asserts a clean shutdown.
     public Node stop() {
         return stop(STOP);
     }
 
-    /// The same with other patience.
+    /// Like [#stop()], with the given timeout.
     public Node stop(Duration patience) {
         int status = process().terminate(patience);
         if (status != 143) {
             throw new AssertionError(
-                    "stop ended with status " + status + "\n" + process().printed());
+                    "The node exited with status " + status + " after SIGTERM\n" + process().printed());
         }
         return this;
     }
 
-    /// SIGKILL.
+    /// Sends SIGKILL.
     public Node kill() {
         process().kill();
         return this;
@@ -307,7 +306,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /// The command line that starts `kind`; the properties file is its last word.
+    /// Returns the command that starts `kind`. Its last argument is the properties file.
     public List<String> server(Kind kind) {
         return switch (kind) {
             case ODRADEK ->
@@ -340,7 +339,7 @@ public final class Node implements AutoCloseable {
     private List<String> withClassPath(List<String> command) {
         var whole = new ArrayList<>(command);
         if (kafkaJars != null) {
-            // The shared archives belong to the usual class path.
+            // The class data archives only match the default class path.
             whole.removeIf(word -> word.startsWith("-XX:") && word.contains("SharedArchive"));
             whole.set(whole.indexOf("-cp") + 1, kafkaJars + File.separator + "*");
         }
@@ -352,14 +351,16 @@ public final class Node implements AutoCloseable {
         return whole;
     }
 
-    /// The command line of a tool of Apache Kafka, whose log would be in the way.
+    /// Returns the command for an Apache Kafka tool, with a logging configuration that keeps its
+    /// output clean.
     public static List<String> kafkaTool(String mainClass, List<String> arguments) {
         return kafka(TOOL_JVM, "log4j2-test.properties", mainClass, arguments);
     }
 
-    /// Flags for an oracle, whose speed nobody measures. The first JVM writes down what it has
-    /// loaded, and the next ones need a third of the processor time to start. That works for jars
-    /// alone, and has more to say than a tool's output may have.
+    /// Returns JVM flags for Kafka as a test oracle, whose throughput is not measured. The first
+    /// JVM writes a class data archive, which cuts the startup CPU time of later ones to a third.
+    /// Archiving works only for jars, and its warnings are disabled because they would mix with a
+    /// tool's output.
     private static List<String> quickJvm(String loaded) {
         return List.of(
                 "-Xmx512m",

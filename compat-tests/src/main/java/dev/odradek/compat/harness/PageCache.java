@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// What the operating system keeps of files in memory.
+/// Controls the operating system's page cache.
 public final class PageCache {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private PageCache() {}
 
-    /// Has everything below `directory` written to the device, and forgotten in memory.
+    /// Flushes all files below `directory` and evicts them from the page cache.
     ///
-    /// @param scratch where the commands' output may go
+    /// @param scratch a directory for the output of the commands
     public static void drop(Path scratch, Path directory) {
         run(scratch, List.of("sync", "-f", directory.toString()));
         try (Stream<Path> files = Files.walk(directory)) {

@@ -9,24 +9,24 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// Free ports of the loopback interface.
+/// Allocates free ports on the loopback interface.
 public final class Ports {
-    // Below those that the kernel gives to connections: while a node is down between two starts,
-    // none of them can take its port, not even a client's that asks for that very port.
+    // Below the ephemeral port range, so that no outgoing connection can take the port of a node
+    // that is restarting, not even a client's connection to that same port.
     private static final int LOWEST = 12_000;
     private static final int BLOCKS = 20;
     private static final int BLOCK = 1_000;
 
-    /// The first port of a block: whoever listens on it has the others, so that JVMs that run tests
-    /// beside each other never take a port of a node that is down between two starts.
+    /// The first port of a block. Listening on it reserves the whole block, so that concurrent test
+    /// JVMs never take the port of a node that is restarting.
     private static final ServerSocket CLAIM = claim();
 
-    /// Goes round, so that no two callers in this process get the same.
+    /// Cycles through the block, so that callers in this process get different ports.
     private static final AtomicInteger NEXT = new AtomicInteger();
 
     private Ports() {}
 
-    /// @return a port that nobody listened on a moment ago, and that nobody else here was given
+    /// Returns a port that was free a moment ago and that no other caller was given.
     public static int free() {
         for (int i = 1; i < BLOCK; i++) {
             int port = CLAIM.getLocalPort() + 1 + NEXT.getAndIncrement() % (BLOCK - 1);
@@ -34,7 +34,7 @@ public final class Ports {
                 return port;
             }
         }
-        throw new AssertionError("no free port above " + CLAIM.getLocalPort());
+        throw new AssertionError("No free port above " + CLAIM.getLocalPort());
     }
 
     private static ServerSocket claim() {
@@ -45,7 +45,7 @@ public final class Ports {
                 return claim;
             }
         }
-        throw new AssertionError("no free block of ports from " + LOWEST + " on");
+        throw new AssertionError("No free block of ports at or above " + LOWEST);
     }
 
     private static boolean isFree(int port) {
@@ -56,7 +56,7 @@ public final class Ports {
         }
     }
 
-    /// @return null where somebody else does
+    /// Returns null if the port is in use.
     private static @Nullable ServerSocket listen(int port) {
         try {
             return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());

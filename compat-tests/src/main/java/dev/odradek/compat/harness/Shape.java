@@ -4,18 +4,18 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Who does what in a cluster, and how its controllers know each other.
+/// The topology of a cluster: the roles of its nodes and the type of its quorum.
 ///
-/// @param roles of the nodes, whose ids count from 1
-/// @param voters how the controllers are found
+/// @param roles the role of each node; node IDs start at 1
+/// @param voters how the voters are configured
 public record Shape(List<Role> roles, Voters voters) {
-    /// What a node is.
+    /// The role of a node.
     public enum Role {
-        /// Broker and controller at once.
+        /// Both broker and controller.
         COMBINED("broker,controller"),
-        /// Only a controller.
+        /// Controller only.
         CONTROLLER("controller"),
-        /// Only a broker.
+        /// Broker only.
         BROKER("broker");
 
         private final String setting;
@@ -24,7 +24,7 @@ public record Shape(List<Role> roles, Voters voters) {
             this.setting = setting;
         }
 
-        /// Its value of `process.roles`.
+        /// Returns the value for `process.roles`.
         String setting() {
             return setting;
         }
@@ -38,13 +38,13 @@ public record Shape(List<Role> roles, Voters voters) {
         }
     }
 
-    /// How controllers know each other.
+    /// How the voters of the quorum are configured.
     public enum Voters {
-        /// By `controller.quorum.voters`: `kraft.version` 0.
+        /// Listed in `controller.quorum.voters` (`kraft.version` 0).
         STATIC,
-        /// By what was written when they were formatted: `kraft.version` 1, KIP-853.
+        /// Written by the storage tool at format time (`kraft.version` 1, KIP-853).
         DYNAMIC,
-        /// The first is formatted as the only voter, the others as none: they join by themselves.
+        /// The first controller is formatted as the only voter, and the others join automatically.
         JOINING
     }
 
@@ -52,12 +52,12 @@ public record Shape(List<Role> roles, Voters voters) {
         roles = List.copyOf(roles);
     }
 
-    /// Nodes that are both; their voters are dynamic.
+    /// Returns a cluster of combined nodes with a dynamic quorum.
     public static Shape combined(int nodes) {
         return new Shape(Collections.nCopies(nodes, Role.COMBINED), Voters.DYNAMIC);
     }
 
-    /// Controllers, and behind them brokers; their voters are dynamic.
+    /// Returns a cluster of dedicated controllers, followed by brokers, with a dynamic quorum.
     public static Shape apart(int controllers, int brokers) {
         return new Shape(
                 Stream.concat(
@@ -67,7 +67,7 @@ public record Shape(List<Role> roles, Voters voters) {
                 Voters.DYNAMIC);
     }
 
-    /// The same with voters found in another way.
+    /// Returns a copy with a different type of quorum.
     public Shape with(Voters others) {
         return new Shape(roles, others);
     }

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What a Java process takes of the machine, seen from outside.
+/// The resource usage of a Java process, measured from outside.
 public final class Vitals {
     private static final Duration COMMAND = Duration.ofMinutes(2);
     private static final Pattern HEAP =
@@ -31,7 +31,7 @@ public final class Vitals {
         this.pid = pid;
     }
 
-    /// Those of the process with this id.
+    /// Returns the resource usage of the process with the given ID.
     public static Vitals of(long pid) {
         return new Vitals(pid);
     }
@@ -52,12 +52,12 @@ public final class Vitals {
         return heapUsedBytes();
     }
 
-    /// Bytes of memory that the process has, of whatever kind.
+    /// The resident set size in bytes.
     public long residentBytes() {
         return KIB * Long.parseLong(only(RESIDENT, "status"));
     }
 
-    /// The most bytes of memory that it ever had.
+    /// The peak resident set size in bytes.
     public long residentPeakBytes() {
         return KIB * Long.parseLong(only(RESIDENT_PEAK, "status"));
     }
@@ -67,7 +67,7 @@ public final class Vitals {
         String summary = jcmd("VM.native_memory");
         Matcher found = DIRECT.matcher(summary);
         if (!found.find()) {
-            throw new AssertionError("no " + DIRECT + " in\n" + summary);
+            throw new AssertionError("No match for " + DIRECT + " in\n" + summary);
         }
         return KIB * Long.parseLong(found.group(1));
     }
@@ -85,21 +85,21 @@ public final class Vitals {
         }
     }
 
-    /// The most files and sockets it may have open.
+    /// The limit on open files and sockets.
     public long openFilesMax() {
         return Long.parseLong(only(OPEN_FILES, "limits"));
     }
 
-    /// Seconds of processor time that it used, and those of its children that ended.
+    /// The CPU time in seconds of the process and of its children that have exited.
     public double cpuSeconds() {
         return Double.parseDouble(
                 shell(
                         "awk -v hz=$(getconf CLK_TCK) '{print ($14+$15+$16+$17)/hz}' /proc/$pid/stat"));
     }
 
-    /// What a shell command says.
+    /// Runs a shell command and returns its output.
     ///
-    /// @param command in which `$pid` is the process
+    /// @param command the command, in which `$pid` is the process ID
     public String shell(String command) {
         return run("sh", List.of("sh", "-c", "pid=" + pid + "; " + command)).strip();
     }
@@ -124,7 +124,7 @@ public final class Vitals {
             String text = Files.readString(Path.of("/proc", Long.toString(pid), file));
             Matcher found = pattern.matcher(text);
             if (!found.find()) {
-                throw new AssertionError("no " + pattern + " in\n" + text);
+                throw new AssertionError("No match for " + pattern + " in\n" + text);
             }
             return found.group(1);
         } catch (IOException e) {

@@ -1,6 +1,6 @@
-/// Starts real broker processes, ours through `bin/` and Apache Kafka's from Maven Central, and
-/// drives stock clients against them. Everything binds to 127.0.0.1 on free ports, every wait is
-/// bounded, and what a test started it stops by process id.
+/// Starts broker processes, Odradek through `bin/` and Apache Kafka from Maven Central, and runs
+/// stock clients against them. Every process binds to 127.0.0.1 on free ports, every wait has a
+/// timeout, and a test stops the processes that it started by process ID.
 @NullMarked
 package dev.odradek.compat.harness;
 

@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The way of bytes from one node to another. While it is cut they are held back, as TCP does when
-/// packets are lost, and arrive after it has healed.
+/// One direction of the network between two nodes. While the link is cut, bytes are held back, as
+/// TCP does under packet loss, and are delivered once it heals.
 ///
 /// Threads: any; guarded by its own lock.
 final class Link {
@@ -44,7 +44,7 @@ final class Link {
         }
     }
 
-    /// Waits until bytes that set out at `nanoTime` have arrived.
+    /// Waits until bytes sent at `nanoTime` are due for delivery.
     void await(long nanoTime) throws InterruptedException {
         lock.lock();
         try {

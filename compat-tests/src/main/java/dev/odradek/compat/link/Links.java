@@ -16,8 +16,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// The links between the nodes of one cluster, each direction by itself. Who opened a connection is
-/// known by the process that holds its other end.
+/// The links between the nodes of one cluster, one per direction. The source of a connection is
+/// identified by the process that owns its remote socket.
 public final class Links implements AutoCloseable {
     private static final int BACKLOG = 100;
 
@@ -26,12 +26,12 @@ public final class Links implements AutoCloseable {
     private final Map<Way, Link> links = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable Cluster> cluster = new AtomicReference<>();
 
-    /// From a node to another, by their ids.
+    /// A direction between two nodes, by node ID.
     private record Way(int from, int to) {}
 
-    /// Opens a door in front of a port on which a node of the cluster will listen.
+    /// Opens a proxy for a port on which a node of the cluster will listen.
     ///
-    /// @return the door's port
+    /// @return the port of the proxy
     public int doorTo(int port) {
         try {
             var door = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
@@ -43,17 +43,17 @@ public final class Links implements AutoCloseable {
         }
     }
 
-    /// Says whose links these are, before any node of it is started.
+    /// Attaches the cluster. Must be called before any of its nodes starts.
     public void join(Cluster joined) {
         cluster.set(joined);
     }
 
-    /// What `from` says no longer reaches `to`; the other direction stays as it is.
+    /// Blocks traffic from `from` to `to`. The opposite direction is unaffected.
     public void cut(Member from, Member to) {
         link(from.id(), to.id()).cut();
     }
 
-    /// The node and the others no longer hear of each other.
+    /// Blocks all traffic between the node and the other nodes.
     public void isolate(Member member) {
         for (Member other : members()) {
             if (other != member) {
@@ -63,7 +63,7 @@ public final class Links implements AutoCloseable {
         }
     }
 
-    /// All that nodes say to each other arrives so much later.
+    /// Delays all traffic between nodes.
     public void delay(Duration delay) {
         for (Member from : members()) {
             for (Member to : members()) {
@@ -72,7 +72,7 @@ public final class Links implements AutoCloseable {
         }
     }
 
-    /// All is well again; what was held back arrives.
+    /// Removes all cuts and delays, and delivers the bytes that were held back.
     public void heal() {
         links.values().forEach(Link::heal);
     }
@@ -88,14 +88,14 @@ public final class Links implements AutoCloseable {
         try {
             socket.close();
         } catch (Exception e) {
-            // It is of no use any longer either way.
+            // The socket is discarded either way.
         }
     }
 
     private List<Member> members() {
         Cluster joined = cluster.get();
         if (joined == null) {
-            throw new AssertionError("no cluster has joined yet");
+            throw new AssertionError("No cluster is attached yet");
         }
         return joined.members();
     }
@@ -110,7 +110,7 @@ public final class Links implements AutoCloseable {
                 Socket caller = door.accept();
                 Thread.ofVirtual().name("caller").start(() -> connect(caller, port));
             } catch (IOException e) {
-                // The door was closed, or the caller had gone.
+                // The proxy was closed, or the caller disconnected.
             }
         }
     }

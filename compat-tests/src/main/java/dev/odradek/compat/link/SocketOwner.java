@@ -17,7 +17,7 @@ final class SocketOwner {
 
     private SocketOwner() {}
 
-    /// The name under which `/proc/<pid>/fd` shows the socket between two ports.
+    /// Returns the link target in `/proc/<pid>/fd` of the socket between two ports.
     static Optional<String> socket(int localPort, int remotePort) {
         for (String table : TABLES) {
             try (var lines = Files.lines(Path.of(table))) {
@@ -41,7 +41,7 @@ final class SocketOwner {
         return address.endsWith(String.format(Locale.ROOT, ":%04X", port));
     }
 
-    /// Whether a process has it open; one that has ended has nothing.
+    /// Whether the process has the socket open. Returns false if the process has exited.
     static boolean holds(long pid, String socket) {
         try (var files = Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "fd"))) {
             for (Path file : files) {

@@ -6,10 +6,10 @@ import java.util.Arrays;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
-/// One direction of a connection: what comes out of one socket goes into the other when its link
-/// has carried it.
+/// One direction of a proxied connection: copies bytes from one socket to the other, subject to a
+/// link.
 ///
-/// Threads: two of its own.
+/// Threads: one reader and one writer.
 final class Stream {
     private static final int CHUNK_BYTES = 64 << 10;
     private static final int CHUNKS_MAX = 64;
@@ -19,7 +19,7 @@ final class Stream {
     private final Link link;
     private final BlockingQueue<Chunk> underWay = new ArrayBlockingQueue<>(CHUNKS_MAX);
 
-    /// Bytes that set out at a time; none at the end of the stream.
+    /// Bytes and the time at which they were sent. An empty array marks the end of the stream.
     private record Chunk(long nanoTime, byte[] bytes) {}
 
     private Stream(Socket from, Socket to, Link link) {
@@ -28,7 +28,7 @@ final class Stream {
         this.link = link;
     }
 
-    /// Starts to carry; both sockets are closed when either side is done for.
+    /// Starts relaying. Both sockets are closed when either side closes or fails.
     static void carry(Socket from, Socket to, Link link) {
         var stream = new Stream(from, to, link);
         Thread.ofVirtual().name("link-in").start(stream::read);
@@ -45,7 +45,7 @@ final class Stream {
                 underWay.put(new Chunk(System.nanoTime(), bytes));
             }
         } catch (IOException e) {
-            // A reset; the other side learns of it as of an end.
+            // A reset is passed on as the end of the stream.
             underWay.offer(new Chunk(System.nanoTime(), new byte[0]));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -62,7 +62,7 @@ final class Stream {
             }
             link.await(chunk.nanoTime());
         } catch (IOException e) {
-            // The receiver is gone.
+            // The receiver disconnected.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

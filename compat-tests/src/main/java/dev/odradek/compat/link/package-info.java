@@ -1,8 +1,7 @@
-/// The network between the nodes of a cluster, in the hands of a test: every connection from node
-/// to node goes through a proxy here, which can hold back or delay what one node says to another.
-/// Clients are not affected.
+/// Network fault injection between the nodes of a cluster. Every connection between nodes goes
+/// through a proxy that can block or delay traffic in either direction. Clients are not affected.
 ///
-/// Threads: virtual ones, four for each connection; they meet in [Link], which guards itself.
+/// Threads: four virtual threads per connection, which share a thread-safe [Link].
 @NullMarked
 package dev.odradek.compat.link;
 

@@ -6,7 +6,8 @@ import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// `kafka-acls.sh` prints against a node with an authorizer what it prints against Apache Kafka.
+/// `kafka-acls.sh` prints the same output against a node with an authorizer as against Apache
+/// Kafka.
 class AclToolIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
 
@@ -20,7 +21,7 @@ class AclToolIT {
                         "User:ANONYMOUS");
         try (Node node = Node.create("acl-tool", settings)) {
             node.format(KIND).start(KIND);
-            // The tool prints entries in any order, and a blank before all but the first.
+            // The tool prints entries in any order, with a space before all but the first.
             new Transcript(node, node.bootstrap(), "", (_, line) -> line.replace(" \t", "\t"))
                     .replay(Transcript.folder("acl-transcripts").resolve("acls.txt"));
         }

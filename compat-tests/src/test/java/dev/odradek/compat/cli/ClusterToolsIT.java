@@ -21,8 +21,8 @@ import java.util.Properties;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Apache Kafka's tools for clusters, against three nodes: they print what they print against
-/// Apache Kafka, by the transcripts in `cluster-transcripts/`.
+/// Runs Apache Kafka's cluster tools against three nodes, and compares their output with the
+/// transcripts in `cluster-transcripts/`.
 @Tag("long")
 class ClusterToolsIT {
     private static final int SHELL_STARTS_MAX = 20;
@@ -45,7 +45,7 @@ class ClusterToolsIT {
         }
     }
 
-    /// The active controller at that, which has to hand over first.
+    /// Removes and re-adds the active controller, which must first hand over leadership.
     private static void aVoterLeavesAndReturns(Cluster cluster) throws IOException {
         Member voter = cluster.member(new Topics(cluster.bootstrap()).activeController());
         String directory = directoryId(voter);
@@ -75,12 +75,12 @@ class ClusterToolsIT {
         assertThat(added).contains("Added" + who).contains(voter.controllerAddress());
     }
 
-    /// Another one leads, and the former voter follows it: only then may it come back.
+    /// Waits until the former voter observes a new leader. Only then can it be added again.
     private static void awaitSuccessor(Cluster cluster, Member former) {
         var topics = new Topics(cluster.bootstrap());
         long untilNanos = System.nanoTime() + PATIENCE.toNanos();
         while (!topics.isObserver(former.id())) {
-            assertThat(System.nanoTime()).as("it follows nobody").isLessThan(untilNanos);
+            assertThat(System.nanoTime()).as("the removed voter becomes an observer in time").isLessThan(untilNanos);
         }
     }
 
@@ -118,8 +118,8 @@ class ClusterToolsIT {
         }
     }
 
-    /// The shell wants a directory that no node uses, so it gets a copy. It answers as soon as it
-    /// has read anything, which may be less than all; so it is asked until it was slow enough.
+    /// The shell needs files that no node is using, so it gets a copy. It may run its command
+    /// before it has read the whole log, so it is restarted until the topic appears.
     private static void theShellReadsTheMetadata(Member member) throws IOException {
         String segment = "00000000000000000000.log";
         Path copy = member.node().directory().resolve(segment);

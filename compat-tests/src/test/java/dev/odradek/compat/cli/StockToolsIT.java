@@ -40,8 +40,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/// Apache Kafka's own tools print against us what they print against Apache Kafka: each
-/// [Transcript] in `transcripts/` on a node of its own.
+/// Apache Kafka's tools print the same output against Odradek as against Kafka. Each [Transcript]
+/// in `transcripts/` runs on its own node.
 class StockToolsIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -86,8 +86,8 @@ class StockToolsIT {
                 .replay(file);
     }
 
-    /// One transaction has ended, one is open, and one was written without a coordinator, as Apache
-    /// Kafka let old clients do by mistake.
+    /// One transaction is committed, one is open, and one is hanging: it was written without the
+    /// coordinator, which Apache Kafka used to allow by mistake.
     @Tag("long")
     @Test
     void theToolForTransactionsFindsAndEndsThem()
@@ -124,7 +124,7 @@ class StockToolsIT {
         return producer;
     }
 
-    /// Static members and ranges make the same assignment each time.
+    /// Static membership and the range assignor make the assignment deterministic.
     @Tag("long")
     @Test
     void theToolsForGroupsShowMembersOfTheNewProtocol() throws IOException {
@@ -214,7 +214,7 @@ class StockToolsIT {
                 int worked = 0;
                 long untilNanos = System.nanoTime() + PATIENCE.toNanos();
                 while (worked < 2) {
-                    assertThat(System.nanoTime()).as("works in time").isLessThan(untilNanos);
+                    assertThat(System.nanoTime()).as("records are consumed in time").isLessThan(untilNanos);
                     worked += worker.poll(Duration.ofMillis(200)).count();
                     worker.commitSync();
                 }
@@ -223,7 +223,7 @@ class StockToolsIT {
         }
     }
 
-    /// One thread has all tasks of an application that counts words.
+    /// A single thread runs all tasks of a word count application.
     @Tag("long")
     @Test
     void theToolForStreamsGroupsShowsAnApplicationAndResetsIt()
@@ -246,7 +246,7 @@ class StockToolsIT {
                 application.start();
                 long untilNanos = System.nanoTime() + PATIENCE.toNanos();
                 while (application.state() != KafkaStreams.State.RUNNING) {
-                    assertThat(System.nanoTime()).as("runs in time").isLessThan(untilNanos);
+                    assertThat(System.nanoTime()).as("the application starts in time").isLessThan(untilNanos);
                     Writers.pauseMs(50);
                 }
                 replay(node, transcripts.resolve("running.txt"));
@@ -300,15 +300,15 @@ class StockToolsIT {
                                 "[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}",
                                 "<uuid>")
                         .replaceAll("(HighWatermark: +|MaxFollowerLagTimeMs: +)\\d+", "$1<n>");
-        // Ours says what is allowed.
+        // Odradek's reason lists the allowed values.
         same = same.replaceAll("(Invalid value .+ for configuration [^:]+: ).*", "$1<reason>");
-        // Ours has its own words for these errors.
+        // Odradek words these errors differently.
         same =
                 same.replace("The group still has members.", "The group is not empty.")
                         .replace(
                                 "No such topic or partition on this server.",
                                 "This server does not host this topic-partition.");
-        // Kafka has these in any order.
+        // Kafka prints these in any order.
         same =
                 same.replaceAll(
                         "(SCRAM-SHA-512=iterations=\\d+), (SCRAM-SHA-256=iterations=\\d+)",
@@ -333,7 +333,7 @@ class StockToolsIT {
         }
         if (tool.equals("transactions")) {
             same = same.replaceAll("\\b\\d{13}\\b", "<ms>").replaceAll("\\s+", " ");
-            // How long one lasts, in ms or in minutes.
+            // The duration of a transaction, in ms or minutes.
             same = same.replaceAll("([A-Za-z]+ \\d+ <ms>) \\d+", "$1 <ms>");
             same = same.replaceAll("^([a-z]+ .+ <ms>) \\d+$", "$1 <minutes>");
         }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// The clients that are not Java, each with every codec it has: the workload of [JavaClientsIT].
+/// Runs the workload of [JavaClientsIT] with each non-Java client and every codec that it supports.
 class ForeignClientsIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final int PARTITIONS = 4;

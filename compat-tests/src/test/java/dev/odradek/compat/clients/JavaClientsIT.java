@@ -16,10 +16,10 @@ import java.util.Properties;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Four releases of the Java client, each with every codec it has: records written with acks=all
-/// and read back by a group that goes on after a restart and after `kill -9`.
+/// Runs four releases of the Java client with every codec. Records are produced with acks=all and
+/// consumed by a group that resumes after a restart and after `kill -9`.
 ///
-/// `-Dodradek.compat.records=1000000` for more of them.
+/// `-Dodradek.compat.records=1000000` sets the number of records.
 class JavaClientsIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final int PARTITIONS = 4;
@@ -74,7 +74,7 @@ class JavaClientsIT {
         }
     }
 
-    /// With both protocols of transactions: releases before 4.0 have the older one.
+    /// Covers both transaction protocols, because releases before 4.0 use the older one.
     @Tag("long")
     @Test
     void recordsAreCopiedInTransactionsAcrossKills() {
@@ -143,7 +143,8 @@ class JavaClientsIT {
         return workload.release().run("Consume", task);
     }
 
-    /// Records read so far: what comes next in each partition says it.
+    /// Returns the number of records read so far, derived from the next expected record of each
+    /// partition.
     private static long read(Map<String, String> at) {
         long read = 0;
         for (int partition = 0; partition < PARTITIONS; partition++) {

@@ -11,12 +11,12 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/// A stock consumer that reads a partition from its beginning to its end, as fast as it can, in a
-/// process of its own that stands back where there are too few processors.
+/// A stock consumer that reads a whole partition as fast as it can. It runs in a separate process
+/// with low priority, so that it yields when processors are scarce.
 public final class ColdReader {
     private ColdReader() {}
 
-    /// Starts one.
+    /// Starts the reader process.
     public static Child start(Path directory, String bootstrap, String topic) {
         return Child.start(
                 directory,
@@ -36,7 +36,9 @@ public final class ColdReader {
                         topic));
     }
 
-    /// @param arguments bootstrap server, topic
+    /// Reads partition 0 of a topic.
+    ///
+    /// @param arguments the bootstrap server and the topic
     public static void main(String[] arguments) {
         var partition = new TopicPartition(arguments[1], 0);
         try (var consumer =

@@ -27,12 +27,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/// What a reader of a backlog that is on the device only costs producers: their latencies at a
-/// fixed rate alone, and while the reader reads, for Odradek and Apache Kafka in turn.
+/// Measures how a consumer whose backlog is not in the page cache affects producers: their latency
+/// at a fixed rate, without and with the consumer, for Odradek and Apache Kafka in turn.
 ///
-/// `-Dodradek.cold.mib=4096` gives the size of the backlog and turns the rig on;
-/// `-Dodradek.cold.rounds=3`; `-Dodradek.cold.disk=254:0` with `-Dodradek.cold.disk.mib=150` limits
-/// what the broker reads of a device per second.
+/// `-Dodradek.cold.mib=4096` sets the backlog size and enables the test. `-Dodradek.cold.rounds=3`
+/// sets the number of rounds. `-Dodradek.cold.disk=254:0` with `-Dodradek.cold.disk.mib=150` limits
+/// the broker's read rate from a device, in MiB/s.
 @EnabledIfSystemProperty(named = "odradek.cold.mib", matches = "\\d+")
 @Tag("alone")
 class ColdReaderIT {
@@ -51,15 +51,15 @@ class ColdReaderIT {
             Map.of(
                     Node.Kind.ODRADEK,
                     List.of("network-"),
-                    // Those of requests, where Kafka looks offsets up, have the same first letters.
+                    // Kafka's request handler threads, which look up offsets, share this prefix.
                     Node.Kind.KAFKA,
                     List.of("data-plane-kafk"));
     private static final Duration READ = Duration.ofMinutes(10);
 
     /// One round with one broker.
     ///
-    /// @param deviceMib what the device was asked for while the reader read
-    /// @param networkWaits the share of that time in which a network thread waited for the disk
+    /// @param deviceMib the MiB read from the device while the reader ran
+    /// @param networkWaits the fraction of that time in which a network thread waited for the disk
     private record Round(
             Latencies alone,
             Latencies beside,
@@ -112,7 +112,7 @@ class ColdReaderIT {
                     PRODUCERS,
                     RECORDS_PER_SECOND,
                     RECORD_BYTES,
-                    DISK.isEmpty() ? "disk as it is" : "disk at " + DISK_MIB + " MiB/s",
+                    DISK.isEmpty() ? "unthrottled disk" : "disk at " + DISK_MIB + " MiB/s",
                     kind,
                     ROUNDS,
                     median(measured, Round::alone, 0.99),
@@ -121,7 +121,7 @@ class ColdReaderIT {
                     median(measured, Round::beside, 1));
         }
         assertThat(median(requireNonNull(rounds.get(Node.Kind.ODRADEK)), Round::beside, 0.99))
-                .as("p99 beside the reader, against Apache Kafka's")
+                .as("p99 with the reader, compared with Apache Kafka's")
                 .isLessThan(
                         median(requireNonNull(rounds.get(Node.Kind.KAFKA)), Round::beside, 0.99));
     }
@@ -136,7 +136,7 @@ class ColdReaderIT {
         return sorted[sorted.length / 2];
     }
 
-    /// Makes a topic `backlog` that is as large as it should be, and stops the node.
+    /// Creates and fills the topic `backlog`, then stops the node.
     private static void fill(Node node, Node.Kind kind) {
         node.format(kind).start(kind);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
@@ -198,7 +198,7 @@ class ColdReaderIT {
             double cpuSeconds = cpuSeconds(vitals) - cpuBefore;
             double deviceMib = (readBytes(vitals) - readBefore) / (double) MIB;
             assertThat(deviceMib)
-                    .as("MiB that the device was asked for")
+                    .as("MiB read from the device")
                     .isGreaterThan(BACKLOG_MIB * 0.9);
             producers.stop();
             var round =

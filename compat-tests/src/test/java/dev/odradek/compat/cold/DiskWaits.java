@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/// How much of the time some threads of a process wait for a disk, seen from outside: their states
-/// as `/proc` shows them, several hundred times a second. Unlike a latency it says little about
-/// whatever else the machine does.
+/// Measures how long some threads of a process wait for a disk, by sampling their states in `/proc`
+/// several hundred times per second. Unlike latency, the result depends little on other load on the
+/// machine.
 public final class DiskWaits implements AutoCloseable {
     private static final long PERIOD_NANOS = 2_000_000;
 
@@ -21,9 +21,9 @@ public final class DiskWaits implements AutoCloseable {
     private volatile long looks;
     private volatile long waits;
 
-    /// Starts looking.
+    /// Starts sampling.
     ///
-    /// @param names prefixes of the threads' names, of which the system keeps 15 characters
+    /// @param names prefixes of the thread names, which the kernel truncates to 15 characters
     public DiskWaits(long pid, List<String> names) {
         Path tasks = Path.of("/proc", Long.toString(pid), "task");
         try (DirectoryStream<Path> each = Files.newDirectoryStream(tasks)) {
@@ -42,7 +42,7 @@ public final class DiskWaits implements AutoCloseable {
         looking = Thread.ofPlatform().daemon().name("disk-waits").start(this::look);
     }
 
-    /// The share of the time in which at least one of the threads waited, 0 to 1.
+    /// Returns the fraction of samples, from 0 to 1, in which at least one thread was waiting.
     public double share() {
         return looks == 0 ? 0 : (double) waits / looks;
     }
@@ -74,7 +74,7 @@ public final class DiskWaits implements AutoCloseable {
             String stat = Files.readString(thread);
             return stat.startsWith("D", stat.lastIndexOf(')') + 2);
         } catch (NoSuchFileException e) {
-            return false; // the thread has ended
+            return false; // the thread has exited
         } catch (IOException e) {
             throw new AssertionError(e);
         }

@@ -13,11 +13,10 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// Stock producers, each with a connection of its own, that take turns in sending one record after
-/// another at a steady rate, with acks=all. Several, since what a broker does for a reader may hold
-/// up some of its connections and not others.
+/// Stock producers, each with its own connection, that take turns sending records at a fixed rate
+/// with acks=all. There are several because a reader may stall only some of a broker's connections.
 ///
-/// Every latency counts from the moment at which the record was due.
+/// Latency is measured from the time at which a record was due.
 public final class PacedProducers implements AutoCloseable {
     private static final Duration LAST_RECORDS = Duration.ofSeconds(30);
     private static final int RECORDS_MAX = 4_000_000;
@@ -31,7 +30,7 @@ public final class PacedProducers implements AutoCloseable {
     private volatile int sent;
     private volatile boolean stopping;
 
-    /// Starts them.
+    /// Starts the producers.
     public PacedProducers(
             String bootstrap, String topic, int count, int recordsPerSecond, int recordBytes) {
         this.topic = topic;
@@ -57,14 +56,14 @@ public final class PacedProducers implements AutoCloseable {
         return sent;
     }
 
-    /// What records `from` to `to` took until they were acknowledged.
+    /// Returns the acknowledgement latencies of records `from` to `to` (exclusive).
     public Latencies latencies(int from, int to) {
         long[] taken = new long[to - from];
         Arrays.setAll(taken, i -> nanos.get(from + i) == 0 ? Long.MAX_VALUE : nanos.get(from + i));
         return new Latencies(taken);
     }
 
-    /// Sends no more, and waits for what is under way.
+    /// Stops sending and waits for the records in flight.
     public void stop() {
         stopping = true;
         try {

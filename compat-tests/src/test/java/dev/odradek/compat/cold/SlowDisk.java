@@ -6,16 +6,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A device that reads slowly for one process, by a control group of version 1; takes root. Writes
-/// that go through the page cache are not slowed down.
+/// Throttles one process's reads from a device through cgroup v1, which requires root. Writes
+/// through the page cache are not throttled.
 public final class SlowDisk {
     private static final Path GROUPS = Path.of("/sys/fs/cgroup/blkio");
 
     private SlowDisk() {}
 
-    /// Limits what a process reads from now on.
+    /// Limits the read rate of a process from now on.
     ///
-    /// @param device as `major:minor`
+    /// @param device the device, as `major:minor`
     public static void limit(String device, long bytesPerSecond, long pid) {
         Path group = GROUPS.resolve("odradek-cold-reader");
         try {

@@ -34,7 +34,7 @@ import org.apache.kafka.streams.kstream.Repartitioned;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The console of three nodes in a browser. `console/cluster.mjs` says what is done there.
+/// Tests the console of a three-node cluster in a browser. The steps are in `console/cluster.mjs`.
 @Tag("long")
 class ConsoleClusterIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -54,7 +54,8 @@ class ConsoleClusterIT {
             String address;
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
                 fill(admin, cluster.bootstrap());
-                // It hears of changes later than the controller, and has no replica of `heavy`.
+                // Pick a node that sees changes later than the active controller and has no replica
+                // of `heavy`.
                 int node =
                         admin.describeMetadataQuorum().quorumInfo().get().leaderId() == 1 ? 2 : 1;
                 address = "http://127.0.0.1:" + ports.get(node - 1);
@@ -77,7 +78,7 @@ class ConsoleClusterIT {
         }
     }
 
-    /// Members get their partitions soon, and a throttled replica grows in small steps.
+    /// Members get their assignments quickly, and a throttled replica grows in small steps.
     private Map<String, String> settings(int node) {
         return Map.of(
                 "odradek.http.port", Integer.toString(ports.get(node - 1)),
@@ -105,7 +106,7 @@ class ConsoleClusterIT {
                                 .configs(Map.of("leader.replication.throttled.replicas", "*")));
         admin.createTopics(topics).all().get();
         var bytes = new ByteArraySerializer();
-        // All jobs are in one batch, so that one poll has them.
+        // All jobs are in one batch, so that a single poll returns them.
         Map<String, Object> settings =
                 Map.of(
                         "bootstrap.servers",
@@ -128,7 +129,7 @@ class ConsoleClusterIT {
         }
     }
 
-    /// An application of two subtopologies.
+    /// Creates an application with two subtopologies.
     private static KafkaStreams counter(Cluster cluster, CountDownLatch counted) {
         var builder = new StreamsBuilder();
         builder.stream("words", Consumed.with(Serdes.ByteArray(), Serdes.ByteArray()))
@@ -158,7 +159,8 @@ class ConsoleClusterIT {
         return new KafkaShareConsumer<>(settings, bytes, bytes);
     }
 
-    /// Five in the middle stay undone: the lag is less than the way from the start to the end.
+    /// Releases five jobs in the middle, so that the lag is less than the distance from the start
+    /// offset to the end offset.
     private static void doMostJobs(KafkaShareConsumer<byte[], byte[]> worker) {
         worker.subscribe(List.of("jobs"));
         var jobs = worker.poll(PATIENCE);

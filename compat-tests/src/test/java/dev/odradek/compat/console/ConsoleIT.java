@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The console in a browser. `console/pages.mjs` says what each test does there.
+/// Tests the console in a browser. The steps of each test are in `console/pages.mjs`.
 class ConsoleIT {
     private static final String MARKUP = "<img src=x onerror=\"document.title=`owned`\">";
     private static final int RECORDS = 60;
@@ -38,7 +38,7 @@ class ConsoleIT {
         Browser.require();
     }
 
-    /// With more wrong in the cluster than a few nodes could show.
+    /// Uses the stub, which shows more kinds of problems than a few real nodes could.
     @Tag("long")
     @Test
     void everyPageIsForEverybody() {
@@ -95,7 +95,7 @@ class ConsoleIT {
         }
     }
 
-    /// What `console/pages.mjs` expects.
+    /// Creates the data that `console/pages.mjs` expects.
     private static void fill(Map<String, Object> access) throws Exception {
         byte[] markup = MARKUP.getBytes(StandardCharsets.UTF_8);
         try (Admin admin = Admin.create(access);

@@ -55,9 +55,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/// Prints how long the console takes for each answer and page, from the first request after a start
-/// on. Runs only with `-Dodradek.console.topics=10000`: so many topics, with ten partitions each
-/// and a group to every second one. Fails where a page takes more than 100 ms in the median.
+/// Prints the console's latency for each API response and page, starting with the first request
+/// after startup. Runs only with `-Dodradek.console.topics=10000`, which sets the number of topics.
+/// Each topic has ten partitions, and every second topic has a consumer group. Fails if a page's
+/// median exceeds 100 ms.
 @Tag("alone")
 @EnabledIfSystemProperty(named = "odradek.console.topics", matches = ".+")
 class ConsoleSpeedIT {
@@ -68,10 +69,10 @@ class ConsoleSpeedIT {
     private static final int RECORDS = 100;
     private static final int VALUE_BYTES = 100;
 
-    /// What the node lists at a time, unless it is asked for fewer.
+    /// The default page size of the API's lists.
     private static final int ROWS = 100;
 
-    /// In the order in which the first page asks.
+    /// The API paths, in the order in which the first page requests them.
     private static final List<String> PATHS =
             List.of(
                     "me",
@@ -109,10 +110,10 @@ class ConsoleSpeedIT {
             }
 
             node.stop().start(Kind.ODRADEK);
-            measure("alice, who may do everything", "alice");
+            measure("alice (super user)", "alice");
             node.stop().start(Kind.ODRADEK);
-            measure("eve, who may describe half of the topics", "eve");
-            // It pushes its metrics.
+            measure("eve (Describe on half of the topics)", "eve");
+            // The producer pushes client metrics.
             try (var _ = producer(node.bootstrap())) {
                 System.out.println(Browser.run("speed", address("")));
             }
@@ -174,7 +175,8 @@ class ConsoleSpeedIT {
         }
     }
 
-    /// Leaves the groups on the first page behind. Topic 6 gets control characters, topic 7 JSON.
+    /// Gives the groups on the first page some lag. Topic 6 gets control characters, and topic 7
+    /// gets JSON.
     private static void produce(String bootstrap) throws Exception {
         try (var producer = producer(bootstrap)) {
             String items = "{\"article\":4711,\"count\":2},".repeat(36);
@@ -207,7 +209,7 @@ class ConsoleSpeedIT {
         return offsets;
     }
 
-    /// A full page of users, of quotas, and of subscriptions to the metrics of clients.
+    /// Creates a full page each of users, quotas and client metrics subscriptions.
     private static void fillLists(Admin admin) throws Exception {
         var users = new ArrayList<UserScramCredentialAlteration>();
         var quotas = new ArrayList<ClientQuotaAlteration>();
@@ -234,7 +236,8 @@ class ConsoleSpeedIT {
         return new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
     }
 
-    /// A group that reads 1,000 partitions. Its member is static, and so stays after its end.
+    /// Creates a group that reads 1,000 partitions. Its member is static, so it remains after
+    /// closing.
     private static void joinWideGroup(Admin admin, String bootstrap) throws Exception {
         List<String> topics = IntStream.range(0, ROWS).mapToObj(ConsoleSpeedIT::topic).toList();
         admin.alterConsumerGroupOffsets("wide", beginnings(topics)).all().get();
@@ -252,7 +255,8 @@ class ConsoleSpeedIT {
         }
     }
 
-    /// A full page of moves that do not end: they lead to a broker that has stopped.
+    /// Starts a full page of reassignments that never complete, because their target broker is
+    /// stopped.
     private static void beginMoves(Admin admin, Node first) throws Exception {
         String listener = "PLAINTEXT://127.0.0.1:" + Ports.free();
         var settings =
@@ -287,15 +291,15 @@ class ConsoleSpeedIT {
         return "http://127.0.0.1:" + port + path;
     }
 
-    /// Has what it says printed.
+    /// Prints the response time of each API path for a user.
     private void measure(String who, String user) throws IOException, InterruptedException {
-        // The client's own first requests take long, too.
+        // Warm up the HTTP client.
         for (int i = 0; i < ROUNDS; i++) {
             assertThat(send(HttpRequest.newBuilder(URI.create(address("/health/live")))))
                     .extracting(HttpResponse::statusCode)
                     .isEqualTo(200);
         }
-        System.out.println("ms until the answer is there, for " + who + ": first, then median");
+        System.out.println("Response time in ms for " + who + ": first, median");
         double login = System.nanoTime();
         HttpResponse<String> session =
                 send(

@@ -29,9 +29,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/// All that clients see of a cluster, as lines by name: topics and their ids, partitions, configs,
-/// offsets, every record (as a digest for each partition and isolation level), producers, groups
-/// and what they committed, features. Two views of the same directory are equal, whoever serves it.
+/// A snapshot of everything that clients can see of a cluster, as named lines: topics and their
+/// IDs, partitions, configs, offsets, all records (as a digest per partition and isolation level),
+/// producers, groups, committed offsets and features. Two views of the same directory must be
+/// equal, whether Kafka or Odradek serves it.
 public final class ClusterView {
     private static final Duration READ = Duration.ofSeconds(60);
 
@@ -44,7 +45,7 @@ public final class ClusterView {
         this.admin = admin;
     }
 
-    /// Looks at everything.
+    /// Takes a snapshot of the cluster.
     public static SortedMap<String, String> of(String bootstrap) {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
             var view = new ClusterView(bootstrap, admin);
@@ -72,7 +73,7 @@ public final class ClusterView {
         }
     }
 
-    /// @return the partitions of topics that are not internal
+    /// Adds the topics and returns the partitions of those that are not internal.
     private List<TopicPartition> topics() {
         List<TopicPartition> partitions = new ArrayList<>();
         Collection<String> names =
@@ -147,8 +148,8 @@ public final class ClusterView {
                         lines.put("offset stable " + partition, Long.toString(found.offset())));
     }
 
-    /// Producers of partitions with records: of one without any, Apache Kafka forgets them when it
-    /// starts.
+    /// Adds the producers of non-empty partitions. Apache Kafka drops the producers of an empty
+    /// partition at startup.
     private void producers(List<TopicPartition> all) {
         List<TopicPartition> partitions =
                 all.stream().filter(partition -> !startsAtItsEnd(partition)).toList();
@@ -178,7 +179,7 @@ public final class ClusterView {
         return offset("earliest", partition).equals(offset("latest", partition));
     }
 
-    /// The offset of [#offsets], without its timestamp.
+    /// Returns an offset that [#offsets] added, without its timestamp.
     private String offset(String kind, TopicPartition partition) {
         String line = lines.getOrDefault("offset " + kind + " " + partition, "");
         return line.substring(0, line.indexOf(' '));
@@ -207,7 +208,7 @@ public final class ClusterView {
             while (partitions.stream()
                     .anyMatch(at -> consumer.position(at) < ends.getOrDefault(at, 0L))) {
                 if (System.nanoTime() > deadline) {
-                    throw new AssertionError(isolation + " read " + digests + " of " + ends);
+                    throw new AssertionError("Timed out reading with " + isolation + ": read " + digests + " of " + ends);
                 }
                 for (ConsumerRecord<byte[], byte[]> read : consumer.poll(Duration.ofMillis(200))) {
                     Objects.requireNonNull(
@@ -221,8 +222,8 @@ public final class ClusterView {
     }
 
     private void groups() {
-        // Asked for by name, a group waits until its coordinator has loaded it; the listing leaves
-        // out what is not loaded.
+        // A request for a specific group waits until its coordinator has loaded it, whereas
+        // ListGroups omits groups that are still loading.
         FilledDirectory.groups()
                 .forEach(name ->
                         get(admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata()));
@@ -266,7 +267,7 @@ public final class ClusterView {
     private static final java.util.Comparator<TopicPartition> BY_NAME =
             java.util.Comparator.comparing(TopicPartition::toString);
 
-    /// Number, first and last offset, and a digest of all that makes up the records.
+    /// The count, the first and last offset, and a digest of the complete records.
     private static final class Digest {
         private final MessageDigest digest;
         private long count;
@@ -277,7 +278,7 @@ public final class ClusterView {
             try {
                 digest = MessageDigest.getInstance("SHA-256");
             } catch (NoSuchAlgorithmException e) {
-                throw new AssertionError("every JDK has SHA-256", e);
+                throw new AssertionError("The JDK does not provide SHA-256", e);
             }
         }
 
@@ -318,7 +319,7 @@ public final class ClusterView {
                         + " "
                         + HexFormat.of().formatHex(copy.digest(), 0, 8);
             } catch (CloneNotSupportedException e) {
-                throw new AssertionError("SHA-256 can be cloned", e);
+                throw new AssertionError("Failed to clone the SHA-256 digest", e);
             }
         }
     }

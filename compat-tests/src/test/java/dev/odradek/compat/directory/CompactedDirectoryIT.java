@@ -18,12 +18,12 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What one server has compacted the other serves unchanged, and goes on compacting: records, end
-/// offsets, producers, transactions. The topics are filled by Apache Kafka, since transactions are
-/// among them. In a run about Apache Kafka itself both servers are Apache Kafka.
+/// Each implementation serves the logs that the other has compacted, with the same records, end
+/// offsets, producers and transactions, and continues to compact them. Apache Kafka fills the
+/// topics, which include transactions. If Apache Kafka is under test, it takes both roles.
 @Tag("long")
 class CompactedDirectoryIT {
-    /// How the server that has compacted leaves.
+    /// How the server that compacted the logs is stopped.
     enum Leave {
         CLEANLY,
         KILLED
@@ -63,7 +63,7 @@ class CompactedDirectoryIT {
             SortedMap<String, String> compacted = view(node, leave);
             leave(node, leave).start(second);
             assertThat(view(node, leave))
-                    .as("%s on what %s compacted", second, first)
+                    .as("%s on logs compacted by %s", second, first)
                     .isEqualTo(compacted);
 
             topics.update();
@@ -79,7 +79,7 @@ class CompactedDirectoryIT {
         }
     }
 
-    /// Apache Kafka's dump tool finds every batch valid and every index true.
+    /// Asserts that Apache Kafka's dump tool finds every batch valid and every index consistent.
     private static void dumpAll(Node node) {
         List<Path> files =
                 Folders.walk(node.dataDirectory()).stream()
@@ -110,9 +110,10 @@ class CompactedDirectoryIT {
         return StockTool.run("dump-log", "", arguments).succeeded();
     }
 
-    /// What is compared. The consumers that look make the topic of their offsets. A recovery reads
-    /// the producers again from what cleaning has left: not the marker that had bumped an epoch,
-    /// nor the newest timestamp of a batch whose last records are gone, with either server.
+    /// Returns the view to compare, without the offsets topic that taking a view creates. After a
+    /// kill, producers are left out: either implementation rebuilds them from the cleaned log,
+    /// which lacks the marker that bumped an epoch and the latest timestamp of a batch whose last
+    /// records were removed.
     private static SortedMap<String, String> view(Node node, Leave leave) {
         SortedMap<String, String> view = new TreeMap<>(ClusterView.of(node.bootstrap()));
         view.keySet().removeIf(line -> line.contains("__consumer_offsets"));

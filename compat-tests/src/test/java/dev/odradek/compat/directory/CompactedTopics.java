@@ -36,10 +36,10 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/// Topics that compact, with updates, tombstones and transactions, and what a reader must find in
-/// them however much of that was cleaned: the newest value of each key.
+/// Compacted topics with updates, tombstones and transactions, and the latest value of each key,
+/// which a consumer must find no matter how much has been cleaned.
 ///
-/// Nothing is cleaned before [#compact] asks for it, nor after it has returned.
+/// The cleaner runs only during [#compact].
 public final class CompactedTopics {
     private static final Duration WAIT = Duration.ofSeconds(60);
     private static final String NEVER = "1.0";
@@ -58,7 +58,7 @@ public final class CompactedTopics {
         System.out.println("compacted topics filled with seed " + seed);
     }
 
-    /// What the node's properties must say.
+    /// Returns the settings that the node needs.
     public static Map<String, String> settings() {
         return Map.of(
                 "auto.create.topics.enable",
@@ -72,8 +72,8 @@ public final class CompactedTopics {
                 "4000000");
     }
 
-    /// Makes the topics and fills them: one for each codec, one that also deletes, and one that is
-    /// written to in transactions.
+    /// Creates and fills the topics: one per codec, one with `compact,delete`, and one that is
+    /// written transactionally.
     public static CompactedTopics fill(Node node) {
         var filled = new CompactedTopics(node, Long.getLong("seed", 1));
         FilledDirectory.CODECS.forEach(codec -> filled.topics.add("compacted-" + codec));
@@ -101,7 +101,7 @@ public final class CompactedTopics {
         return filled;
     }
 
-    /// Updates and deletes keys, each time by other producers, which come and go.
+    /// Updates and deletes keys, with new short-lived producers each time.
     public void update() {
         for (String topic : topics) {
             if (!topic.equals("compacted-transactional")) {
@@ -160,8 +160,7 @@ public final class CompactedTopics {
         return written;
     }
 
-    /// Has everything cleaned that was written before the call, as often as it takes until
-    /// tombstones have gone.
+    /// Cleans everything written before the call, in enough rounds for tombstones to be removed.
     public void compact() {
         try (Admin admin = admin()) {
             ratio(admin, ALWAYS);
@@ -171,23 +170,23 @@ public final class CompactedTopics {
                 while (!isCleanUpTo(ends)) {
                     if (System.nanoTime() > deadline) {
                         throw new AssertionError(
-                                "in " + WAIT + " not cleaned up to " + ends + ": " + checkpoint());
+                                "Not cleaned up to " + ends + " within " + WAIT + ": " + checkpoint());
                     }
                     LockSupport.parkNanos(200_000_000);
-                    // Only what lies before the segment that is written to is cleaned.
+                    // The active segment is never cleaned, so write again to roll it.
                     tick();
                 }
                 LockSupport.parkNanos(300_000_000);
             }
             ratio(admin, NEVER);
-            // A cleaning that had begun may go on for a little.
+            // A cleaning that has already started may continue briefly.
             LockSupport.parkNanos(1_000_000_000);
         }
     }
 
     /// Writes one more record to each topic.
     ///
-    /// @return the offset of each
+    /// @return the offset of the record, by topic
     private Map<String, Long> tick() {
         Map<String, Long> offsets = new TreeMap<>();
         try (var producer = producer(Map.of("enable.idempotence", "false"))) {
@@ -224,12 +223,12 @@ public final class CompactedTopics {
         }
     }
 
-    /// The newest values, as they must be found.
+    /// Returns the expected latest value of each key, by topic.
     public Map<String, SortedMap<String, String>> expected() {
         return tables;
     }
 
-    /// The newest values, as they are found.
+    /// Reads the latest value of each key, by topic.
     public Map<String, SortedMap<String, String>> found() {
         Map<String, SortedMap<String, String>> found = new TreeMap<>();
         readAll(record ->
@@ -240,7 +239,7 @@ public final class CompactedTopics {
         return found;
     }
 
-    /// How many committed records there are.
+    /// Returns the number of committed records.
     public int recordCount() {
         var counted = new java.util.concurrent.atomic.AtomicInteger();
         readAll(_ -> counted.incrementAndGet());
@@ -264,7 +263,7 @@ public final class CompactedTopics {
             while (partitions.stream()
                     .anyMatch(at -> consumer.position(at) < ends.getOrDefault(at, 0L))) {
                 if (System.nanoTime() > deadline) {
-                    throw new AssertionError("not read up to " + ends);
+                    throw new AssertionError("Timed out reading up to " + ends);
                 }
                 consumer.poll(Duration.ofMillis(200)).forEach(action);
             }

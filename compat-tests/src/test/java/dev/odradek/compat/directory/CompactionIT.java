@@ -29,10 +29,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/// The same log with 90 % duplicate keys, cleaned by either broker with the same settings: how
-/// fast, for how much processor time, and is the last value of each key there.
+/// Cleans the same log, with 90% duplicate keys, with each broker and the same settings. Reports
+/// the speed and CPU time, and checks that the last value of each key remains.
 ///
-/// `-Dodradek.crash.compaction.mib=5120` says how much is written, and turns the rig on.
+/// `-Dodradek.crash.compaction.mib=5120` sets the amount of data and enables the test.
 @EnabledIfSystemProperty(named = "odradek.crash.compaction.mib", matches = "\\d+")
 @Tag("alone")
 class CompactionIT {
@@ -52,7 +52,7 @@ class CompactionIT {
                     "log.cleaner.dedupe.buffer.size", Integer.toString(128 << 20),
                     "file.delete.delay.ms", "60000");
 
-    /// One broker's figures.
+    /// The measurements of one broker.
     private record Cleaning(
             double seconds, double cpuSeconds, double inMib, double outMib, long records) {}
 
@@ -68,7 +68,8 @@ class CompactionIT {
                             1,
                             Map.of(
                                     "cleanup.policy", "compact",
-                                    // Strictly more must be dirty: nothing is cleaned.
+                                    // The dirty ratio must exceed this value, so nothing is
+                                    // cleaned.
                                     "min.cleanable.dirty.ratio", "1",
                                     "segment.bytes", Integer.toString(segmentBytes())));
             bulk.write(node.bootstrap(), 1);
@@ -86,7 +87,7 @@ class CompactionIT {
     private static void report(Cleaning ours, Cleaning kafka) {
         new Figures("compaction, 90 % duplicate keys", "ODRADEK", "KAFKA")
                 .row("cleaned, MiB", ours.inMib(), kafka.inMib())
-                .row("left of it and after it, MiB", ours.outMib(), kafka.outMib())
+                .row("log size afterwards, MiB", ours.outMib(), kafka.outMib())
                 .row("seconds", ours.seconds(), kafka.seconds())
                 .row("MiB/s", ours.inMib() / ours.seconds(), kafka.inMib() / kafka.seconds())
                 .row("CPU seconds", ours.cpuSeconds(), kafka.cpuSeconds())
@@ -127,7 +128,7 @@ class CompactionIT {
         }
     }
 
-    /// @return how many records there are
+    /// Asserts that the last value of each key is present, and returns the number of records.
     private static long lastValuesAreThere(Node node, Bulk bulk) {
         long[] expected = new long[bulk.keys()];
         Arrays.fill(expected, -1);

@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// A data directory goes from one server to the other and back, and nothing changes that a client
-/// can see. One server fills it, the other has formatted it. In a run about Apache Kafka itself
-/// both are Apache Kafka.
+/// Moves a data directory from one implementation to the other and back, and checks that nothing
+/// visible to clients changes. One implementation formats the directory and the other fills it. If
+/// Apache Kafka is under test, it takes both roles.
 class DataDirectoryIT {
-    /// How a server leaves.
+    /// How a server is stopped.
     enum Leave {
         CLEANLY,
         KILLED
@@ -48,7 +48,7 @@ class DataDirectoryIT {
                 SortedMap<String, String> filled = ClusterView.of(node.bootstrap());
                 leave(node, leave).start(second);
                 assertThat(ClusterView.of(node.bootstrap()))
-                        .as("%s on what %s filled", second, first)
+                        .as("%s on a directory filled by %s", second, first)
                         .isEqualTo(filled);
 
                 directory.goOn();

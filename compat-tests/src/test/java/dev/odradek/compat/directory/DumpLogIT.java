@@ -13,12 +13,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Apache Kafka's dump tool reads every file of a data directory without complaint.
+/// Apache Kafka's dump tool reads every file of a data directory without errors.
 @Tag("long")
 class DumpLogIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
-    // That -1 is followed by the first offset the tool says of every segment but the first, Kafka's
-    // own too, and before that that it found something.
+    // For every segment but the first, including Kafka's own, the tool prints a heading and then
+    // "-1 is followed by" the first offset. The pattern excludes both lines.
     private static final Pattern COMPLAINT =
             Pattern.compile(
                     "(?im)^(Mismatches in|  [0-9]+ is followed by|Found |The following indexed|Ignoring"
@@ -40,7 +40,7 @@ class DumpLogIT {
         }
     }
 
-    /// Whoever recovers builds the indexes again, that of aborted transactions too.
+    /// Recovery rebuilds the indexes, including the transaction index.
     @Test
     void everyFileOfKafkasIsReadWithoutComplaintAfterRecovery() {
         try (Node node = Node.create("dump-log-of-kafka", FilledDirectory.settings())) {

@@ -41,8 +41,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
-/// Fills a node's data directory with one of everything, and goes on with it after a change of
-/// server: the producers stay open, in the middle of their sequences.
+/// Fills a node's data directory with every kind of state, and writes more after the other
+/// implementation has taken over. The producers stay open, in the middle of their sequences.
 public final class FilledDirectory implements AutoCloseable {
     /// Every codec.
     public static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
@@ -64,7 +64,7 @@ public final class FilledDirectory implements AutoCloseable {
     private final Map<String, KafkaProducer<byte[], byte[]>> producers = new HashMap<>();
     private int rounds;
 
-    /// Every group that a directory may know.
+    /// Returns all groups that the directory may contain.
     static List<String> groups() {
         List<String> groups = new ArrayList<>(List.of(STATIC, IN_TRANSACTION));
         CODECS.forEach(codec -> groups.add("group-" + codec));
@@ -77,8 +77,8 @@ public final class FilledDirectory implements AutoCloseable {
         System.out.println("directory filled with seed " + seed);
     }
 
-    /// What the node's properties must say for [#fill]: metadata snapshots, checkpoints and
-    /// retention often.
+    /// Returns the node settings that [#fill] needs: frequent metadata snapshots, checkpoints and
+    /// retention checks.
     public static Map<String, String> settings() {
         return Map.of(
                 "auto.create.topics.enable", "false",
@@ -89,11 +89,13 @@ public final class FilledDirectory implements AutoCloseable {
                 "log.retention.ms", "-1");
     }
 
-    /// Fills the directory of a node that serves.
+    /// Fills the directory of a running node.
     public static FilledDirectory fill(Node node) {
         return fill(node, true);
     }
 
+    /// Fills the directory of a running node.
+    ///
     /// @param withTransactions false for a version that has no transaction coordinator
     static FilledDirectory fill(Node node, boolean withTransactions) {
         var filled = new FilledDirectory(node, Long.getLong("seed", 1));
@@ -120,7 +122,7 @@ public final class FilledDirectory implements AutoCloseable {
         return filled;
     }
 
-    /// More of the same through whoever serves now.
+    /// Makes another round of changes through the server that is running now.
     public void goOn() {
         rounds++;
         try (Admin admin = admin()) {
@@ -148,7 +150,7 @@ public final class FilledDirectory implements AutoCloseable {
         staticMember();
     }
 
-    /// The directory's logs that hold what was filled in.
+    /// Returns the directory of a partition's log.
     public Path log(String topic, int partition) {
         return node.dataDirectory().resolve(topic + "-" + partition);
     }
@@ -184,9 +186,9 @@ public final class FilledDirectory implements AutoCloseable {
         create(admin, topics);
     }
 
-    /// Creates topics and waits until their leaders answer. Not to wait is a trap: when the first
-    /// batch of a producer comes too early and a later one does not, the leader takes the later
-    /// one's sequence for the start, and the first is out of order for ever.
+    /// Creates topics and waits until their leaders respond. Without the wait, a producer's first
+    /// batch could be rejected while a later one is accepted. The leader would start from the later
+    /// sequence, and the first batch would be permanently out of order.
     private static void create(Admin admin, List<NewTopic> topics) {
         get(admin.createTopics(topics).all());
         topics.forEach(topic -> awaitLeaders(admin, topic.name(), topic.numPartitions()));
@@ -208,7 +210,7 @@ public final class FilledDirectory implements AutoCloseable {
         } catch (ExecutionException _) {
             return false;
         } catch (InterruptedException | TimeoutException e) {
-            throw new AssertionError("no answer about " + partition, e);
+            throw new AssertionError("No ListOffsets response for " + partition, e);
         }
     }
 
@@ -263,7 +265,7 @@ public final class FilledDirectory implements AutoCloseable {
         sent.forEach(FilledDirectory::acknowledged);
     }
 
-    /// Has retention delete all that a topic holds, by a setting that comes later than the records.
+    /// Lowers `retention.ms` after producing, so that retention deletes all records of a topic.
     private void outlive(Admin admin) {
         produce("outlived", "none", 100);
         set(
@@ -275,16 +277,16 @@ public final class FilledDirectory implements AutoCloseable {
         awaitStart(admin, "outlived", () -> 100);
     }
 
-    /// Has retention delete the oldest segments of a topic, and waits until it has.
+    /// Sets `retention.bytes` and waits until retention has deleted the oldest segments of a topic.
     private void outgrow(Admin admin) {
         produce("outgrown", "none", 2_500);
         set(admin, ConfigResource.Type.TOPIC, "outgrown", "retention.bytes", SEGMENT_BYTES);
         awaitStart(admin, "outgrown", this::startOfOutgrown);
     }
 
-    /// @return -1 while more is there than retention leaves
+    /// Returns the base offset of the first segment, or -1 while retention has more to delete.
     private long startOfOutgrown() {
-        // Names alone: files may go while they are looked at.
+        // List only names, because files may be deleted concurrently.
         String[] names = log("outgrown", 0).toFile().list((_, name) -> name.endsWith(".log"));
         if (names == null || names.length == 0) {
             return -1;
@@ -300,7 +302,7 @@ public final class FilledDirectory implements AutoCloseable {
     private static void awaitStart(Admin admin, String topic, LongSupplier expected) {
         var at = new TopicPartition(topic, 0);
         await(
-                "a log start of " + topic + " that retention moved",
+                "retention to advance the log start offset of " + topic,
                 () ->
                         get(admin.listOffsets(Map.of(at, OffsetSpec.earliest()))
                                                 .partitionResult(at))
@@ -308,8 +310,8 @@ public final class FilledDirectory implements AutoCloseable {
                                 == expected.getAsLong());
     }
 
-    /// Transactions that commit and that abort, over several segments, in between what others
-    /// write; and one that stays open.
+    /// Writes committed and aborted transactions across several segments, interleaved with other
+    /// records, and leaves one transaction open.
     private void transactions() {
         try (var producer =
                         producer(Map.of("transactional.id", "writer", "compression.type", "lz4"));
@@ -368,7 +370,7 @@ public final class FilledDirectory implements AutoCloseable {
     private byte[] bytes(int length) {
         byte[] bytes = new byte[length];
         random.nextBytes(bytes);
-        // Half of it is easy to compress, so that codecs have something to do.
+        // Make part of the value compressible, so that the codecs have an effect.
         Arrays.fill(bytes, 0, length / 5, (byte) 'a');
         return bytes;
     }
@@ -395,7 +397,7 @@ public final class FilledDirectory implements AutoCloseable {
         }
     }
 
-    /// Joins with an instance id and goes without a word, as static members do.
+    /// Joins a group as a static member, which closes without sending LeaveGroup.
     private void staticMember() {
         try (var consumer =
                 consumer(
@@ -423,8 +425,8 @@ public final class FilledDirectory implements AutoCloseable {
                 config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
-    /// Deletes records, and waits until the directory knows: who kills the server afterwards must
-    /// not see them again.
+    /// Deletes records and waits until the log start offset is checkpointed, so that they do not
+    /// reappear after a kill.
     private void deleteRecords(Admin admin, String topic, long before) {
         var at = new TopicPartition(topic, 0);
         get(admin.deleteRecords(Map.of(at, RecordsToDelete.beforeOffset(before))).all());
@@ -450,7 +452,7 @@ public final class FilledDirectory implements AutoCloseable {
         long deadline = System.nanoTime() + WAIT.toNanos();
         while (!there.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("in " + WAIT + " there was not: " + what);
+                throw new AssertionError("Timed out after " + WAIT + " waiting for " + what);
             }
             java.util.concurrent.locks.LockSupport.parkNanos(20_000_000);
         }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Apache Kafka's own test of compaction, `LogCompactionTester`, passes, and something was
+/// Runs Apache Kafka's `LogCompactionTester`, and checks that it passes and that records were
 /// compacted.
 @Tag("long")
 class LogCompactionTesterIT {

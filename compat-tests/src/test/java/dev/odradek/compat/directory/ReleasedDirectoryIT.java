@@ -10,8 +10,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// This build opens a data directory that a released version wrote, and serves all of it. The
-/// property `odradek.released` names the folder in which `.ci/released` has built those versions.
+/// This build opens a data directory that a released version wrote, and serves all of its data. The
+/// property `odradek.released` names the directory in which `.ci/released` has built those
+/// versions.
 @EnabledIfSystemProperty(named = "odradek.released", matches = ".+")
 class ReleasedDirectoryIT {
     @ParameterizedTest

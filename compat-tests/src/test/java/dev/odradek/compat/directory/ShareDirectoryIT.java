@@ -20,8 +20,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A share group goes on in a directory that another server left, whose members had finished some
-/// of their records. In a run about Apache Kafka itself both servers are Apache Kafka.
+/// A share group resumes in a directory that the other implementation wrote, after its members had
+/// acknowledged some records. If Apache Kafka is under test, it takes both roles.
 @Tag("long")
 class ShareDirectoryIT {
     private static final String TOPIC = "jobs";
@@ -57,7 +57,7 @@ class ShareDirectoryIT {
             }
             node.start(second);
 
-            // What nobody had acknowledged was not written down.
+            // Deliveries that were never acknowledged were not persisted.
             try (var member = new Worker(node)) {
                 assertThat(member.take(5)).isEqualTo(deliveries(2, 2, 4, 1, 5, 1, 6, 1, 7, 1));
                 member.acknowledge(AcknowledgeType.ACCEPT, 2, 5);
@@ -66,7 +66,7 @@ class ShareDirectoryIT {
             }
             node.stop().start(first);
 
-            // A member that leaves gives back what it has.
+            // A member releases its acquired records when it leaves.
             try (var member = new Worker(node)) {
                 assertThat(member.take(3)).isEqualTo(deliveries(4, 2, 6, 2, 7, 2));
                 member.acknowledge(AcknowledgeType.ACCEPT, 4, 6, 7);
@@ -89,7 +89,9 @@ class ShareDirectoryIT {
         }
     }
 
-    /// @param numbers an offset and how often its record was delivered, and so on
+    /// Returns delivery counts by offset.
+    ///
+    /// @param numbers pairs of an offset and its delivery count
     private static Map<Long, Short> deliveries(int... numbers) {
         var deliveries = new TreeMap<Long, Short>();
         for (int at = 0; at < numbers.length; at += 2) {
@@ -117,9 +119,9 @@ class ShareDirectoryIT {
             consumer.subscribe(List.of(TOPIC));
         }
 
-        /// Waits for the next records, which come together.
+        /// Waits for the next records, which arrive in a single poll.
         ///
-        /// @return how often each was delivered, by offset
+        /// @return the delivery count by offset
         Map<Long, Short> take(int records) {
             long untilNanos = System.nanoTime() + PATIENCE.toNanos();
             while (taken.isEmpty()) {

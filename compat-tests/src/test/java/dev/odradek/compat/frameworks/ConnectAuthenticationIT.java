@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// The Connect that the package ships authenticates on a separate admin listener too. Connect 4.3.1
-/// does not (CVE-2026-115644).
+/// The packaged Kafka Connect also requires authentication on a separate admin listener. Connect
+/// 4.3.1 does not (CVE-2026-115644).
 class ConnectAuthenticationIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String EXTENSION = "org.apache.kafka.connect.rest.basic.auth.extension";

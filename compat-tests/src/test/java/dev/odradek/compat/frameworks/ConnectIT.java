@@ -21,13 +21,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A worker of Connect with `exactly.once.source.support`, on which MirrorMaker's connector copies
-/// a topic in two tasks.
+/// Runs a Connect worker with `exactly.once.source.support`, on which MirrorMaker's source
+/// connector copies a topic in two tasks.
 @Tag("long")
 class ConnectIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
-    // The tasks of a worker that was killed are free when its session is over.
+    // The tasks of a killed worker are reassigned when its session expires.
     private static final Map<String, String> SHORT_SESSIONS =
             Map.of("group.min.session.timeout.ms", "1000");
 
@@ -82,7 +82,7 @@ class ConnectIT {
         }
     }
 
-    /// The first worker is told of the connector; later ones find it in their topics.
+    /// The connector is created on the first worker. Later workers read it from the config topic.
     private Child launch(Node node, String name) {
         Path properties = node.directory().resolve("worker.properties");
         boolean first = !Files.exists(properties);
@@ -104,7 +104,7 @@ class ConnectIT {
                                     properties.toString()));
             if (first) {
                 worker.awaitOutput(
-                        "its start", out -> out.contains("Kafka Connect started"), PATIENCE);
+                        "the worker to start", out -> out.contains("Kafka Connect started"), PATIENCE);
                 createConnector(CONNECTOR.formatted(node.bootstrap(), CopiedOnce.ORIGINAL));
             }
             return worker;
@@ -127,7 +127,7 @@ class ConnectIT {
             assertThat(answer.statusCode()).as(answer.body()).isEqualTo(201);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new AssertionError("interrupted while asking " + address, e);
+            throw new AssertionError("Interrupted while calling " + address, e);
         }
     }
 }

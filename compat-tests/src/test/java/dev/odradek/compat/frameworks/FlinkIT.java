@@ -17,9 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A job of Apache Flink with an exactly-once sink. After its end it commits the transactions of
-/// its last checkpoint over connections that did not begin them, and aborts all later ones. To find
-/// those it either tries all names that it may have given, or asks the broker for its transactions.
+/// Runs an Apache Flink job with an exactly-once sink. After a restart, the job commits the
+/// transactions of its last checkpoint from producers that did not begin them, and aborts all later
+/// ones. It finds those either by probing every transactional ID that it may have used, or by
+/// listing the broker's transactions.
 @Tag("long")
 class FlinkIT {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -33,7 +34,8 @@ class FlinkIT {
         }
     }
 
-    /// The first job ends by itself at the worst moment, which a kill would seldom meet.
+    /// The first job halts itself between a checkpoint and its commit, a window that a kill would
+    /// rarely hit.
     private static Child launch(Node node, String name, String naming) {
         boolean first = !Files.exists(node.directory().resolve("checkpoints"));
         Child job = start(node, name, naming, first);

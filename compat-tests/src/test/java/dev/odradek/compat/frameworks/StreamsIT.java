@@ -23,15 +23,16 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Applications of Kafka Streams with `exactly_once_v2` and a store: neither their output nor their
-/// stores have a record twice.
+/// Runs Kafka Streams applications with `exactly_once_v2` and a state store, and checks that
+/// neither the output nor the stores contain duplicates.
 class StreamsIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String COPY = "copy";
     private static final int RECORDS = 30_000;
 
-    /// Who is killed is missed soon, and each store has a copy.
+    /// Short sessions, so that a killed member is detected quickly, and one standby replica per
+    /// store.
     private static final Map<String, String> STREAMS_GROUPS =
             Map.of(
                     "group.streams.min.session.timeout.ms", "3000",
@@ -48,7 +49,7 @@ class StreamsIT {
         }
     }
 
-    /// The broker assigns the tasks: one for each process, and a standby of the other's.
+    /// The broker assigns each process one active task and a standby of the other's task.
     @Test
     void aStandbyOfAStreamsGroupGoesOnWhereAKilledProcessWas()
             throws ExecutionException, InterruptedException {
@@ -84,11 +85,7 @@ class StreamsIT {
                 Collection<StreamsGroupMemberDescription> seen = members;
                 assertThat(System.nanoTime())
                         .withFailMessage(() ->
-                                "no task and standby for each of "
-                                        + seen
-                                        + "\n"
-                                        + processes[0].printed()
-                                        + processes[1].printed())
+                                "Not every member has an active and a standby task: " + seen + "\n" + processes[0].printed() + processes[1].printed())
                         .isLessThan(deadline);
                 Writers.pauseMs(50);
                 members = members(admin);

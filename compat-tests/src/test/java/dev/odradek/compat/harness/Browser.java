@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Chromium, in which a script looks at the console as somebody at a keyboard would.
+/// Runs scripted tests of the console in Chromium.
 public final class Browser {
     static final Path SCRIPTS = Path.of("compat-tests/src/test/resources/console");
 
@@ -16,7 +16,7 @@ public final class Browser {
 
     private Browser() {}
 
-    /// Skips the test where there is none.
+    /// Skips the test if Chromium or Playwright is not installed.
     public static void require() {
         NodeJs.require("playwright-core");
         if (binary().isEmpty()) {
@@ -24,12 +24,11 @@ public final class Browser {
         }
     }
 
-    /// Runs one of the tests of `console/pages.mjs`. Pictures of what it saw stay in
-    /// `target/console`.
+    /// Runs a test in `console/pages.mjs`. Screenshots are saved in `target/console`.
     ///
-    /// @param test its name there
-    /// @param address of the console
-    /// @return what it printed
+    /// @param test the name of the test in the script
+    /// @param address the URL of the console
+    /// @return the standard output of the script
     public static String run(String test, String address) {
         var command =
                 List.of(

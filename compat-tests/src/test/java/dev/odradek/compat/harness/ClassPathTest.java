@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 
-/// These tests know the broker by its scripts, its sockets and its files alone.
+/// Checks that these tests can reach the broker only through its scripts, sockets and files.
 class ClassPathTest {
     private static final String OURS = "dev/odradek/";
     private static final String THESE = "dev/odradek/compat/";

@@ -18,22 +18,22 @@ import java.util.Properties;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A release of `kafka-clients` in a class loader of its own, with the codec libraries it was
-/// released with.
+/// A release of `kafka-clients` in its own class loader, with the codec libraries it was released
+/// with.
 ///
 /// Threads: one.
 public enum ClientRelease {
     V2_1_1("2.1.1"),
     V2_8_2("2.8.2"),
     V3_9_2("3.9.2"),
-    /// The release we compare with.
+    /// The reference release.
     CURRENT("4.3.2");
 
     private static final String PROGRAMS = "dev.odradek.compat.clients.programs.";
 
     private final String version;
 
-    /// Kept, so that what a run has loaded and compiled serves the next one.
+    /// Cached, so that later runs reuse loaded and compiled classes.
     private @Nullable ClassLoader loader;
 
     ClientRelease(String version) {
@@ -54,7 +54,7 @@ public enum ClientRelease {
                 loader = new URLClassLoader(urls(), ClassLoader.getPlatformClassLoader());
             }
             thread.setContextClassLoader(loader);
-            @SuppressWarnings("unchecked") // the programs' one shape
+            @SuppressWarnings("unchecked") // every program has this type
             var function =
                     (Function<Properties, Map<String, String>>)
                             loader.loadClass(PROGRAMS + program)
@@ -62,7 +62,7 @@ public enum ClientRelease {
                                     .newInstance();
             return function.apply(task);
         } catch (ReflectiveOperationException e) {
-            throw new AssertionError("program " + program + " with kafka-clients " + version, e);
+            throw new AssertionError("Failed to run " + program + " with kafka-clients " + version, e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {
@@ -70,8 +70,8 @@ public enum ClientRelease {
         }
     }
 
-    /// Starts a program of [dev.odradek.compat.clients.programs] with this release as a process of
-    /// its own.
+    /// Starts a program of [dev.odradek.compat.clients.programs] with this release in a separate
+    /// process.
     public Child start(Node node, String program, Properties task) {
         var command = new ArrayList<>(List.of(Home.java(), "-XX:TieredStopAtLevel=1", "-cp"));
         try {
@@ -92,7 +92,7 @@ public enum ClientRelease {
         return urls.toArray(new URL[0]);
     }
 
-    /// Its jars, and the tests' programs.
+    /// Returns the class path: the jars of the release and the test programs.
     List<Path> paths() throws IOException {
         List<Path> paths = new ArrayList<>();
         if (this == CURRENT) {

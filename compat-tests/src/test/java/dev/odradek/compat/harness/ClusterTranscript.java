@@ -4,15 +4,15 @@ import java.util.Arrays;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// What tools print about a cluster, without what differs from run to run.
+/// Transcripts of tool output about a cluster, with values that vary between runs masked.
 public final class ClusterTranscript {
     private static final Pattern IN_SYNC = Pattern.compile("(?<=Isr: )[0-9,]+");
-    // One of zeros says that there is none, and stays.
+    // The all-zero ID means "no directory" and is not masked.
     private static final String DIRECTORY_ID = "(?!A{22})[A-Za-z0-9_-]{22}";
 
     private ClusterTranscript() {}
 
-    /// Transcripts of that cluster; the tools may write where node 1 does.
+    /// Returns a transcript for the cluster. The tools run in the directory of node 1.
     public static Transcript of(Cluster cluster) {
         return new Transcript(
                 cluster.member(1).node(),
@@ -35,7 +35,7 @@ public final class ClusterTranscript {
                         .replaceAll("(LeaderId: +)\\d+", "$1<node>")
                         .replaceAll("((HighWatermark|MaxFollowerLag.*): +)\\d+", "$1<n>")
                         .replaceAll("((Leader)?Epoch: +)\\d+", "$1<n>");
-        // A set: the order is that in which replicas caught up.
+        // The ISR is a set, listed in the order in which replicas caught up.
         same =
                 IN_SYNC.matcher(same)
                         .replaceAll(isr ->

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// The console's pages over a cluster that `console/stub.mjs` makes up: 10,000 topics, and all that
-/// can be wrong at once.
+/// Serves the console's pages for a fake cluster from `console/stub.mjs`, which has 10,000 topics
+/// and every kind of problem at once.
 public final class ConsoleStub implements AutoCloseable {
     private static final String PAGES =
             "broker/console/target/classes/dev/odradek/broker/console/web";
@@ -30,7 +30,7 @@ public final class ConsoleStub implements AutoCloseable {
                         checkout.resolve(PAGES).toString());
         Child process = Child.start(Home.work().resolve("console-stub"), "stub", Map.of(), command);
         process.awaitOutput(
-                "the stub listens", out -> out.contains("listening"), Duration.ofSeconds(60));
+                "the stub to listen", out -> out.contains("listening"), Duration.ofSeconds(60));
         return new ConsoleStub(port, process);
     }
 

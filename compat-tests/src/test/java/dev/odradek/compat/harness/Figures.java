@@ -4,12 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// A table of figures for a test's output, in columns: a name, then what each broker showed.
+/// A table of measurements for a test's output: each row has a name and a value for each broker.
 public final class Figures {
     private final List<List<String>> rows = new ArrayList<>();
 
-    /// @param title what the figures are of
-    /// @param columns whose they are
+    /// Creates a table.
+    ///
+    /// @param title the heading of the first column
+    /// @param columns the headings of the value columns
     public Figures(String title, String... columns) {
         row(title, (Object[]) columns);
     }
@@ -30,7 +32,7 @@ public final class Figures {
         return this;
     }
 
-    /// Writes the table to standard output in one go.
+    /// Writes the table to standard output in a single call.
     public void print() {
         System.out.println(this);
     }

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// A client that is not written in Java, run as a process of its own.
+/// A non-Java client that runs as a separate process.
 public enum ForeignClient {
-    /// librdkafka's command line.
+    /// The command-line client based on librdkafka.
     KCAT {
         @Override
         public List<String> codecs() {
@@ -21,7 +21,7 @@ public enum ForeignClient {
 
         @Override
         public void produce(Node node, String topic, String codec, Path folder, int partitions) {
-            // A process writes to one partition; together they are one run of the workload.
+            // A kcat process writes to a single partition, so the workload takes one per partition.
             for (int partition = 0; partition < partitions; partition++) {
                 run(
                         node,
@@ -70,7 +70,7 @@ public enum ForeignClient {
             requireCommand("kcat", "apt-get install kcat", "kcat", "-V");
         }
     },
-    /// python3-confluent-kafka, of the distribution's own Python.
+    /// python3-confluent-kafka, with the distribution's Python.
     CONFLUENT_PYTHON {
         @Override
         public List<String> codecs() {
@@ -128,14 +128,14 @@ public enum ForeignClient {
     private static final String PYTHON = "/usr/bin/python3";
     private static final Duration RUN = Duration.ofMinutes(4);
 
-    /// Every codec the client has, `none` among them.
+    /// Returns the codecs that the client supports, including `none`.
     public abstract List<String> codecs();
 
-    /// Skips the test where the client is not installed.
+    /// Skips the test if the client is not installed.
     public abstract void require();
 
-    /// Writes the lines of a folder that [NumberedLines] made, with acks=all, and ends when all are
-    /// acknowledged.
+    /// Produces the lines that [NumberedLines] wrote to a directory, with acks=all, and returns
+    /// when all are acknowledged.
     public void produce(Node node, String topic, String codec, Path folder, int partitions) {
         run(
                 node,
@@ -153,10 +153,11 @@ public enum ForeignClient {
                 script("consume", node.bootstrap(), topic, group, Long.toString(count)));
     }
 
-    /// Copies `count` records or somewhat more from topic to topic, in transactions that commit the
-    /// consumer's offsets as well; with `killed` it ends in the middle of the next transaction.
+    /// Copies at least `count` records between topics, in transactions that also commit the
+    /// consumer's offsets. If `killed` is set, the client exits in the middle of the next
+    /// transaction.
     ///
-    /// @return how many it copied
+    /// @return the number of records copied
     public long copy(Node node, String from, String to, long count, boolean killed) {
         Path copied =
                 run(
@@ -176,11 +177,11 @@ public enum ForeignClient {
         }
     }
 
-    /// Writes a record by each login of a file.
+    /// Authenticates with each set of credentials in a file and produces one record.
     ///
-    /// @param logins a JSON list of `name`, `bootstrap`, `ca` (whom to trust) and either `own` (a
-    ///   certificate and its key) or `mechanism`, `user` and `password`
-    /// @return a line for each: `<name>: acknowledged`, or why it was not
+    /// @param logins a JSON list of `name`, `bootstrap`, `ca` (the trusted certificate) and either
+    ///   `own` (a certificate and its key) or `mechanism`, `user` and `password`
+    /// @return one line per entry: `<name>: acknowledged`, or the error
     public List<String> logins(Node node, String topic, Path logins) {
         Path outcomes = run(node, "logins", script("logins", topic, logins.toString()));
         try {
@@ -211,17 +212,13 @@ public enum ForeignClient {
             int status = child.awaitExit(RUN);
             if (status != 0) {
                 throw new AssertionError(
-                        String.join(" ", command)
-                                + " ended with status "
-                                + status
-                                + "\n"
-                                + child.printed());
+                        String.join(" ", command) + " exited with status " + status + "\n" + child.printed());
             }
         }
         return node.directory().resolve(name + ".out");
     }
 
-    /// A script of the tests' resources.
+    /// Returns the path of a client script in the test resources.
     static String resource(String name) {
         return Home.checkout()
                 .resolve("compat-tests/src/test/resources/clients")
@@ -241,7 +238,7 @@ public enum ForeignClient {
             }
             process.destroyForcibly();
         } catch (IOException _) {
-            // Not there; said below.
+            // Not installed; reported below.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

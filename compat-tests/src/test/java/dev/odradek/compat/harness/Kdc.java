@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// MIT Kerberos with a realm of its own, as an ordinary process on a free port of the loopback
-/// interface. All its files are in the test's folder.
+/// An MIT Kerberos KDC with its own realm, run as an unprivileged process on a free loopback port.
+/// All its files are in the test's directory.
 public final class Kdc implements AutoCloseable {
     private static final String REALM = "TEST.ODRADEK";
     private static final Path PROGRAMS = Path.of("/usr/sbin");
@@ -48,9 +48,9 @@ public final class Kdc implements AutoCloseable {
         server.awaitOutput(READY, out -> out.contains(READY), Duration.ofSeconds(20));
     }
 
-    /// Starts one; skips the test where it is not installed.
+    /// Starts a KDC, or skips the test if MIT Kerberos is not installed.
     ///
-    /// @param name also the folder's name; what an earlier run left there is deleted
+    /// @param name the name of the KDC's directory; files from an earlier run are deleted
     public static Kdc start(String name) {
         for (String program : List.of("krb5kdc", "kadmin.local")) {
             if (!Files.isExecutable(PROGRAMS.resolve(program))) {
@@ -68,7 +68,7 @@ public final class Kdc implements AutoCloseable {
         }
     }
 
-    /// The name of this machine in the principals of services, as clients find it for 127.0.0.1.
+    /// Returns the host name for service principals, as clients resolve it from 127.0.0.1.
     public static String host() {
         try {
             return InetAddress.getByName("127.0.0.1").getCanonicalHostName();
@@ -91,12 +91,12 @@ public final class Kdc implements AutoCloseable {
                 .formatted(REALM, port);
     }
 
-    /// The file krb5.conf for clients and services.
+    /// Returns the krb5.conf file for clients and services.
     public Path configuration() {
         return folder.resolve("krb5.conf");
     }
 
-    /// The same for a KDC that does not run.
+    /// Returns a krb5.conf file that points to a port with no KDC.
     public Path configurationOfNobody() {
         try {
             return Files.writeString(folder.resolve("nobody.conf"), configuration(Ports.free()));
@@ -105,7 +105,7 @@ public final class Kdc implements AutoCloseable {
         }
     }
 
-    /// What programs of MIT Kerberos need to know.
+    /// Returns the environment variables for MIT Kerberos programs.
     public Map<String, String> environment() {
         return Map.of(
                 "KRB5_CONFIG",
@@ -116,9 +116,9 @@ public final class Kdc implements AutoCloseable {
                 "FILE:" + folder.resolve("tickets"));
     }
 
-    /// Makes a principal, and a key tab with its keys.
+    /// Creates a principal and returns a keytab with its keys.
     ///
-    /// @param ticketSeconds the longest life of its tickets
+    /// @param ticketSeconds the maximum ticket lifetime
     public Path add(String principal, int ticketSeconds) {
         admin("addprinc -randkey -maxlife " + ticketSeconds + "seconds " + principal);
         Path keyTab = folder.resolve(principal.replace('/', '-') + ".keytab");
@@ -126,17 +126,17 @@ public final class Kdc implements AutoCloseable {
         return keyTab;
     }
 
-    /// Gives a principal new keys, which no key tab has.
+    /// Gives a principal new keys, which invalidates its keytab.
     public void changeKeys(String principal) {
         admin("cpw -randkey " + principal);
     }
 
-    /// Forgets a principal.
+    /// Deletes a principal.
     public void delete(String principal) {
         admin("delprinc -force " + principal);
     }
 
-    /// How many tickets a principal has got for its own key.
+    /// Returns the number of ticket-granting tickets issued to a principal.
     public long logins(String principal) {
         return server.out()
                 .lines()
@@ -145,10 +145,10 @@ public final class Kdc implements AutoCloseable {
                 .count();
     }
 
-    /// Waits until a principal has got that many tickets.
+    /// Waits until `count` ticket-granting tickets have been issued to a principal.
     public void awaitLogins(String principal, long count) {
         server.awaitOutput(
-                count + " tickets of " + principal,
+                count + " tickets for " + principal,
                 _ -> logins(principal) >= count,
                 Duration.ofSeconds(30));
     }
@@ -161,7 +161,7 @@ public final class Kdc implements AutoCloseable {
         var command = new ArrayList<String>(List.of(program(program)));
         command.addAll(List.of(arguments));
         Child.Ended ended = Child.run(folder, environment(), command);
-        // kadmin.local ends well whatever happens, and says what went wrong behind its name.
+        // kadmin.local always exits with 0, and prints errors prefixed with the command name.
         if (ended.status() != 0
                 || ended.lines().stream().anyMatch(line -> line.matches("(ktadd|\\w+_\\w+): .*"))) {
             throw new AssertionError(command + " failed\n" + ended);

@@ -6,9 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// A node's copy of the metadata log, also while the node goes on writing it.
+/// A node's copy of the metadata log, which can be read while the node is writing it.
 ///
-/// @param directory the partition's
+/// @param directory the partition directory
 public record MetadataLog(Path directory) {
     private static final String PAYLOAD = " payload: ";
     private static final int OFFSET_DIGITS = 20;
@@ -17,7 +17,7 @@ public record MetadataLog(Path directory) {
         return new MetadataLog(member.node().dataDirectory().resolve("__cluster_metadata-0"));
     }
 
-    /// Its records in the JSON of Apache Kafka's dump tool, without control records.
+    /// Returns the records, except control records, as JSON from Apache Kafka's dump tool.
     public List<String> records() {
         String segments = String.join(",", files(".log").stream().map(Path::toString).toList());
         return StockTool.run("dump-log", "--cluster-metadata-decoder", "--files", segments)
@@ -28,12 +28,12 @@ public record MetadataLog(Path directory) {
                 .toList();
     }
 
-    /// Where its first segment starts.
+    /// Returns the base offset of the first segment.
     public long start() {
         return offset(files(".log").getFirst());
     }
 
-    /// Its snapshots, the oldest first.
+    /// Returns the snapshots, oldest first.
     public List<Path> snapshots() {
         return files(".checkpoint").stream()
                 .filter(file -> Character.isDigit(file.getFileName().toString().charAt(0)))
@@ -45,7 +45,7 @@ public record MetadataLog(Path directory) {
         return Long.parseLong(file.getFileName().toString().substring(0, OFFSET_DIGITS));
     }
 
-    /// Forgets all but the vote: a node without that could vote twice.
+    /// Deletes everything except `quorum-state`, without which the node could vote twice.
     public void lose() {
         for (Path file : files("")) {
             if (!file.endsWith("quorum-state")) {

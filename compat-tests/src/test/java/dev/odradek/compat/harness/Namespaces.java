@@ -5,12 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Command prefixes that run a program in Linux namespaces of its own. Each method skips the test
-/// where the namespace cannot be created, and takes the directory in which it tries that.
+/// Command prefixes that run a program in its own Linux namespaces. Each method tries to create the
+/// namespace in the given directory, and skips the test if that fails.
 public final class Namespaces {
     private Namespaces() {}
 
-    /// A process namespace that ends with the program, and in which `ps` works.
+    /// A PID namespace that is destroyed when the program exits, and in which `ps` works.
     public static List<String> processes(Path directory) {
         Requirement.program("ps", "procps");
         return unshare(directory, "--pid", "--fork", "--kill-child", "--mount-proc");

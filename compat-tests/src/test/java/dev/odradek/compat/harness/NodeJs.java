@@ -4,7 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Where `.ci/clients` puts what comes from npm.
+/// Locates the Node.js binary and the npm modules that `.ci/clients` installs.
 final class NodeJs {
     private NodeJs() {}
 
@@ -24,7 +24,7 @@ final class NodeJs {
 
     static void require(String module) {
         if (!Files.isDirectory(modules().resolve(module))) {
-            Requirement.missing(module + " of npm", ".ci/clients");
+            Requirement.missing("npm module " + module, ".ci/clients");
         }
     }
 

@@ -9,14 +9,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// The workload of the clients that are not Java: the records of [Produce], a line each, in one
-/// file a partition; and the check of what a client read back.
+/// Writes and verifies the workload of non-Java clients: the records of [Produce], one per line, in
+/// one file per partition.
 public final class NumberedLines {
     private final int partitions;
     private final long[] next;
     private long read;
 
-    /// @param partitions record `n` belongs to partition `n % partitions`
+    /// Creates a verifier.
+    ///
+    /// @param partitions the partition count; record `n` belongs to partition `n % partitions`
     public NumberedLines(int partitions) {
         this.partitions = partitions;
         this.next = new long[partitions];
@@ -25,8 +27,8 @@ public final class NumberedLines {
         }
     }
 
-    /// Writes records 0 to `count` to `folder`, which is made anew; the files' names sort as the
-    /// partitions do.
+    /// Recreates `folder` and writes records 0 to `count` (exclusive) to it. The file names sort in
+    /// partition order.
     public static Path write(Path folder, int partitions, long count) {
         Folders.deleteTree(folder);
         try {
@@ -52,10 +54,10 @@ public final class NumberedLines {
         return folder.resolve("partition-" + partition);
     }
 
-    /// Takes lines `<partition> <value>` in the order in which a client read them, and goes on
-    /// where the call before ended.
+    /// Verifies lines of the form `<partition> <value>`, in the order in which a client read them,
+    /// continuing from the previous call.
     ///
-    /// @throws AssertionError when a record is lost, comes twice or out of order, or was changed
+    /// @throws AssertionError if a record is missing, duplicated, out of order or altered
     public void check(Path output) {
         try (var lines = Files.newBufferedReader(output, StandardCharsets.ISO_8859_1)) {
             String line;
@@ -67,7 +69,7 @@ public final class NumberedLines {
         }
     }
 
-    /// Records checked so far.
+    /// Returns the number of records verified so far.
     public long read() {
         return read;
     }

@@ -10,7 +10,8 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/// A topic with the records that [Produce] writes, 0 to `records`, or a copy of one.
+/// A topic that holds records 0 to `records` (exclusive) as [Produce] writes them, or a copy of
+/// them.
 public record NumberedTopic(String bootstrap, String name, int partitions, int records) {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final Duration POLL = Duration.ofMillis(200);
@@ -31,15 +32,15 @@ public record NumberedTopic(String bootstrap, String name, int partitions, int r
         new Produce().apply(task);
     }
 
-    /// What a copy in a topic of that name must hold.
+    /// Returns the expected content of a copy in the named topic.
     public NumberedTopic copiedTo(String copy) {
         return new NumberedTopic(bootstrap, copy, partitions, records);
     }
 
-    /// Reads what is committed, until all is there and the very end of the log is reached, which an
-    /// open transaction would hide.
+    /// Reads with `read_committed` until all records are read and the end of the log is reached,
+    /// which an open transaction would prevent.
     ///
-    /// @throws AssertionError when a record is missing, there twice or out of order
+    /// @throws AssertionError if a record is missing, duplicated or out of order
     public void checkCommitted() {
         Map<String, Object> settings =
                 Map.of("bootstrap.servers", bootstrap, "isolation.level", "read_committed");
@@ -84,7 +85,7 @@ public record NumberedTopic(String bootstrap, String name, int partitions, int r
         }
     }
 
-    /// Behind the records of open transactions, too.
+    /// Returns the end offset, including the records of open transactions.
     private long endOfLog(TopicPartition partition) {
         var text = new StringDeserializer();
         Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap);

@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// npm's `oidc-provider` on this machine. Its clients are `orders`, and `stranger`, whose tokens
-/// are for another service; the secret of each is its name with `-secret`. Its client `nodes` signs
-/// assertions instead.
+/// A local instance of npm's `oidc-provider`. It has the clients `orders` and `stranger`, whose
+/// tokens have a different audience. The secret of each is its name followed by `-secret`. The
+/// client `nodes` authenticates with signed assertions instead.
 public final class OidcProvider implements AutoCloseable {
-    /// Whom the tokens of `orders` are for.
+    /// The audience of the tokens of `orders`.
     public static final String AUDIENCE = "kafka";
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -26,9 +26,9 @@ public final class OidcProvider implements AutoCloseable {
         this.process = process;
     }
 
-    /// Starts one, or skips the test where it is not installed.
+    /// Starts the provider, or skips the test if it is not installed.
     ///
-    /// @param directory for its output
+    /// @param directory the directory for its output
     public static OidcProvider start(Path directory) {
         NodeJs.require("oidc-provider");
         int port = Ports.free();
@@ -43,7 +43,7 @@ public final class OidcProvider implements AutoCloseable {
                                 ForeignClient.resource("oidc-provider.mjs"),
                                 Integer.toString(port),
                                 nodesKey.toString()));
-        process.awaitOutput("the provider listens", out -> out.contains("listening"), PATIENCE);
+        process.awaitOutput("the provider to listen", out -> out.contains("listening"), PATIENCE);
         return new OidcProvider(port, nodesKey, process);
     }
 
@@ -51,22 +51,22 @@ public final class OidcProvider implements AutoCloseable {
         return "http://127.0.0.1:" + port;
     }
 
-    /// Where clients get tokens.
+    /// Returns the URL of the token endpoint.
     public String tokenUrl() {
         return issuer() + "/token";
     }
 
-    /// Where brokers get the keys of signatures.
+    /// Returns the URL of the JWKS endpoint.
     public String keysUrl() {
         return issuer() + "/jwks";
     }
 
-    /// The private key of its client `nodes`, in PEM.
+    /// Returns the PEM file with the private key of the client `nodes`.
     public Path nodesKey() {
         return nodesKey;
     }
 
-    /// Signs with a new key from now on, and forgets the old one.
+    /// Rotates the signing key and discards the old one.
     public void changeKeys() {
         process.type("change keys");
         int count = ++rotations;

@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
-/// A Java that still has the Security Manager, without which clients before 3.9 cannot log in.
+/// Runs clients on a Java version that still has the Security Manager, which clients before 3.9
+/// need for SASL.
 public final class OldJava {
     private static final Path INSTALLED = Path.of("/usr/lib/jvm");
     private static final Pattern VERSION = Pattern.compile("(?m)^JAVA_VERSION=\"(\\d+)");
@@ -24,10 +25,10 @@ public final class OldJava {
 
     private OldJava() {}
 
-    /// Runs a program of [dev.odradek.compat.clients.programs] with a release of the client to its
-    /// end. The test is skipped where there is no such Java.
+    /// Runs a program of [dev.odradek.compat.clients.programs] to completion with a client release.
+    /// Skips the test if no suitable Java is installed.
     ///
-    /// @param program has nothing newer than Java 17
+    /// @param program the class name; the program must compile for Java 17
     public static Child.Ended run(
             Path directory, ClientRelease release, String program, List<String> arguments) {
         String java = find().toString();
@@ -55,10 +56,10 @@ public final class OldJava {
                 }
             }
         } catch (IOException _) {
-            // No such folder; said below.
+            // The directory does not exist; reported below.
         }
         Requirement.missing(
-                "a Java from " + LOWEST + " to " + HIGHEST, "apt-get install default-jre-headless");
+                "Java " + LOWEST + " to " + HIGHEST, "apt-get install default-jre-headless");
         throw new AssertionError("not reached");
     }
 
@@ -71,7 +72,8 @@ public final class OldJava {
         return found.find() ? Integer.parseInt(found.group(1)) : 0;
     }
 
-    /// The tests' own classes are for the Java that runs them.
+    /// Compiles the program again, because the test classes target the Java version that runs the
+    /// tests.
     private static Path compiled(Path directory, String mainClass) {
         Path sources = Home.checkout().resolve("compat-tests/src/test/java");
         Path classes = directory.resolve("old-java");

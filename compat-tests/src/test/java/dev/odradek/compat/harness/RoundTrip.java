@@ -15,15 +15,18 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// A stock client writes a few records and a group of its own reads them back.
+/// Produces a record with the stock client and reads the topic back in a new consumer group.
 public final class RoundTrip {
     private static final Duration READ = Duration.ofSeconds(30);
 
     private RoundTrip() {}
 
-    /// @param topic what is there already must have come from here; made where it is missing
-    /// @param expected all values of the topic, the last of which is written here
-    /// @throws AssertionError when the topic then has others
+    /// Produces the last of the expected values and verifies the whole topic.
+    ///
+    /// @param topic the topic, which is auto-created if missing; only this method may have written
+    ///   to it
+    /// @param expected all values of the topic
+    /// @throws AssertionError if the topic contains other values
     public static void check(String bootstrap, String topic, List<String> expected) {
         produce(bootstrap, topic, expected.getLast());
         List<String> read = consume(bootstrap, topic, expected.size());

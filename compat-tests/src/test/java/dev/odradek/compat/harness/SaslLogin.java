@@ -10,10 +10,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// A user and password, as clients log in with them.
+/// SASL credentials of a client.
 ///
-/// @param mechanism PLAIN or one of SCRAM
-/// @param isToken the user is the id of a delegation token, the password its HMAC
+/// @param mechanism PLAIN or a SCRAM mechanism
+/// @param isToken whether the user is the ID of a delegation token and the password is its HMAC
 public record SaslLogin(String mechanism, String user, String password, boolean isToken) {
     private static final String MODULES = "org.apache.kafka.common.security.";
 
@@ -21,7 +21,7 @@ public record SaslLogin(String mechanism, String user, String password, boolean 
         this(mechanism, user, password, false);
     }
 
-    /// The same with a password that is wrong.
+    /// Returns a copy with a wrong password.
     public SaslLogin wrong() {
         return new SaslLogin(mechanism, user, password + "-not", isToken);
     }
@@ -41,7 +41,7 @@ public record SaslLogin(String mechanism, String user, String password, boolean 
                                 : Map.of("username", user, "password", password)));
     }
 
-    /// Writes [#settings] as tools want them in `--command-config`.
+    /// Writes [#settings] to a file for a tool's `--command-config`.
     public String file(Path folder) {
         String name = "%s-%s-%x".formatted(mechanism, user, password.hashCode());
         Path file = folder.resolve("login-" + name + ".properties");
@@ -57,7 +57,7 @@ public record SaslLogin(String mechanism, String user, String password, boolean 
         return file.toString();
     }
 
-    /// The arguments of librdkafka's command line.
+    /// Returns the equivalent kcat arguments.
     public List<String> kcat() {
         var arguments = new ArrayList<String>();
         Map.of(
@@ -82,7 +82,7 @@ public record SaslLogin(String mechanism, String user, String password, boolean 
                 + ";";
     }
 
-    /// The name of the server's setting with the JAAS entry for a listener.
+    /// Returns the name of the broker setting that holds the JAAS entry for a listener.
     public String setting(String listener) {
         return "listener.name."
                 + listener.toLowerCase(Locale.ROOT)
@@ -91,7 +91,7 @@ public record SaslLogin(String mechanism, String user, String password, boolean 
                 + ".sasl.jaas.config";
     }
 
-    /// The argument of `kafka-storage.sh format` that adds the user of SCRAM.
+    /// Returns the arguments of `kafka-storage.sh format` that add the SCRAM user.
     public List<String> addScram() {
         return List.of("--add-scram", mechanism + "=[name=" + user + ",password=" + password + "]");
     }

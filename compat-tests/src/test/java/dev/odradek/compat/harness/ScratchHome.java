@@ -7,12 +7,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A home of Odradek for one test: `bin/`, `config/`, the built broker and the tools are links to
-/// the checkout's, `data/` and `logs/` are its own.
+/// An Odradek home directory for one test. `bin/`, `config/`, the built broker and the tools are
+/// links into the checkout; `data/` and `logs/` are private.
 ///
-/// @param path the home
+/// @param path the home directory
 public record ScratchHome(Path path) {
-    /// @param name also the folder's name; what an earlier run left there is deleted
+    /// Creates a home directory.
+    ///
+    /// @param name the name of the directory; files from an earlier run are deleted
     public static ScratchHome create(String name) {
         Path home = Home.work().resolve(name);
         Folders.deleteTree(home);

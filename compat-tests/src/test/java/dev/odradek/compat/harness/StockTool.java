@@ -17,10 +17,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.utils.Exit;
 import org.jspecify.annotations.Nullable;
 
-/// Runs Apache Kafka's own command-line tools inside this JVM, with their input and output in hand:
-/// a process for each would take most of the suite's time.
+/// Runs Apache Kafka's command-line tools inside this JVM and captures their input and output. A
+/// process per invocation would take most of the suite's time.
 ///
-/// Threads: one tool at a time, since standard input and output are the JVM's.
+/// Threads: one tool at a time, because the JVM's standard streams are redirected.
 public final class StockTool {
     private static final Map<String, String> CLASSES =
             Map.ofEntries(
@@ -81,16 +81,17 @@ public final class StockTool {
 
     private StockTool() {}
 
-    /// How a tool ended.
+    /// The result of running a tool.
     ///
-    /// @param status its exit status
-    /// @param output all it wrote to standard output and to standard error, as it came
+    /// @param status the exit status
+    /// @param output standard output and standard error, interleaved
     public record Result(int status, String output) {
-        /// @return the output
-        /// @throws AssertionError when the status is not 0
+        /// Returns the output.
+        ///
+        /// @throws AssertionError if the exit status is not 0
         public String succeeded() {
             if (status != 0) {
-                throw new AssertionError("the tool ended with status " + status + "\n" + output);
+                throw new AssertionError("The tool exited with status " + status + "\n" + output);
             }
             return output;
         }
@@ -108,9 +109,9 @@ public final class StockTool {
 
     /// Runs a tool.
     ///
-    /// @param input what it finds on standard input
+    /// @param input the tool's standard input
     public static synchronized Result run(String name, String input, List<String> arguments) {
-        String tool = Objects.requireNonNull(CLASSES.get(name), () -> "no such tool: " + name);
+        String tool = Objects.requireNonNull(CLASSES.get(name), () -> "Unknown tool: " + name);
         var in = System.in;
         var out = System.out;
         var err = System.err;
@@ -137,7 +138,7 @@ public final class StockTool {
             }
             hooks.forEach(Runnable::run);
         } catch (ReflectiveOperationException e) {
-            throw new AssertionError(tool + " cannot be run", e);
+            throw new AssertionError("Failed to run " + tool, e);
         } finally {
             Exit.resetExitProcedure();
             Exit.resetShutdownHookAdder();
@@ -149,12 +150,12 @@ public final class StockTool {
         return new Result(status == null ? 0 : status, bytes.toString(StandardCharsets.UTF_8));
     }
 
-    /// Runs a tool as a process, for those that finish their work in a hook of the JVM's end.
+    /// Runs a tool as a separate process, for tools that finish their work in a JVM shutdown hook.
     public static Result runProcess(Node node, String name, List<String> arguments) {
         return runProcess(node.directory(), name, arguments);
     }
 
-    /// As above, with its output in files of a folder.
+    /// Runs a tool as a separate process, with its output files in `folder`.
     public static Result runProcess(Path folder, String name, List<String> arguments) {
         try (Child child = start(folder, name, arguments)) {
             int status = child.awaitExit(Duration.ofSeconds(60));
@@ -162,17 +163,17 @@ public final class StockTool {
         }
     }
 
-    /// Starts a tool as a process, for those that do not end by themselves.
+    /// Starts a tool as a separate process, for tools that run until they are stopped.
     public static Child start(Node node, String name, List<String> arguments) {
         return start(node.directory(), name, arguments);
     }
 
     private static Child start(Path folder, String name, List<String> arguments) {
-        String tool = Objects.requireNonNull(CLASSES.get(name), () -> "no such tool: " + name);
+        String tool = Objects.requireNonNull(CLASSES.get(name), () -> "Unknown tool: " + name);
         return Child.start(folder, name, Map.of(), Node.kafkaTool(tool, arguments));
     }
 
-    /// Splits a command line at blanks; single quotes keep blanks.
+    /// Splits a command line at spaces outside single quotes.
     public static List<String> words(String line) {
         var words = new ArrayList<String>();
         String[] quoted = line.split("'", -1);
@@ -197,8 +198,8 @@ public final class StockTool {
         return words;
     }
 
-    /// The lines of an output that say something: without stack traces, and without what tools say
-    /// about the error by which they end here.
+    /// Returns the lines of a tool's output, without empty lines, stack traces and mentions of the
+    /// error that replaces the JVM exit.
     public static List<String> lines(String output) {
         return Arrays.stream(output.split("\n"))
                 .filter(line -> !line.isBlank())
@@ -207,7 +208,8 @@ public final class StockTool {
                 .toList();
     }
 
-    /// What ends a tool instead of this JVM; an error, since tools catch exceptions.
+    /// Thrown to end a tool instead of exiting the JVM. It is an `Error` because tools catch
+    /// exceptions.
     private static final class Exited extends Error {
         static final String MESSAGE = "ended by the test's exit procedure";
 

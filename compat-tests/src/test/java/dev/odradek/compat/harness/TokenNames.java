@@ -7,9 +7,9 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Names for delegation tokens in transcripts, where ids and HMACs differ from run to run: `<token
-/// 1>` is the first that was made, `<hmac 1>` its HMAC, and `<login by token 1>` a file with what a
-/// client needs to log in by it.
+/// Placeholders in transcripts for the IDs and HMACs of delegation tokens, which vary between runs.
+/// `<token 1>` is the first token created, `<hmac 1>` is its HMAC, and `<login by token 1>` is a
+/// client configuration file that authenticates with it.
 public final class TokenNames {
     private static final Pattern MADE = Pattern.compile("with tokenId : (\\S+)");
     private static final Pattern ROW = Pattern.compile("^<token (\\d+)>\\s+(\\S{88})\\s");
@@ -19,18 +19,20 @@ public final class TokenNames {
     private final Map<String, String> values = new LinkedHashMap<>();
     private int made;
 
-    /// @param folder for files with logins
+    /// Creates an empty set of placeholders.
+    ///
+    /// @param folder the directory for client configuration files
     public TokenNames(Path folder) {
         this.folder = folder;
     }
 
-    /// Gives a user's login a name, `<login of ann>`.
+    /// Adds a placeholder such as `<login of ann>` for a user's client configuration file.
     public TokenNames with(SaslLogin login) {
         values.put("<login of " + login.user() + ">", login.file(folder));
         return this;
     }
 
-    /// A command with what its names stand for.
+    /// Replaces the placeholders in a command with their values.
     public String meant(String command) {
         String meant = command;
         for (Map.Entry<String, String> named : values.entrySet()) {
@@ -39,8 +41,7 @@ public final class TokenNames {
         return meant;
     }
 
-    /// A line that the tool printed, with names in place of values, and single blanks in place of
-    /// those that keep columns apart.
+    /// Replaces the values in a line of tool output with placeholders, and collapses whitespace.
     public String named(String line) {
         Matcher created = MADE.matcher(line);
         if (created.find()) {

@@ -13,20 +13,21 @@ import java.util.function.BinaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// What Apache Kafka's tools print against Apache Kafka, held against what they print here.
+/// Compares the output of Apache Kafka's tools with a transcript recorded against Apache Kafka.
 ///
-/// A transcript says `$ tool arguments` (the brokers' addresses are added, or after
-/// `--bootstrap-controller` the controllers'; what a `...-json-file` holds is written in its
-/// place), `< ` a line of input; `$~` where the order of lines says nothing and they are sorted.
-/// Then what came out, where `<...>` stands for what differs from run to run, and `[n]` the exit
-/// status when it is not 0. `-Dodradek.compat.kind=KAFKA -Dodradek.compat.rewrite=true` writes them
-/// anew from what Apache Kafka answers.
+/// In a transcript, `$ tool arguments` is a command. The broker addresses are added to it, or the
+/// controller addresses after `--bootstrap-controller`. The content of a `...-json-file` is written
+/// in place of its path. `$~` starts a command whose output lines are sorted, and `< ` starts a
+/// line of input. The expected output follows, with `<...>` for values that vary between runs and
+/// `[n]` for a nonzero exit status.
 ///
-/// @param node in whose directory the tools may write
-/// @param brokers their addresses
-/// @param controllers their addresses
-/// @param normalised given the tool and a line it printed, the line without what differs
-/// @param meant given a command, the same with what its own `<...>` stand for
+/// `-Dodradek.compat.kind=KAFKA -Dodradek.compat.rewrite=true` records the transcripts again.
+///
+/// @param node the node in whose directory the tools may write
+/// @param brokers the broker addresses
+/// @param controllers the controller addresses
+/// @param normalizer given a tool and a line of its output, masks the values that vary
+/// @param expander replaces the `<...>` placeholders in a command
 public record Transcript(
         Node node,
         String brokers,
@@ -41,18 +42,18 @@ public record Transcript(
     private static final Set<String> OPTIONS_AHEAD =
             Set.of("features", "metadata-quorum", "transactions");
 
-    /// Without `<...>` in commands.
+    /// Creates a transcript whose commands have no placeholders.
     public Transcript(
             Node node, String brokers, String controllers, BinaryOperator<String> normalised) {
         this(node, brokers, controllers, normalised, UnaryOperator.identity());
     }
 
-    /// The folder of that name among the tests' resources.
+    /// Returns the named directory in the test resources.
     public static Path folder(String name) {
         return Home.checkout().resolve("compat-tests/src/test/resources").resolve(name);
     }
 
-    /// Runs all commands of a file and compares.
+    /// Runs all commands of a transcript and compares their output.
     public void replay(Path file) throws IOException {
         List<String> expected = Files.readAllLines(file);
         List<String> actual = new ArrayList<>();
@@ -84,8 +85,8 @@ public record Transcript(
                 .toList();
     }
 
-    /// Runs a command; one that only looks is run again until it shows what is expected, for a
-    /// bounded time, since brokers apply what a controller has acknowledged a moment later.
+    /// Runs a command. A read-only command is repeated until it prints the expected output or times
+    /// out, because brokers apply a change shortly after the controller has acknowledged it.
     private List<String> settled(String line, String input, List<String> expected)
             throws IOException {
         String command = line.substring(line.indexOf(' ') + 1);

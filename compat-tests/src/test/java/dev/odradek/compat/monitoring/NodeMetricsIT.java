@@ -29,8 +29,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// After the same work a node has the MBeans that Apache Kafka has of requests, connections,
-/// controller, quorum and coordinators, with the same attributes.
+/// After the same workload, a node has the same MBeans and attributes as Apache Kafka for requests,
+/// connections, the controller, the quorum and the coordinators.
 class NodeMetricsIT {
     private static final List<String> DOMAINS =
             List.of(
@@ -60,31 +60,31 @@ class NodeMetricsIT {
                     "kafka.server:type=share-coordinator-metrics,*",
                     "kafka.server:type=kafka-metrics-count");
 
-    /// By MBeans, the attributes that ours have not. The threads that Kafka has for them are not
-    /// there: those of its clients within a node.
+    /// The attributes that Odradek omits, by MBean pattern. They describe the threads of Kafka's
+    /// internal clients, which Odradek does not have.
     private static final Map<String, String> LEFT_OUT =
             Map.of(
                     "type=(.*channel|heartbeat|alter-partition|forwarding)-metrics",
                     "(io|select|io-wait)-.*|.*authentication.*|request-size-max");
 
-    /// What may be different, and why.
+    /// Patterns of the MBeans that may differ from Kafka's, with the reason.
     private static final Map<String, String> ALLOWED =
             Map.of(
                     "name=(RequestsPerSec|ErrorsPerSec),request=(ControllerRegistration"
                             + "|BrokerRegistration|BrokerHeartbeat|AssignReplicasToDirs"
                             + "|AllocateProducerIds|CreateTopics|Fetch.*)",
-                    "a broker asks a controller of its own process without a connection",
+                    "a broker calls a controller in its own process without a connection",
                     "name=(RequestsPerSec|ErrorsPerSec),request=(GetTelemetrySubscriptions|PushTelemetry)",
-                    "Kafka takes clients' metrics only for a class of the user's",
+                    "Kafka accepts client metrics only if a plug-in receives them",
                     "request=ListGroups,",
-                    "a node of ours looks for groups that it cannot serve when it starts",
+                    "Odradek checks for unsupported groups at startup",
                     "clientSoftwareName=",
-                    "Kafka remembers clients that have gone",
+                    "Kafka keeps the metrics of disconnected clients",
                     "error=(?!NONE)",
-                    "whether a coordinator is ready at once depends on the moment",
+                    "whether a coordinator is ready at the first request depends on timing",
                     "name=(RequestsPerSec|ErrorsPerSec),request=(ApiVersions|Metadata"
                             + "|DescribeCluster|FindCoordinator)",
-                    "how often and with which version clients ask depends on the moment");
+                    "the number and versions of these requests depend on timing");
 
     private static final Recording KAFKA = new Recording("node-mbeans");
 
@@ -121,7 +121,7 @@ class NodeMetricsIT {
                 .anyMatch(each -> Pattern.compile(each).matcher(name).find());
     }
 
-    /// The attributes of each MBean.
+    /// Runs the workload on a new node and returns the attributes of each MBean.
     @SuppressWarnings("BanJNDI") // the server is the one this test started
     private static Map<String, Set<String>> after(Node.Kind kind) throws Exception {
         try (Node node = Node.create("node-metrics-" + kind, Map.of())) {

@@ -26,7 +26,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// What a node says over HTTP, and to whom.
+/// Tests the HTTP endpoints for metrics and health, and their access control.
 class PrometheusIT {
     private static final SaslLogin ALICE = new SaslLogin("PLAIN", "alice", "alice-secret");
     private static final SaslLogin EVE = new SaslLogin("PLAIN", "eve", "eve-secret");
@@ -84,7 +84,7 @@ class PrometheusIT {
         }
     }
 
-    /// Three records, one of which a group has read.
+    /// Produces three records and commits offset 1, which leaves the group a lag of two.
     private static void fallBehind(Node node) throws Exception {
         Map<String, Object> access = new HashMap<>();
         ALICE.settings().forEach((name, value) -> access.put(name.toString(), value));

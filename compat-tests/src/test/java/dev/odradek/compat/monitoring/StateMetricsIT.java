@@ -37,8 +37,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Partitions, logs, topics and replication have the MBeans that Apache Kafka gives them, and after
-/// the same work the same values.
+/// Partitions, logs, topics and replication have the same MBeans as in Apache Kafka, with the same
+/// values after the same workload.
 class StateMetricsIT {
     private static final int RECORDS = 10;
     private static final String TOPIC = "orders";
@@ -62,42 +62,42 @@ class StateMetricsIT {
                     "kafka.server:type=*Share*,*",
                     "kafka.server:type=BrokerTopicMetrics,name=*Share*,*");
 
-    /// Which ours has not, and why.
+    /// The MBeans that Odradek omits, with the reason.
     private static final Map<String, String> LEFT_OUT =
             Map.of(
                     "kafka.server:type=DelayedRemoteListOffsetsMetrics,name=ExpiresPerSec",
                     "there is no remote storage");
 
-    /// Whose values may differ, and why.
+    /// Patterns of the MBeans whose values may differ, with the reason.
     private static final Map<String, String> MAY_DIFFER =
             Map.of(
                     "topic=__cluster_metadata",
                     "each controller writes and rolls at its own times",
                     "name=TotalFetchRequestsPerSec",
-                    "a matter of time",
+                    "depends on timing",
                     "name=TotalProduceRequestsPerSec",
-                    "producers try again while a new topic has no leader",
+                    "producers retry while a new topic has no leader",
                     "name=LogFlushRateAndTimeMs",
-                    "a matter of when what is flushed",
+                    "depends on the timing of flushes",
                     "name=time-since-last-run-ms",
-                    "a matter of time",
+                    "depends on timing",
                     "name=RetentionSizeInPercent",
                     "Kafka computes it every five minutes",
                     "name=max-clean-time-secs",
-                    "Kafka's is any number before the first cleaning",
+                    "Kafka's value is arbitrary before the first cleaning",
                     "type=Delayed(Share)?FetchMetrics",
-                    "a matter of time",
+                    "depends on timing",
                     "name=(TotalShare|FetchLock|.*TopicPartitions)",
-                    "how often a member asks is a matter of time",
+                    "the number of share fetches depends on timing",
                     "delayedOperation=Fetch",
-                    "Kafka's forgets who waited now and then");
+                    "Kafka purges completed operations only periodically");
 
     private static final Recording KAFKA = new Recording("state-mbeans");
 
-    /// What an MBean says.
+    /// The content of an MBean.
     ///
-    /// @param types of the values, by attribute
-    /// @param value of a gauge, or how much was counted
+    /// @param types the value type of each attribute
+    /// @param value the value of a gauge, or the count of a meter
     private record Bean(Map<String, String> types, Object value) {}
 
     @Test
@@ -159,7 +159,7 @@ class StateMetricsIT {
     private static void produce(Node node) throws Exception {
         var own = new Properties();
         own.put("bootstrap.servers", node.bootstrap());
-        // Each record a batch, so that both take equally many bytes.
+        // One record per batch, so that both brokers receive the same number of bytes.
         own.put("batch.size", "0");
         own.put("enable.idempotence", "false");
         var text = new StringSerializer();
@@ -170,7 +170,7 @@ class StateMetricsIT {
             producer.send(new ProducerRecord<>("deleted", "key", "value")).get();
             try {
                 producer.send(new ProducerRecord<>(COMPACTED, "without a key")).get();
-                throw new AssertionError("a compacted topic took a record without a key");
+                throw new AssertionError("The compacted topic accepted a record without a key");
             } catch (ExecutionException e) {
                 assertThat(e).hasCauseInstanceOf(InvalidRecordException.class);
             }
@@ -193,8 +193,8 @@ class StateMetricsIT {
         }
     }
 
-    /// While a member is there that has released a record, and then rejected it and accepted
-    /// another.
+    /// Returns the share group MBeans while a member is active that has released and then rejected
+    /// one record, and accepted another.
     private static Map<String, Bean> beansOfShareGroup(Node node) throws Exception {
         String group = "queue, \"quoted\"";
         Map<String, Object> client =

@@ -18,7 +18,7 @@ import org.example.HouseRules;
 import org.example.HouseSecurity;
 import org.example.Knock;
 
-/// The classes of `org.example` as users bring theirs to a node.
+/// Packages the plug-ins in `org.example` as a jar, as a user would deploy them.
 final class HouseJar {
     private HouseJar() {}
 

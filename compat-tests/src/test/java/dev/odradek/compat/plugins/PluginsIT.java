@@ -43,7 +43,7 @@ import org.example.Knock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Classes that users wrote for Apache Kafka, in a jar that `CLASSPATH` names.
+/// Tests plug-ins written for Apache Kafka, loaded from a jar on `CLASSPATH`.
 class PluginsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String PLAIN_MODULE =
@@ -124,7 +124,7 @@ class PluginsIT {
                 .hasCause(new PolicyViolationException(topic + " keeps its retention"));
     }
 
-    /// A producer pushes what a subscription asks it for.
+    /// A producer pushes the metrics that a subscription requests.
     @Tag("long")
     @Test
     void metricsOfClientsReachClassesOfUsers() throws Exception {
@@ -158,15 +158,15 @@ class PluginsIT {
                 String pushed = "baker as " + producer.clientInstanceId(PATIENCE) + " pushed ";
                 node.process()
                         .awaitOutput(
-                                "a push of the producer",
+                                "metrics pushed by the producer",
                                 out -> out.contains(pushed + "what it sent"),
                                 PATIENCE);
             }
         }
     }
 
-    /// Whoever logs in, by a mechanism of the house or with its passwords, is a resident to all
-    /// classes of the house, wherever his request is decided.
+    /// A client that authenticates with the custom mechanism or the custom password handler gets a
+    /// `Resident` principal, which every plug-in sees, on the broker and on the controller.
     @Test
     void securityClassesOfUsersWork() throws Exception {
         var kind = Node.Kind.underTest();
@@ -261,7 +261,7 @@ class PluginsIT {
         assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get()).isEmpty();
     }
 
-    /// Whether somebody who sends more than his quota is told to wait.
+    /// Whether a producer that exceeds its quota is throttled.
     private static boolean isThrottled(Map<String, Object> client) throws Exception {
         var record = new ProducerRecord<byte[], byte[]>("attic", new byte[900_000]);
         var serializer = new ByteArraySerializer();

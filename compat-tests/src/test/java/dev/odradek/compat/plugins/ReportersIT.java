@@ -27,7 +27,7 @@ import org.example.HouseLedger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Reporters of metrics that were written for Apache Kafka.
+/// Tests metrics reporters written for Apache Kafka.
 class ReportersIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String SAYS = "House ledger: ";
@@ -35,23 +35,23 @@ class ReportersIT {
     private static final String OF_TOPIC =
             "kafka.server:type=BrokerTopicMetrics,name=%sPerSec,topic=%s ";
 
-    /// What may be different, and why.
+    /// Patterns of the metrics that may differ from Kafka's, with the reason.
     private static final Map<String, String> ALLOWED =
             Map.of(
                     "^[\\w-]+-channel-metrics|^(alter-partition|directory-assignments|forwarding"
                             + "|heartbeat|registration)-metrics|^ForwardingManager"
                             + "|type=(AssignmentsManager|TransactionMarkerChannelManager)",
-                    "a node of ours has one connection for all that it asks another",
+                    "Odradek uses one connection for all requests to another node",
                     "queue-size|exempt-request-time|type=AddPartitionsToTxnManager",
-                    "these queues and times are not measured here",
+                    "Odradek does not measure these queues and times",
                     "type=RequestMetrics,name=(RequestsPerSec|ErrorsPerSec)",
-                    "which requests were made depends on the moment",
+                    "the requests sent so far depend on timing",
                     "clientSoftwareName=",
-                    "Kafka remembers clients that have gone",
+                    "Kafka keeps the metrics of disconnected clients",
                     "ExpiresPerSec",
-                    "whether a request has waited in vain is a matter of time",
+                    "whether a delayed request has expired depends on timing",
                     "^odradek",
-                    "a metric of ours");
+                    "specific to Odradek");
 
     private static final Recording KAFKA = new Recording("reported-metrics");
 
@@ -78,7 +78,7 @@ class ReportersIT {
         }
     }
 
-    /// It looks for Kafka's classes in the class path, where users add them.
+    /// The agent loads Kafka's classes from the class path, to which the user has added them.
     @Tag("long")
     @Test
     void anAgentFindsTheMetricsInTheClassPath() throws Exception {
@@ -96,13 +96,13 @@ class ReportersIT {
                     .launch(Node.Kind.ODRADEK);
             node.process()
                     .awaitOutput(
-                            "what the agent sees",
+                            "the agent's report",
                             out -> out.contains("House agent: the broker is in state "),
                             PATIENCE);
         }
     }
 
-    /// What a reporter knows after some work.
+    /// Runs a workload and returns the metrics that the reporter has received.
     private static Set<String> heard(Node node) throws Exception {
         Map<String, Object> client = Map.of("bootstrap.servers", node.bootstrap());
         try (Admin admin = Admin.create(client);
@@ -123,7 +123,7 @@ class ReportersIT {
             admin.deleteTopics(List.of("deleted")).all().get();
             await(node, "- kafka.log:type=Log,name=Size,topic=deleted,partition=0 ");
             await(node, "- " + OF_TOPIC.formatted("MessagesIn", "deleted"));
-            // A node of ours looks at one metric after the other while these come.
+            // Odradek reports metrics one at a time. These arrive after the earlier ones.
             producer.send(new ProducerRecord<>("last", "v")).get();
             for (String name : List.of("BytesIn", "MessagesIn", "TotalProduceRequests")) {
                 await(node, "+ " + OF_TOPIC.formatted(name, "last"));

@@ -31,14 +31,15 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Quotas that `kafka-configs.sh` sets, and what stock clients notice of them.
+/// Sets quotas with `kafka-configs.sh` and checks their effect on stock clients.
 @SuppressWarnings("NullAway.Init") // start() sets them
 class QuotasIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final double BYTES_PER_SECOND = 1_000_000;
 
-    /// A busy machine may keep clients from some of what they may have, but nobody gets more.
-    /// Apache Kafka lets through what fits into its windows, and then too little for a while.
+    /// Bounds on the ratio of measured rate to quota. On a busy machine clients may stay below
+    /// their quota, but they must not exceed it. Apache Kafka admits a burst that fills its windows
+    /// and then overcompensates.
     private static final double LEAST = KIND == Node.Kind.ODRADEK ? 0.85 : 0.3;
 
     private static final double MOST = KIND == Node.Kind.ODRADEK ? 1.05 : 1.35;
@@ -93,7 +94,7 @@ class QuotasIT {
                 new ByteArraySerializer());
     }
 
-    /// Bytes per second that arrive while `step` is done again and again.
+    /// Returns the bytes per second that arrive while `step` is repeated.
     private static double rate(Runnable step, LongAdder arrived) {
         repeatFor(WARM_UP_NANOS, step);
         long before = arrived.sum();
@@ -177,7 +178,7 @@ class QuotasIT {
         }
     }
 
-    /// The quota gives two partitions at once; six more take six seconds.
+    /// The quota allows a burst of two partitions, and six more take six seconds.
     @Tag("long")
     @Test
     void aNewClientIsToldThatItsMutationsAreTooMany() throws Exception {

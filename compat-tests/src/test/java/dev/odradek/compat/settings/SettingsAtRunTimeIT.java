@@ -35,12 +35,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// Settings of logs that change while the broker runs, for topics that are there: set for a topic,
-/// for the broker, and for all brokers.
+/// Dynamic log settings apply to existing topics, whether they are set for a topic, for one broker
+/// or for all brokers.
 @SuppressWarnings("NullAway.Init") // start() sets them
 class SettingsAtRunTimeIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
-    // Apache Kafka looks for folders to delete as often as its default says, a minute.
+    // Apache Kafka checks for directories to delete once a minute by default.
     private static final Duration WAIT = Duration.ofSeconds(150);
     private static final String ALL_BROKERS = "";
     private static final int SEGMENT_BYTES = 1024 * 1024;
@@ -131,18 +131,19 @@ class SettingsAtRunTimeIT {
         }
     }
 
-    /// A change is answered when the controller has it; the broker hears of it a little later.
+    /// Waits for a condition. A config change is acknowledged when the controller has committed it,
+    /// and the broker applies it slightly later.
     private static void await(String what, BooleanSupplier there) {
         long deadline = System.nanoTime() + WAIT.toNanos();
         while (!there.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("in " + WAIT + " there was not: " + what);
+                throw new AssertionError("Timed out after " + WAIT + " waiting for " + what);
             }
             LockSupport.parkNanos(20_000_000);
         }
     }
 
-    /// Names alone: files may go while they are looked at.
+    /// Lists only names, because files may be deleted concurrently.
     private static List<String> files(String topic, String suffix) {
         String[] names =
                 node.dataDirectory()
@@ -174,11 +175,11 @@ class SettingsAtRunTimeIT {
         create("small");
         set(ConfigResource.Type.TOPIC, "small", "max.message.bytes", "1000");
 
-        await("a refusal", () -> isRefused("small", 0, 2_000, RecordTooLargeException.class));
+        await("the record to be rejected", () -> isRefused("small", 0, 2_000, RecordTooLargeException.class));
         send("small", System.currentTimeMillis(), 500);
 
         unset(ConfigResource.Type.TOPIC, "small", "max.message.bytes");
-        await("no refusal", () -> !isRefused("small", 0, 2_000, RecordTooLargeException.class));
+        await("the record to be accepted", () -> !isRefused("small", 0, 2_000, RecordTooLargeException.class));
     }
 
     private static boolean isRefused(
@@ -199,11 +200,11 @@ class SettingsAtRunTimeIT {
         assertThat(send("stamped", given, 10).timestamp()).isEqualTo(given);
         set(ConfigResource.Type.BROKER, ALL_BROKERS, "log.message.timestamp.type", "LogAppendTime");
         try {
-            await("the broker's time", () -> send("stamped", given, 10).timestamp() != given);
+            await("LogAppendTime timestamps", () -> send("stamped", given, 10).timestamp() != given);
         } finally {
             unset(ConfigResource.Type.BROKER, ALL_BROKERS, "log.message.timestamp.type");
         }
-        await("the producer's time", () -> send("stamped", given, 10).timestamp() == given);
+        await("CreateTime timestamps", () -> send("stamped", given, 10).timestamp() == given);
     }
 
     @Test
@@ -213,7 +214,7 @@ class SettingsAtRunTimeIT {
         set(ConfigResource.Type.BROKER, "1", setting, "1000");
         try {
             await(
-                    "a refusal",
+                    "the record to be rejected",
                     () -> isRefused("future", 600_000, 10, InvalidTimestampException.class));
             assertThatThrownBy(() -> trySend("future", System.currentTimeMillis() + 600_000, 10))
                     .hasCauseInstanceOf(InvalidTimestampException.class);
@@ -221,7 +222,7 @@ class SettingsAtRunTimeIT {
             unset(ConfigResource.Type.BROKER, "1", setting);
         }
         await(
-                "no refusal",
+                "the record to be accepted",
                 () -> !isRefused("future", 600_000, 10, InvalidTimestampException.class));
     }
 
@@ -232,7 +233,7 @@ class SettingsAtRunTimeIT {
         String setting = "producer.id.expiration.ms";
         set(ConfigResource.Type.BROKER, ALL_BROKERS, setting, "500");
         try {
-            await("no producer", () -> producersOf("idempotent") == 0);
+            await("the producer to expire", () -> producersOf("idempotent") == 0);
         } finally {
             unset(ConfigResource.Type.BROKER, ALL_BROKERS, setting);
         }
@@ -265,7 +266,7 @@ class SettingsAtRunTimeIT {
 
         set(ConfigResource.Type.TOPIC, "shrunk", "retention.bytes", "1");
         await("one segment", () -> files("shrunk", ".log").size() == 1);
-        await("nothing deleted that is still there", () -> files("shrunk", ".deleted").isEmpty());
+        await("the .deleted files to be removed", () -> files("shrunk", ".deleted").isEmpty());
     }
 
     @Test
@@ -277,7 +278,7 @@ class SettingsAtRunTimeIT {
             await("the broker's setting", () -> describes(setting, "1000"));
             get(admin.deleteTopics(List.of("dropped")).all());
             await(
-                    "no folder of the topic",
+                    "the topic's directory to be deleted",
                     () ->
                             Stream.of(Objects.requireNonNull(node.dataDirectory().toFile().list()))
                                     .noneMatch(name -> name.startsWith("dropped")));

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// The archive that `mvn package` builds, unpacked on this machine. [PackageIT] tests it in a
-/// container that has nothing else.
+/// Tests the archive that `mvn package` builds, unpacked on this machine. [PackageIT] tests it in
+/// an otherwise empty container.
 class ArchiveIT {
     @Test
     void unpackedArchiveServesClientsAndItsOwnTools() throws IOException {

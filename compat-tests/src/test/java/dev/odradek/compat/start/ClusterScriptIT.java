@@ -17,14 +17,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// `odradek-cluster.sh`: three nodes for those who try things out.
+/// Tests `odradek-cluster.sh`, which runs a three-node cluster for evaluation.
 @Tag("long")
 class ClusterScriptIT {
     private static final int SOME_RUN_NOT = 3;
 
     private final Path directory = Home.work().resolve("cluster script");
     private final Path linked = Home.work().resolve("cluster room/link");
-    // The script takes those that follow, too, and says so if one of them is taken.
+    // The script also uses the following ports, and reports an error if one is in use.
     private final int port = Ports.free();
     private final String clients =
             "127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d".formatted(port, port + 1, port + 2);
@@ -32,7 +32,7 @@ class ClusterScriptIT {
     @Test
     void oneCommandStartsThreeNodesAndBringsBackWhatWasKilled() throws IOException {
         Folders.deleteTree(directory);
-        assertThat(succeeds("start")).contains("three nodes serve " + clients);
+        assertThat(succeeds("start")).contains("Three nodes are running on " + clients);
         RoundTrip.check(clients, "first", List.of("one"));
 
         long pid = Long.parseLong(Files.readString(directory.resolve("node-1/pid")).strip());
@@ -41,22 +41,22 @@ class ClusterScriptIT {
         killed.onExit().join();
         Child.Ended status = run("status", directory);
         assertThat(status.status()).isEqualTo(SOME_RUN_NOT);
-        assertThat(status.out()).contains("node 1 does not run", "node 2 serves", "node 3 serves");
+        assertThat(status.out()).contains("Node 1 is not running", "Node 2 is running", "Node 3 is running");
 
         Child.Ended another = run("start", directory.resolveSibling("cluster script, another"));
         assertThat(another.status()).isEqualTo(1);
         assertThat(another.out())
-                .contains("127.0.0.1:" + (port + 1) + " is taken, which node 2 needs");
+                .contains("127.0.0.1:" + (port + 1) + " of node 2 is already in use");
 
         succeeds("start");
-        assertThat(succeeds("start")).contains("run already");
+        assertThat(succeeds("start")).contains("already running");
         RoundTrip.check(clients, "first", List.of("one", "two"));
-        assertThat(succeeds("stop")).contains("stopped: 1 2 3");
+        assertThat(succeeds("stop")).contains("Stopped nodes: 1 2 3");
         assertThat(run("status", directory).status()).isEqualTo(SOME_RUN_NOT);
     }
 
-    /// The folder has letters and a comma that its properties could not say. The nodes have a
-    /// debugger and JMX each, and are found through a link.
+    /// The directory name has a non-ASCII letter and a comma, which `log.dirs` cannot express. Each
+    /// node has its own debugger and JMX port, and is stopped through a symbolic link.
     @Test
     void aFolderMayHaveAnyNameAndWhoeverWatchesANodeHasAPortOfItsOwn() throws IOException {
         Path room = Home.work().resolve("cluster room");
@@ -102,7 +102,7 @@ class ClusterScriptIT {
         try (Stream<Path> beside = Files.list(room)) {
             assertThat(beside.filter(Files::isDirectory)).hasSize(2);
         }
-        assertThat(run("stop", linked).out()).contains("stopped: 1 2 3");
+        assertThat(run("stop", linked).out()).contains("Stopped nodes: 1 2 3");
     }
 
     @AfterEach

@@ -23,11 +23,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/// From the start of `bin/kafka-server-start.sh` on a freshly formatted directory to the first
-/// record that a stock producer gets acknowledged, its topic created on the way; and what the node
-/// takes once it is idle.
+/// Measures the time from running `bin/kafka-server-start.sh` on a freshly formatted directory to
+/// the first acknowledged record of a stock producer, including topic creation, and the resource
+/// usage of the idle node.
 ///
-/// `-Dodradek.compat.starts=5` says how many are timed, and asks for them to be quick.
+/// `-Dodradek.compat.starts=5` sets the number of timed starts and enables the assertion on startup
+/// time.
 class ColdStartIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final int RUNS = Integer.getInteger("odradek.compat.starts", 1);
@@ -50,7 +51,7 @@ class ColdStartIT {
     @EnabledIfSystemProperty(named = "odradek.compat.starts", matches = "\\d+")
     @Test
     void firstRecordIsAcknowledgedWithinASecondAndAHalfOfAColdStart() {
-        start("cold-start-warm"); // what the producer needs is loaded, not what the node needs
+        start("cold-start-warm"); // warms up the producer's classes, not the node's
         List<Figures> runs = new ArrayList<>();
         for (int run = 1; run <= RUNS; run++) {
             runs.add(start("cold-start-" + run));
@@ -83,10 +84,10 @@ class ColdStartIT {
         assertThat(resident).isLessThan(IDLE_RESIDENT_MIB);
     }
 
-    /// One start.
+    /// The measurements of one start.
     ///
-    /// @param cpuSeconds used up to the acknowledgement, by the script too
-    /// @param idleCpuSeconds used up to the end
+    /// @param cpuSeconds CPU time until the acknowledgement, including the script's
+    /// @param idleCpuSeconds CPU time until the end of the idle period
     private record Figures(
             double wallSeconds,
             double cpuSeconds,
@@ -117,7 +118,7 @@ class ColdStartIT {
         }
     }
 
-    /// Made before the node starts, it asks again and again until somebody listens.
+    /// Creates a producer that retries quickly, so that it connects as soon as the node listens.
     private static KafkaProducer<byte[], byte[]> producer(String bootstrap) {
         Map<String, Object> settings =
                 Map.of(
@@ -140,11 +141,11 @@ class ColdStartIT {
             Thread.currentThread().interrupt();
             throw new AssertionError(e);
         } catch (ExecutionException | TimeoutException e) {
-            throw new AssertionError("no acknowledgement\n" + server.printed(), e);
+            throw new AssertionError("The record was not acknowledged\n" + server.printed(), e);
         }
     }
 
-    /// What a newcomer's first start does as well, and every later one profits from.
+    /// Builds the node and its AOT caches, as a user's first start does.
     @BeforeAll
     static void prepare() {
         String script = Home.checkout().resolve("bin/odradek-build.sh").toString();

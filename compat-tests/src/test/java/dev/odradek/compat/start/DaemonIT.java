@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// `kafka-server-start.sh -daemon` reports a start that fails, and keeps a running node's output.
+/// `kafka-server-start.sh -daemon` reports a failed start and preserves a running node's output.
 class DaemonIT {
     private static final String STARTED = "Kafka Server started";
 
@@ -79,7 +79,7 @@ class DaemonIT {
                         node.propertiesFile());
     }
 
-    /// Including any temporary file of the script.
+    /// Returns the output files, including any temporary file of the script.
     private List<Path> outputFiles() throws IOException {
         try (Stream<Path> files = Files.list(logs)) {
             return files.filter(file -> file.getFileName().toString().contains("kafkaServer"))

@@ -19,10 +19,10 @@ final class Debian {
 
     private Debian() {}
 
-    /// Mounts by the engine's own command: with its own, Testcontainers first looks whether mounts
-    /// work, with an image from a registry.
+    /// Creates a container. Mounts are set on the engine's create command, because the mount API of
+    /// Testcontainers first runs a check that pulls an image from a registry.
     ///
-    /// @param mounts folders of the host that the container has at the same place
+    /// @param mounts the host directories to mount
     static GenericContainer<?> container(Bind... mounts) {
         requireImage();
         Path jdk = Path.of(System.getProperty("java.home"));

@@ -11,14 +11,14 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 
-/// An agent that does what those of monitoring systems do first: it asks for the MBean server.
+/// A Java agent that gets the platform MBean server at startup, as monitoring agents do.
 public final class EarlyAgent {
-    /// The system property that says that it did.
+    /// The system property that is set once the agent has run.
     static final String ASKED = "odradek.test.asked";
 
     private EarlyAgent() {}
 
-    /// For the JVM, before `main`.
+    /// Called by the JVM before `main`.
     public static void premain(String arguments) {
         ManagementFactory.getPlatformMBeanServer();
         System.setProperty(ASKED, "true");

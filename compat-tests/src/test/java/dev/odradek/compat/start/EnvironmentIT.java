@@ -79,7 +79,7 @@ class EnvironmentIT {
     void whoeverAttachesLaterFindsTheMBeans() throws Exception {
         try (Node node = Node.create("attached", Map.of())) {
             node.format(Node.Kind.ODRADEK).start(Node.Kind.ODRADEK);
-            // What jcmd, jconsole and monitoring agents do.
+            // Attach as jcmd, jconsole and monitoring agents do.
             VirtualMachine process = VirtualMachine.attach(Long.toString(node.process().pid()));
             String address = process.startLocalManagementAgent();
             process.detach();
@@ -97,7 +97,7 @@ class EnvironmentIT {
         }
     }
 
-    /// The agent of a monitoring system asks for the MBean server before the node's `main` runs.
+    /// A monitoring agent gets the MBean server before the node's `main` runs.
     @Tag("long")
     @Test
     @SuppressWarnings("BanJNDI") // the server is the one this test started
@@ -121,7 +121,7 @@ class EnvironmentIT {
         }
     }
 
-    /// Where the node's port is taken, an agent of its has no port, and its log is in use.
+    /// A running node already uses the JMX port, the agent's port and the GC log.
     @Test
     void theStorageToolLeavesAloneWhatIsTheNodes() throws IOException {
         try (Node node = Node.create("tool-beside-node", Map.of());
@@ -138,7 +138,7 @@ class EnvironmentIT {
         }
     }
 
-    /// Also where the options that matter are in another variable than usual.
+    /// Includes options that are passed in an unusual variable.
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"kafka-server-start.sh --version", "kafka-storage.sh random-uuid"})

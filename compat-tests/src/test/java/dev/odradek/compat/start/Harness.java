@@ -11,9 +11,9 @@ import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.images.builder.Transferable;
 import org.testcontainers.utility.DockerImageName;
 
-/// What the modules of Testcontainers for other languages do with a container for Kafka: it waits
-/// for a script, which is put there once the port is known by which clients come. Source: the
-/// modules of August 2026.
+/// Reproduces how the Testcontainers modules of other languages start a Kafka container: the
+/// container waits for a script, which is copied in once the mapped client port is known. Source:
+/// the modules as of August 2026.
 enum Harness {
     GO("/usr/sbin/testcontainers_start.sh", "bash ", ".*Transitioning from RECOVERY to RUNNING.*") {
         @Override
@@ -66,7 +66,7 @@ enum Harness {
         this.ready = ready;
     }
 
-    /// The lines of the script behind the one that says where clients come.
+    /// Returns the script lines that follow the export of the advertised listeners.
     abstract List<String> commands();
 
     GenericContainer<?> container(DockerImageName image) {

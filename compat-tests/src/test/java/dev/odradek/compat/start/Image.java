@@ -30,7 +30,7 @@ final class Image {
 
     private Image() {}
 
-    /// The image in the place of another one, as a user of Testcontainers says it.
+    /// Returns the image, declared as a compatible substitute for another image.
     static synchronized DockerImageName as(String other) {
         if (name == null) {
             name = buildAndLoad();
@@ -41,7 +41,7 @@ final class Image {
     private static DockerImageName buildAndLoad() {
         Debian.requireEngine();
         Matcher built = BUILT.matcher(build());
-        assertThat(built.find()).as("package/image.sh names its result").isTrue();
+        assertThat(built.find()).as("package/image.sh prints the archive and image name").isTrue();
         try (InputStream archive = Files.newInputStream(Home.checkout().resolve(built.group(1)))) {
             DockerClientFactory.lazyClient().loadImageCmd(archive).exec();
         } catch (IOException e) {
@@ -58,7 +58,7 @@ final class Image {
         try (Child script = Child.start(Home.work().resolve("image"), "build", Map.of(), command)) {
             int status = script.awaitExit(BUILD_TIMEOUT);
             if (script.out().contains("Failed to download Debian's packages")) {
-                Requirement.missing("the package list of Debian", "apt-get update");
+                Requirement.missing("Debian's package list", "apt-get update");
             }
             assertThat(status).as(script.printed()).isZero();
             return script.out();

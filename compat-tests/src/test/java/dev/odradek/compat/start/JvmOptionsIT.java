@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The scripts' default JVM options give way to the user's, wherever those are set.
+/// The user's JVM options override the scripts' defaults, wherever they are set.
 class JvmOptionsIT {
     /// From "Java Version" in Kafka's operations manual, with a smaller heap.
     private static final String DOCUMENTED =
@@ -93,7 +93,8 @@ class JvmOptionsIT {
                 .contains(collector, flag);
     }
 
-    /// The JVM reads this variable before its command line, so order alone would not do.
+    /// The JVM reads this variable before its command line, so the order of options alone cannot
+    /// give it precedence.
     @Test
     void aFlagInJavaToolOptionsOverridesOneDefaultAndKeepsTheOthers() {
         assertThat(flags(NODE, Map.of("JAVA_TOOL_OPTIONS", "-XX:-ExitOnOutOfMemoryError")))

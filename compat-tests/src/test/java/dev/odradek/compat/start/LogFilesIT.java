@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a node logs is where operators of Kafka look for it.
+/// A node writes its logs to the same files as Kafka.
 class LogFilesIT {
     private static final String YAML =
             """
@@ -71,9 +71,9 @@ class LogFilesIT {
             Path logs = node.logs();
             assertThat(logs.resolve("server.log"))
                     .content()
-                    .contains("Kafka Server started", "Topic orders is created with 2 partitions")
+                    .contains("Kafka Server started", "Created topic orders with 2 partitions")
                     .endsWith("INFO Stopped (dev.odradek.broker.Main)\n");
-            assertThat(logs.resolve("controller.log")).content().contains("Broker 1 is unfenced");
+            assertThat(logs.resolve("controller.log")).content().contains("Unfenced broker 1");
             assertThat(logs)
                     .isDirectoryContaining("glob:**/state-change.log")
                     .isDirectoryContaining("glob:**/log-cleaner.log")
@@ -81,7 +81,7 @@ class LogFilesIT {
                     .isDirectoryContaining("glob:**/kafka-authorizer.log");
             assertThat(node.process().out())
                     .contains(Files.readAllLines(logs.resolve("server.log")))
-                    .contains("Broker 1 is unfenced");
+                    .contains("Unfenced broker 1");
         }
     }
 
@@ -102,15 +102,15 @@ class LogFilesIT {
 
             assertThat(lines(node, "all.log"))
                     .contains("INFO|Kafka Server started", "INFO|Stopped")
-                    .anyMatch(line -> line.contains("The log level of org.apache.kafka.controller"))
-                    .filteredOn(line -> line.startsWith("WARN|The log follows file:" + file))
+                    .anyMatch(line -> line.contains("Updated the log level of org.apache.kafka.controller"))
+                    .filteredOn(line -> line.startsWith("WARN|Using logging configuration file:" + file))
                     .singleElement()
                     .asString()
-                    .contains("these loggers have no counterpart here: kafka.server.NoSuch");
-            assertThat(lines(node, "mine.log")).contains("INFO|Broker 1 is unfenced");
+                    .contains("these loggers have no counterpart in Odradek: kafka.server.NoSuch");
+            assertThat(lines(node, "mine.log")).contains("INFO|Unfenced broker 1");
             assertThat(node.process().out())
                     .contains("MINE Kafka Server started")
-                    .doesNotContain("is unfenced");
+                    .doesNotContain("Unfenced broker");
             assertThat(node.logs()).isDirectoryNotContaining("glob:**/server.log");
             assertThat(node.process().err()).isEmpty();
         }

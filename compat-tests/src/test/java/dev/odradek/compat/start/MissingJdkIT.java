@@ -19,13 +19,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A machine without a JDK 25, as it looks from a mount namespace whose JVM folder holds an older
-/// JDK alone.
+/// Simulates a machine without JDK 25, using a mount namespace whose JVM directory contains only an
+/// older JDK.
 class MissingJdkIT {
     private static final Path FOLDER = Path.of("/usr/lib/jvm");
     private static final String LINE =
-            "Odradek needs a JDK 25 or later; looked in JAVA_HOME (%s), on PATH, in /usr/lib/jvm and"
-                    + " in %s/.sdkman/candidates/java";
+            "Odradek requires JDK 25 or later, but none was found in JAVA_HOME (%s), PATH," + " /usr/lib/jvm or %s/.sdkman/candidates/java";
 
     private final Path room = Home.work().resolve("missing-jdk");
 
@@ -55,7 +54,7 @@ class MissingJdkIT {
         Path jdk = room.resolve(".sdkman/candidates/java/25");
         Files.createDirectories(jdk);
         Path own = Path.of(System.getProperty("java.home"));
-        // Mounted, for where it is now is hidden.
+        // Bind-mount the JDK, because its real location is hidden.
         String script = Home.checkout() + "/bin/kafka-storage.sh random-uuid";
 
         Child.Ended ended =
@@ -69,7 +68,7 @@ class MissingJdkIT {
         assertThat(ended.status()).isZero();
     }
 
-    /// As version managers put one on PATH: it is not beside the Java that it starts.
+    /// Version managers put a shim on the PATH, away from the JDK that it starts.
     @Test
     void aJdk25BehindAScriptOnThePathIsFound() throws IOException {
         Path jdk = room.resolve("versions/25");
@@ -102,7 +101,7 @@ class MissingJdkIT {
         Child.Ended ended = withoutJdk25(older, mvn);
 
         assertThat(ended.status()).isEqualTo(1);
-        // Maven ends its own errors with what resets a terminal's colours.
+        // Maven ends its error output with an ANSI reset sequence.
         List<String> lines =
                 ended.lines().stream().map(line -> line.replaceAll("\u001B\\[0m", "")).toList();
         assertThat(lines).contains(LINE.formatted(older, room));
@@ -114,7 +113,7 @@ class MissingJdkIT {
         return inNamespace(hide(older), older, command);
     }
 
-    /// Commands that leave in the JVM folder nothing but `older`.
+    /// Returns commands that hide everything in the JVM directory except `older`.
     private String hide(Path older) {
         Path kept = room.resolve("kept");
         return String.join(
@@ -135,7 +134,7 @@ class MissingJdkIT {
         return Child.run(room, Map.of(), namespace);
     }
 
-    /// The home of a JDK in the JVM folder that is older than 25.
+    /// Returns the home of a JDK older than 25 in the JVM directory.
     private static Path olderJdk() {
         if (Files.isDirectory(FOLDER)) {
             try (Stream<Path> homes = Files.list(FOLDER)) {

@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A node without a usable folder for temporary files, as where the root is read-only: nothing can
-/// be unpacked there.
+/// Runs a node without a usable temporary directory, as on a read-only root file system, so native
+/// libraries cannot be extracted.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class NativeLibrariesIT {
     private final Node node = Node.create("native-libraries", Map.of());
@@ -35,7 +35,7 @@ class NativeLibrariesIT {
     @BeforeAll
     void start() {
         node.format(Node.Kind.ODRADEK);
-        // Below a file nobody can make a folder.
+        // No user, not even root, can create a directory below a regular file.
         Path temporary = node.propertiesFile().resolve("missing");
         node.environment("KAFKA_OPTS", "-Djava.io.tmpdir=" + temporary).start(Node.Kind.ODRADEK);
     }
@@ -67,7 +67,7 @@ class NativeLibrariesIT {
         }
     }
 
-    /// Of a Java that says of itself what `release` has, whatever the shell before exported.
+    /// The platform comes from the JDK's `release` file, not from an inherited `HOSTTYPE`.
     @ParameterizedTest
     @CsvSource({
         "x86_64, gnu, libc.so.6",

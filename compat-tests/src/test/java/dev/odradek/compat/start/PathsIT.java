@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The scripts work wherever they lie and however they are called.
+/// The scripts work regardless of where they are installed and how they are invoked.
 class PathsIT {
     private static final String UUID = "[A-Za-z0-9_-]{22}";
 
@@ -29,7 +29,7 @@ class PathsIT {
         Files.createDirectories(room);
     }
 
-    /// A relative link to an absolute one, from a folder that is a link itself.
+    /// Uses a relative link to an absolute link, in a directory that is itself a link.
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -41,8 +41,8 @@ class PathsIT {
                     kafka-run-class.sh    | kafka.Kafka --version | 0 | 4\\.3\\.2
                     kafka-topics.sh       | --version        | 0 | 4\\.3\\.2
                     trogdor.sh            | ''                | 1 | USAGE: .*
-                    odradek-cluster.sh    | status /not/there | 3 | no cluster in /not/there
-                    odradek-simulate.sh   | ''               | 2 | Runs simulated clusters .*
+                    odradek-cluster.sh    | status /not/there | 3 | No cluster found in /not/there
+                    odradek-simulate.sh   | ''               | 2 | Runs .* simulated clusters .*
                     """)
     void aScriptIsFoundThroughLinks(String script, String arguments, int status, String line) {
         Child.Ended ended =
@@ -61,7 +61,7 @@ class PathsIT {
         assertThat(ended.status()).isEqualTo(status);
     }
 
-    /// A service goes on naming the folder of the broker that was there before.
+    /// A service definition may keep using the installation directory of the previous broker.
     @Tag("long")
     @ParameterizedTest
     @CsvSource(
@@ -86,8 +86,8 @@ class PathsIT {
         assertThat(room.resolve("kafka")).isDirectoryNotContaining("glob:**/target");
     }
 
-    /// As a service or a job of cron may have it. Java by itself does not find a jar below such a
-    /// folder without a locale.
+    /// Services and cron jobs run with a minimal environment. Without a locale, Java cannot find a
+    /// jar below a non-ASCII path.
     @Test
     void anyFolderWillDoAndHardlyAnyEnvironmentIsNeeded() {
         Child.Ended ended =
@@ -106,7 +106,7 @@ class PathsIT {
         assertThat(ended.lines().subList(0, 2)).allMatch(line -> line.matches(UUID));
     }
 
-    /// Maven is one that says with which encoding of file names a Java started by it would work.
+    /// A fake Maven prints the file name encoding that its JVM would use.
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -135,7 +135,7 @@ class PathsIT {
                         """
                                 .formatted(script));
 
-        assertThat(ended.lines()).last().asString().contains(" failed: [ERROR] UTF-8; ");
+        assertThat(ended.lines()).last().asString().contains(": [ERROR] UTF-8; see ");
         assertThat(ended.status()).isEqualTo(1);
     }
 
@@ -153,12 +153,12 @@ class PathsIT {
                         "my broker/bin/odradek-build.sh"
                         """);
 
-        assertThat(ended.lines()).containsExactly("preparing fast starts, once");
+        assertThat(ended.lines()).containsExactly("Creating AOT caches for faster startup");
         assertThat(beside).hasContent("a letter");
         assertThat(room.resolve("my broker/broker/target/odradek.aot")).isNotEmptyFile();
     }
 
-    /// Runs commands in the room.
+    /// Runs commands in the test's directory.
     private Child.Ended bash(String commands) {
         return Child.run(
                 room,

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A start without a properties file.
+/// Tests starting a node without a properties file.
 class QuickStartIT {
     private static final Duration START = Duration.ofSeconds(90);
     private static final Duration STOP = Duration.ofSeconds(30);
@@ -78,8 +78,8 @@ class QuickStartIT {
             assertThat(withoutPreparations(node.out()))
                     .singleElement()
                     .asString()
-                    .contains(home.data() + " is not empty (it has orders-0)")
-                    .contains("meta.properties: move it away to begin anew");
+                    .contains(home.data() + " is not empty (it contains orders-0)")
+                    .contains("meta.properties: move the directory away");
             assertThat(node.err()).isEmpty();
         }
         assertThat(data.getParent()).isDirectoryNotContaining("glob:**/*.{properties,checkpoint}");
@@ -94,7 +94,7 @@ class QuickStartIT {
             assertThat(withoutPreparations(node.out()))
                     .singleElement()
                     .asString()
-                    .contains("Data cannot be kept in " + home.data())
+                    .contains("Cannot store data in " + home.data())
                     .contains("--override log.dirs=<path>");
         }
         assertThat(home.path())
@@ -105,8 +105,8 @@ class QuickStartIT {
                                 && !path.endsWith("target"));
     }
 
-    /// As the home of a package, whose owner is root, or as `data/` where root has tried things out
-    /// before.
+    /// Covers a package's home directory, which root owns, and a `data/` left behind by an earlier
+    /// run as root.
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"", "data"})
@@ -131,8 +131,7 @@ class QuickStartIT {
             assertThat(withoutPreparations(node.out()))
                     .first()
                     .isEqualTo(
-                            "using %s/odradek/data, for nothing can be written to %s"
-                                    .formatted(own, barred));
+                            "Using %s/odradek/data because %s is not writable".formatted(own, barred));
             assertThat(node.terminate(STOP)).isEqualTo(143);
         }
         assertThat(own.resolve("odradek/data/meta.properties")).exists();
@@ -173,7 +172,7 @@ class QuickStartIT {
         return out.lines().anyMatch(line -> line.matches(".*Kafka Server started.*"));
     }
 
-    /// The error code with which the node answers ApiVersions, asked once.
+    /// Sends a single ApiVersions request and returns the error code of the response.
     private static int apiVersions(int port) throws IOException {
         try (var socket = new Socket("127.0.0.1", port)) {
             socket.setSoTimeout((int) STOP.toMillis());
@@ -183,7 +182,7 @@ class QuickStartIT {
             out.writeShort(API_VERSIONS);
             out.writeShort(0); // version
             out.writeInt(correlationId);
-            out.writeShort(-1); // no client id
+            out.writeShort(-1); // null client ID
             var in = new DataInputStream(socket.getInputStream());
             assertThat(in.readInt()).as("length").isGreaterThan(6);
             assertThat(in.readInt()).isEqualTo(correlationId);
@@ -191,8 +190,8 @@ class QuickStartIT {
         }
     }
 
-    /// Without what a start after a build prints once.
+    /// Returns the output lines, without the line that the first start after a build prints.
     private static List<String> withoutPreparations(String out) {
-        return out.lines().filter(line -> !line.startsWith("preparing ")).toList();
+        return out.lines().filter(line -> !line.startsWith("Creating AOT caches ")).toList();
     }
 }

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What the scripts may use: they run under bash 3.2, which macOS has, and with the tools of
-/// busybox, which Alpine has.
+/// Checks that the scripts are portable: they must run under bash 3.2 (macOS) and with the BusyBox
+/// tools (Alpine).
 class ScriptsTest {
     private static final Path BIN = Home.checkout().resolve("bin");
 
@@ -52,7 +52,7 @@ class ScriptsTest {
         }
     }
 
-    /// Until bash 4.4 an empty array counts as unset.
+    /// Before bash 4.4, an empty array counts as unset.
     @Test
     void whereUnsetVariablesAreErrorsArraysMayBeEmpty() throws IOException {
         Pattern strict = Pattern.compile("(?m)^set -[a-z]*u");
@@ -75,8 +75,7 @@ class ScriptsTest {
         assertThat(ended.status()).isZero();
     }
 
-    /// Surefire splits what it gives a JVM at blanks, and the checkout may lie below a folder with
-    /// one.
+    /// Surefire splits JVM arguments at spaces, and the path of the checkout may contain one.
     @Test
     void pathsThatTheBuildGivesToAJvmAreQuoted() throws IOException {
         Pattern arguments =

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The scripts select the collector by heap and processors, here those of a made-up machine with 16
-/// processors and 64 GiB.
+/// The scripts select the garbage collector by heap size and processor count. The tests simulate a
+/// machine with 16 processors and 64 GiB.
 class SizingIT {
     private static final String SCRIPT =
             """

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A start that cannot be: status 1, and one line that says which setting or file, which values,
-/// what to do.
+/// A failed start exits with status 1 and prints one line that names the setting or file, the
+/// values and the remedy.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StartErrorsIT {
     private final Node node = Node.create("start-errors", Map.of());
@@ -36,7 +36,7 @@ class StartErrorsIT {
         other.format(Node.Kind.ODRADEK);
     }
 
-    /// Nobody would see a message that comes after the script has ended.
+    /// The script must check first, because an error after it has exited would be lost.
     @Test
     void aDaemonThatCanNotWriteItsLogIsNotStarted() throws IOException {
         Path file = Files.writeString(node.directory().resolve("a file"), "");
@@ -50,9 +50,7 @@ class StartErrorsIT {
 
         assertThat(ended.lines())
                 .containsExactly(
-                        "The log can not be written to "
-                                + logs
-                                + ": set LOG_DIR to a folder in which kafkaServer may write");
+                        "Cannot write logs to " + logs + ": set LOG_DIR to a directory that kafkaServer can write to");
         assertThat(ended.status()).isEqualTo(1);
     }
 
@@ -76,10 +74,10 @@ class StartErrorsIT {
                     process.roles=broker,cook | broker, controller
                     listeners=PLAINTEXT       | NAME://host:port
                     unclean.leader.election.enable=maybe | true or false
-                    create.topic.policy.class.name=org.example.Policy | no such class; add its jar
-                    authorizer.class.name=org.example.Authorizer      | no such class; add its jar
-                    principal.builder.class=org.example.Builder       | in a jar that CLASSPATH names
-                    client.quota.callback.class=org.example.Quotas    | no such class; add its jar
+                    create.topic.policy.class.name=org.example.Policy | not found; add its jar
+                    authorizer.class.name=org.example.Authorizer      | not found; add its jar
+                    principal.builder.class=org.example.Builder       | in a jar on CLASSPATH
+                    client.quota.callback.class=org.example.Quotas    | not found; add its jar
                     """)
     void anInvalidValueNamesTheSettingTheValueAndWhatIsAllowed(String setting, String allowed) {
         String[] nameAndValue = setting.split("=", 2);
@@ -128,7 +126,7 @@ class StartErrorsIT {
 
         assertThat(refusal(overrides))
                 .contains("ssl.keystore.location=/not/there.jks")
-                .contains("listener PLAINTEXT", "there is no such file")
+                .contains("listener PLAINTEXT", "the file does not exist")
                 .doesNotContain("hush");
     }
 
@@ -165,7 +163,7 @@ class StartErrorsIT {
                                 "--override",
                                 "metadata.log.dir=" + node.dataDirectory()))
                 .contains(meta + " has cluster.id=another, expected MkU3OEVBNTcwNTJENDM2Qg")
-                .contains("mount the right directory, or remove this one from log.dirs");
+                .contains("mount the correct directory, or remove this one from log.dirs");
 
         Files.writeString(meta, text);
     }
@@ -182,8 +180,8 @@ class StartErrorsIT {
                                         + port
                                         + ",CONTROLLER://127.0.0.1:"
                                         + Ports.free()))
-                .contains("listener PLAINTEXT cannot bind 127.0.0.1:" + port)
-                .contains("the port is in use", "change `listeners`");
+                .contains("listener PLAINTEXT failed to bind to 127.0.0.1:" + port)
+                .contains("the port is already in use", "change `listeners`");
 
         other.stop();
     }
@@ -201,7 +199,7 @@ class StartErrorsIT {
                                         + ",CONTROLLER://127.0.0.1:"
                                         + Ports.free()))
                 .contains(node.dataDirectory() + ": is locked by another process")
-                .contains("stop the other broker, or give this one another log.dirs");
+                .contains("stop the other broker, or change log.dirs");
 
         node.stop();
     }
@@ -221,7 +219,7 @@ class StartErrorsIT {
         Folders.deleteTree(barred);
         Files.createDirectories(barred.resolve("data"));
         List<String> start = start("--override", "log.dirs=" + barred.resolve("data"));
-        // Root may read everything, so root steps down.
+        // Root can read everything, so drop privileges.
         if (isRoot()) {
             if (!Files.isExecutable(Path.of("/usr/bin/setpriv"))) {
                 Requirement.missing("setpriv", "apt-get install util-linux");
@@ -236,7 +234,7 @@ class StartErrorsIT {
 
         assertThat(theOneLine(ended))
                 .contains(barred.resolve("data") + " cannot be used: permission denied")
-                .contains("let the user who starts this node read and write there");
+                .contains("grant read and write access to the user that runs this node");
     }
 
     @Test
@@ -245,13 +243,13 @@ class StartErrorsIT {
                 Child.run(node.directory(), Map.of(), List.of(startScript(), "no-such.properties"));
 
         assertThat(theOneLine(ended))
-                .contains("Cannot read no-such.properties: there is no such file");
+                .contains("Cannot read no-such.properties: no such file");
     }
 
     @Test
     void anArgumentThatIsNoneIsNamed() {
         assertThat(refusal("--overide", "num.io.threads=4"))
-                .contains("Found --overide where --override property=value is expected");
+                .contains("Unexpected argument --overide: expected --override property=value");
     }
 
     @Test
@@ -281,13 +279,13 @@ class StartErrorsIT {
                                             .contains("organisation.motto"),
                             line ->
                                     assertThat(line)
-                                            .contains("Settings that are not acted upon yet: ")
+                                            .contains("Ignoring settings that are not implemented" + " yet: ")
                                             .contains("background.threads"));
             assertThat(child.terminate(java.time.Duration.ofSeconds(30))).isEqualTo(143);
         }
     }
 
-    /// The one line with which a start ends that cannot be.
+    /// Starts a node that is expected to fail, and returns its single line of output.
     private String refusal(String... arguments) {
         return theOneLine(Child.run(node.directory(), Map.of(), start(arguments)));
     }

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A start with `config/server.properties`, which has the settings and values of the file of that
-/// name that Apache Kafka brings; only ports and the directory are the test's.
+/// Starts a node with `config/server.properties`, which has the same settings and values as Apache
+/// Kafka's sample file. Only the ports and the directory are changed.
 class StockPropertiesIT {
     private static final Duration START = Duration.ofSeconds(90);
     private static final Duration STOP = Duration.ofSeconds(30);
@@ -90,9 +90,9 @@ class StockPropertiesIT {
         }
     }
 
-    /// Starts on an unformatted directory.
+    /// Starts a node on an unformatted directory.
     ///
-    /// @return the command that the refusal gives
+    /// @return the format command that the error suggests
     private static String refused(ScratchHome home, Path from, String bin, String file) {
         Child.Ended ended = Child.run(from, Map.of(), List.of(bin + "kafka-server-start.sh", file));
         assertThat(ended.status()).isEqualTo(1);
@@ -108,7 +108,7 @@ class StockPropertiesIT {
         return command.group();
     }
 
-    /// Kafka's file with this test's ports and directory.
+    /// Writes the sample configuration with this test's ports and directory.
     private Path properties(ScratchHome home, String quorum) throws IOException {
         String text = Files.readString(Home.checkout().resolve("config/server.properties"));
         text = text.replace(":9092", ":" + port).replace(":9093", ":" + controllerPort);

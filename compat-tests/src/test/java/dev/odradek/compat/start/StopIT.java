@@ -14,22 +14,26 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// How nodes are started behind one's back and stopped again.
+/// Tests starting nodes in the background and stopping them.
 ///
-/// The stop scripts stop every node that `ps` shows, so they run, with a node of their own, in a
-/// process namespace.
+/// The stop script stops every node that `ps` lists, so each test runs it with its own node in a
+/// PID namespace.
 class StopIT {
-    /// Waits until the log of the node says `$1`, half a minute at most.
+    private static final String NO_MATCH =
+            "No kafka server matches the given process role or node ID";
+
+    /// Shell functions that wait up to 30 s: `await` for `$1` to appear in the node's output,
+    /// `stopped` for the node to exit.
     private static final String FUNCTIONS =
             """
             await() {
               for _ in $(seq 300); do grep -qs "$1" "$LOG_DIR/kafkaServer.out" && return; sleep 0.1; done
-              echo "never said: $1"
+              echo "Timed out waiting for: $1"
               exit 9
             }
             stopped() {
               for _ in $(seq 300); do ps ax | grep -q '[ ]kafka\\.Kafka ' || return 0; sleep 0.1; done
-              echo "never stopped"
+              echo "Timed out waiting for the node to stop"
               exit 9
             }
             """;
@@ -58,8 +62,8 @@ class StopIT {
             assertThat(ended.lines())
                     .containsExactly(
                             "started: 0",
-                            "No kafka server fits",
-                            "No kafka server fits",
+                            NO_MATCH,
+                            NO_MATCH,
                             "alive: 1",
                             "No kafka server to stop",
                             "status: 1");
@@ -70,7 +74,7 @@ class StopIT {
         }
     }
 
-    /// Whatever a node can read. Signal 0 reaches a process and does nothing.
+    /// Covers every encoding and syntax that a node accepts. Signal 0 has no effect on the process.
     @Tag("long")
     @Test
     void aNodeIsFoundByItsIdHoweverTheFileSaysIt() {
@@ -89,8 +93,8 @@ class StopIT {
                               done
                             }
                             text=$'node.id=17\\r\\nprocess.roles=broker\\r\\n'
-                            printf '\\357\\273\\277%s' "$text" >"$PROPERTIES"; finds "UTF-8 with a mark"
-                            printf %s "$text" | iconv -t UTF-16 >"$PROPERTIES"; finds "UTF-16 with a mark"
+                            printf '\\357\\273\\277%s' "$text" >"$PROPERTIES"; finds "UTF-8 with BOM"
+                            printf %s "$text" | iconv -t UTF-16 >"$PROPERTIES"; finds "UTF-16 with BOM"
                             printf %s "$text" | iconv -t UTF-16BE >"$PROPERTIES"; finds "UTF-16"
                             echo "broker.id=17" >"$PROPERTIES"; finds "older name"
                             printf '%s\\n' "broker.id=7" "node.id 17" >"$PROPERTIES"; finds "both names"
@@ -100,16 +104,16 @@ class StopIT {
 
             assertThat(ended.lines())
                     .containsExactly(
-                            "UTF-8 with a mark, 17: ",
-                            "UTF-8 with a mark, 7: No kafka server fits",
-                            "UTF-16 with a mark, 17: ",
-                            "UTF-16 with a mark, 7: No kafka server fits",
+                            "UTF-8 with BOM, 17: ",
+                            "UTF-8 with BOM, 7: " + NO_MATCH,
+                            "UTF-16 with BOM, 17: ",
+                            "UTF-16 with BOM, 7: " + NO_MATCH,
                             "UTF-16, 17: ",
-                            "UTF-16, 7: No kafka server fits",
+                            "UTF-16, 7: " + NO_MATCH,
                             "older name, 17: ",
-                            "older name, 7: No kafka server fits",
+                            "older name, 7: " + NO_MATCH,
                             "both names, 17: ",
-                            "both names, 7: No kafka server fits");
+                            "both names, 7: " + NO_MATCH);
         }
     }
 
@@ -136,7 +140,7 @@ class StopIT {
         }
     }
 
-    /// Its `ps` cuts long lines, and has hardly an option of the usual one.
+    /// BusyBox's `ps` truncates long lines and supports few of the usual options.
     @Tag("long")
     @Test
     void withTheToolsOfBusyboxNodesStartAndStopToo() {
@@ -169,11 +173,11 @@ class StopIT {
                             echo stopped
                             """);
 
-            assertThat(ended.lines()).containsExactly("No kafka server fits", "stopped");
+            assertThat(ended.lines()).containsExactly(NO_MATCH, "stopped");
         }
     }
 
-    /// Runs a script in a process namespace, from the checkout.
+    /// Runs a script in a PID namespace, with the checkout as its working directory.
     private static Child.Ended inNamespace(Node node, String script) {
         var environment =
                 Map.of(

@@ -19,8 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// `bin/kafka-storage.sh` against Apache Kafka's StorageTool: the same arguments, the same status,
-/// output and files. A first word that is no command stands for `format` with that properties file.
+/// Compares `bin/kafka-storage.sh` with Apache Kafka's StorageTool: the same arguments must give
+/// the same status, output and files. If the first argument names a properties file, the command is
+/// `format` with that file.
 class StorageToolIT {
     private static final String CLUSTER = "4L6g3nShT-eMCtK--X86sw";
     private static final Map<String, String> PROPERTIES =
@@ -53,7 +54,7 @@ class StorageToolIT {
                     log.dirs=ROOT/a
                     """);
 
-    /// One of the two tools on a folder of its own.
+    /// Runs one of the two tools in its own directory.
     private interface Tool {
         StockTool.Result run(Path root, List<String> arguments);
     }
@@ -174,7 +175,8 @@ class StorageToolIT {
                 .isEqualTo("All of the log directories are already formatted.\n");
     }
 
-    /// Kafka names the directory that a hash map has first, which depends on where they lie.
+    /// Masks the directory name. Kafka reports the first directory of a hash map, which depends on
+    /// the paths.
     private static StockTool.Result oneOfThem(StockTool.Result result) {
         return new StockTool.Result(
                 result.status(), result.output().replaceAll("/[ab] is already", "/? is already"));
@@ -219,7 +221,7 @@ class StorageToolIT {
         try {
             return StockTool.run("storage", "", arguments);
         } catch (AssertionError e) {
-            // What its main method throws ends the process of a user with status 1.
+            // An exception from Kafka's main method would make its process exit with status 1.
             return new StockTool.Result(1, String.valueOf(e.getCause()));
         }
     }
@@ -251,8 +253,8 @@ class StorageToolIT {
                 .toList();
     }
 
-    /// What Kafka's own readers find in each file below a folder, without ids that nobody gave and
-    /// without times.
+    /// Returns the content of each file below a directory as Kafka's tools read it, with generated
+    /// IDs and timestamps masked.
     private static Map<String, String> directories(String name) throws IOException {
         Path root = Home.work().resolve("storage-tool").resolve(name);
         Map<String, String> contents = new TreeMap<>();

@@ -18,12 +18,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// `bin/` has Apache Kafka's own tools, under the names of its scripts.
+/// `bin/` runs Apache Kafka's own tools, under the names of Kafka's scripts.
 class ToolScriptsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final String ADDRESS = "--bootstrap-server 127.0.0.1:9092";
 
-    /// The one tool of that list that is ours.
+    /// The only tool in [StockTool] that Odradek implements itself.
     private static final String STORAGE = "storage";
 
     @Test
@@ -98,7 +98,8 @@ class ToolScriptsIT {
         }
     }
 
-    /// The commands of a page that ask a broker, with the address of this one.
+    /// Returns the commands in a documentation page that connect to a broker, with this node's
+    /// address.
     private static List<String> commands(Node node, String page) throws IOException {
         return Files.readString(Home.checkout().resolve(page))
                 .replace("\\\n", "")
@@ -116,7 +117,7 @@ class ToolScriptsIT {
         }
     }
 
-    /// As a user types it, in the checkout.
+    /// Runs a shell command in the checkout, as a user would.
     private static Child start(Node node, String name, String command) {
         return Child.start(
                 node.directory(),
@@ -141,9 +142,9 @@ class ToolScriptsIT {
         return result(result.status(), result.output());
     }
 
-    /// Sorted, since some tools list a set; without the number that a group's name draws anew each
-    /// time, nor the blanks that fill its column; and without warnings, which a class by itself
-    /// does not log.
+    /// Normalizes help output. Sorts the lines, because some tools print a set. Removes the random
+    /// suffix of the default group name and its column padding, and the warnings that only appear
+    /// with the script's logging configuration.
     private static StockTool.Result result(int status, String output) {
         return new StockTool.Result(
                 status,

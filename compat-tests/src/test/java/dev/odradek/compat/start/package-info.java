@@ -1,7 +1,7 @@
-/// What a newcomer does and meets: starts through `bin/`, stops, mistakes, and the storage tool, as
-/// real processes. One class a concern; each test has a folder and ports of its own.
+/// Process tests of startup through `bin/`, shutdown, common mistakes and the storage tool. Each
+/// test has its own directory and ports.
 ///
-/// Threads: the test's.
+/// Threads: the test thread.
 @NullMarked
 package dev.odradek.compat.start;
 

@@ -10,12 +10,13 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/// Reads what [Produce] wrote, as a member of a group, commits, and leaves. Checks that the numbers
-/// of each partition come in steps of the number of partitions: none lost, none twice, in order.
+/// Consumes the records of [Produce] as a group member, commits, and leaves the group. Checks that
+/// the record numbers in each partition increase by the partition count, so that none is lost,
+/// duplicated or reordered.
 ///
-/// Takes `topic`, `count`, `partitions`, `timeout.ms` and `next.<partition>` (the number expected
-/// next) besides the consumer's own properties; answers with the new `next.<partition>` values and
-/// how many were read.
+/// Takes `topic`, `count`, `partitions`, `timeout.ms` and `next.<partition>` (the next expected
+/// number) in addition to the consumer's properties. Returns the new `next.<partition>` values and
+/// the number of records read.
 public final class Consume implements Function<Properties, Map<String, String>> {
     @Override
     public Map<String, String> apply(Properties task) {
@@ -43,7 +44,7 @@ public final class Consume implements Function<Properties, Map<String, String>> 
             consumer.subscribe(java.util.List.of(topic));
             while (read < count) {
                 if (System.nanoTime() > deadline) {
-                    throw new IllegalStateException("read " + read + " of " + count + " in time");
+                    throw new IllegalStateException("Timed out after reading " + read + " of " + count + " records");
                 }
                 for (ConsumerRecord<byte[], byte[]> entry : consumer.poll(Duration.ofMillis(500))) {
                     check(entry, next, partitions);

@@ -18,18 +18,18 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
-/// Copies records from topic to topic in transactions that commit the consumer's offsets as well.
-/// Each batch is aborted first and then done again.
+/// Copies records between topics in transactions that also commit the consumer's offsets. Each
+/// batch is first aborted, then written again and committed.
 ///
-/// Takes `bootstrap.servers`, `from`, `to`, `partitions`, `count` and `timeout.ms`. Answers with
-/// the number of records copied, which is `count` or somewhat more. As a process of its own it
-/// prints that number, and ends in the middle of the next transaction without a word to the broker.
+/// Takes `bootstrap.servers`, `from`, `to`, `partitions`, `count` and `timeout.ms`. Returns the
+/// number of records copied, which is at least `count`. When run as a process, it prints that
+/// number and halts in the middle of the next transaction without notifying the broker.
 public final class Copy implements Function<Properties, Map<String, String>> {
     private static final int RECORDS_PER_TRANSACTION = 500;
 
     private final boolean endsInTransaction;
 
-    /// Copies, and is done.
+    /// Creates a copier that returns normally.
     public Copy() {
         this(false);
     }
@@ -67,7 +67,7 @@ public final class Copy implements Function<Properties, Map<String, String>> {
             consumer.assign(partitions);
             while (copied < count || endsInTransaction) {
                 if (System.nanoTime() > deadline) {
-                    throw new IllegalStateException("copied " + copied + " of " + count);
+                    throw new IllegalStateException("Timed out after copying " + copied + " of " + count + " records");
                 }
                 ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofMillis(500));
                 if (records.isEmpty()) {
@@ -112,13 +112,13 @@ public final class Copy implements Function<Properties, Map<String, String>> {
         try {
             producer.sendOffsetsToTransaction(next, consumer.groupMetadata());
         } catch (NoSuchMethodError _) {
-            // Releases before 2.5 know a group by its id alone.
+            // Releases before 2.5 take only the group ID.
             try {
                 KafkaProducer.class
                         .getMethod("sendOffsetsToTransaction", Map.class, String.class)
                         .invoke(producer, next, group);
             } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException("no offsets in the transaction", e);
+                throw new IllegalStateException("Failed to add the offsets to the transaction", e);
             }
         }
     }

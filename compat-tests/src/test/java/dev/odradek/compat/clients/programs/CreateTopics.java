@@ -9,10 +9,9 @@ import java.util.function.Function;
 import org.apache.kafka.clients.admin.AdminClient;
 import org.apache.kafka.clients.admin.NewTopic;
 
-/// Creates topics one after another over one connection, and tells how many milliseconds each took.
+/// Creates topics sequentially over one connection, and returns the milliseconds that each took.
 ///
-/// Takes `topics` (names with commas between them) and `partitions` besides the client's own
-/// properties.
+/// Takes `topics` (comma-separated names) and `partitions` in addition to the client's properties.
 public final class CreateTopics implements Function<Properties, Map<String, String>> {
     @Override
     public Map<String, String> apply(Properties task) {
@@ -34,7 +33,7 @@ public final class CreateTopics implements Function<Properties, Map<String, Stri
                 tookMs.put(topic, Long.toString((System.nanoTime() - start) / 1_000_000));
             }
         } catch (InterruptedException | ExecutionException e) {
-            throw new IllegalStateException("topics were not created: " + e, e);
+            throw new IllegalStateException("Failed to create topics: " + e, e);
         }
         return tookMs;
     }

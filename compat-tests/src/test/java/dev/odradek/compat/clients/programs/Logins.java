@@ -6,13 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
 
-/// Tries one login after another, with a record for each that succeeds. The arguments are the files
-/// with the producers' properties. Prints a line for each: the name of its file, and `acknowledged`
-/// or why it was not.
+/// Authenticates with each producer configuration in turn and produces a record. The arguments are
+/// properties files. Prints one line per file: its name, and `acknowledged` or the error.
 public final class Logins {
     private Logins() {}
 
-    /// Has nothing newer than Java 17.
+    /// Must compile for Java 17.
     public static void main(String[] files) throws IOException {
         for (String file : files) {
             Path path = Path.of(file);

@@ -10,10 +10,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
-/// Writes numbered records of 100 bytes, record `n` to partition `n % partitions`, and waits for
-/// all of them.
+/// Produces numbered 100-byte records, record `n` to partition `n % partitions`, and waits until
+/// all are acknowledged.
 ///
-/// Takes `topic`, `from`, `count`, `partitions` besides the producer's own properties.
+/// Takes `topic`, `from`, `count` and `partitions` in addition to the producer's properties.
 public final class Produce implements Function<Properties, Map<String, String>> {
     /// Bytes of a record's value.
     public static final int VALUE_BYTES = 100;
@@ -52,12 +52,12 @@ public final class Produce implements Function<Properties, Map<String, String>> 
         return Map.of("acknowledged", Long.toString(count));
     }
 
-    @SuppressWarnings("NullAway") // the client takes a null key; its oldest release does not say so
+    @SuppressWarnings("NullAway") // the client accepts a null key, but is not annotated
     private static ProducerRecord<byte[], byte[]> numbered(String topic, int partitions, long n) {
         return new ProducerRecord<>(topic, (int) (n % partitions), null, value(n));
     }
 
-    /// The record's number, then letters that compress somewhat.
+    /// Returns the value of record `n`: its number, followed by moderately compressible letters.
     public static byte[] value(long n) {
         var text = new StringBuilder(VALUE_BYTES).append(n).append(' ');
         long mixed = n;

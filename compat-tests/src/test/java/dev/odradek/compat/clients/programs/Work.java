@@ -13,12 +13,12 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/// A member of a share group, as a process of its own, which works until it is killed. It gives
-/// some records back when they come for the first time.
+/// A share group member that runs as a separate process until it is killed. It releases some
+/// records on their first delivery.
 ///
-/// Takes `topic` and the consumer's settings from the system properties. Prints what it is about to
-/// accept or to release, with the count of deliveries, and then what the broker has taken as
-/// accepted; times are those of the machine's monotonic clock.
+/// Takes `topic` and the consumer's settings from the system properties. Prints the offsets that it
+/// is about to accept or release, with their delivery counts, and then the offsets whose acceptance
+/// the broker has confirmed. Times are from the machine's monotonic clock.
 ///
 /// ```
 /// accept <nanos> <partition> <offset>:<deliveries> ...
