@@ -21,10 +21,15 @@ public final class Machine implements AutoCloseable {
 
     /// @param directory where the shell begins, and its output is kept
     public static Machine start(Path directory, Map<String, String> environment) {
+        Requirement.program("mount", "mount");
         var command = new ArrayList<>(Namespaces.processes(directory));
         command.add("bash");
         var machine = new Machine(Child.start(directory, "shell", environment, command));
         machine.type("exec 2>&1");
+        // A JVM locks a file here that is named after its process ID, and prints a warning to
+        // standard output if a JVM on another machine has the same ID.
+        machine.succeeds(
+                "mkdir -p /tmp/hsperfdata_root; mount -t tmpfs -o mode=755 jvm /tmp/hsperfdata_root");
         return machine;
     }
 
