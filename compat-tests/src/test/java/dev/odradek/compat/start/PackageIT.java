@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.model.AccessMode;
 import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.Page;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.containers.Container.ExecResult;
@@ -19,16 +19,27 @@ import org.testcontainers.containers.GenericContainer;
 class PackageIT {
     private static final String PACKAGES = "/packages";
 
+    /// Starts a node without a properties file, and writes and reads a record.
+    private static final String QUICK_START =
+            """
+            set -e
+            bin/kafka-server-start.sh -daemon
+            bin/kafka-topics.sh --bootstrap-server 127.0.0.1:9092 --create --topic first
+            echo hello | bin/kafka-console-producer.sh --bootstrap-server 127.0.0.1:9092 --topic first
+            bin/kafka-console-consumer.sh --bootstrap-server 127.0.0.1:9092 --topic first \\
+              --from-beginning --max-messages 1
+            bin/kafka-server-stop.sh
+            """;
+
     @Test
-    void theCommandsOfTheReadmeWorkFromTheArchive() throws Exception {
+    void installsTheArchiveInAPathWithASpace() throws Exception {
         try (GenericContainer<?> machine = machine()) {
             machine.start();
-            String outcome =
-                    run(
-                            machine,
-                            "mkdir '/a box' && cd '/a box' && cp /packages/*.tgz . && " + readme());
+            String commands = commands("Install the archive") + commands("Try a single node");
+            run(machine, "mkdir '/a box'");
+            String outcome = run(machine, commands.replace("/opt", "'/a box'"));
 
-            assertThat(outcome).isEqualTo("Created topic first.\nhello\n");
+            assertThat(outcome).endsWith("Created topic first.\n");
         }
     }
 
@@ -41,14 +52,13 @@ class PackageIT {
             machine.start();
             run(machine, "mkdir '/a box' && tar xzf /packages/*.tgz -C '/a box'");
             run(machine, "ln -s '/a box'/odradek-* /usr/local/odradek");
-            String commands = readme().replaceFirst("tar [^&]*&& cd [^&]*&& ", "");
             String outcome =
                     run(
                             machine,
                             "cd /usr/local/odradek && exec setpriv --reuid=65534 --regid=65534"
                                     + " --clear-groups env -i PATH=/usr/bin:/bin"
                                     + " JAVA_HOME=\"$JAVA_HOME\" bash -c '"
-                                    + commands
+                                    + QUICK_START
                                     + "'");
 
             assertThat(outcome).isEqualTo(own + "Created topic first.\nhello\n");
@@ -64,12 +74,12 @@ class PackageIT {
                         + " --from-beginning --max-messages 1";
         try (GenericContainer<?> machine = machine()) {
             machine.start();
-            run(machine, "dpkg -i /packages/*.deb");
+            run(machine, commands("Install the Debian package"));
+            // The container has no systemd.
             run(
                     machine,
-                    "runuser -u odradek -- kafka-storage.sh format --standalone"
-                            + " -t $(kafka-storage.sh random-uuid) -c /etc/odradek/server.properties");
-            run(machine, daemon);
+                    commands("Start the service")
+                            .replace("systemctl enable --now odradek", daemon));
             run(
                     machine,
                     "echo hello | kafka-console-producer.sh --bootstrap-server localhost:9092 --topic"
@@ -88,7 +98,7 @@ class PackageIT {
             assertThat(run(machine, consume)).isEqualTo("hello\n");
 
             run(machine, "kafka-server-stop.sh");
-            assertThat(run(machine, "dpkg -r odradek")).contains("stay in /var/lib/odradek");
+            assertThat(run(machine, commands("Remove the package"))).contains("stay in /var/lib/odradek");
             assertThat(run(machine, "ls -d /usr/lib/odradek /usr/bin/kafka-* || true")).isEmpty();
             assertThat(run(machine, "ls /var/lib/odradek/data")).contains("first-0");
             assertThat(run(machine, "tail -n 1 /etc/odradek/server.properties"))
@@ -96,14 +106,13 @@ class PackageIT {
         }
     }
 
-    /// The commands of the first hour, as they are typed.
-    private static String readme() throws IOException {
-        String page = Files.readString(Home.checkout().resolve("README.md"));
-        return page.substring(0, page.indexOf("The Debian package"))
-                .lines()
-                .filter(line -> line.matches("(tar|bin/|echo) ?.*"))
-                .map(line -> line.replaceFirst(" +#.*", ""))
-                .collect(Collectors.joining(" && "));
+    /// Returns the commands below a heading of the installation page, as a script that runs in the
+    /// directory of the packages.
+    private static String commands(String heading) throws IOException {
+        return "set -e; cd %s\n%s"
+                .formatted(
+                        PACKAGES,
+                        String.join("", Page.read("operating/install.md").blocks(heading)));
     }
 
     /// What systemd starts.
