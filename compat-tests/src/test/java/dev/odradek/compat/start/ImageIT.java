@@ -3,8 +3,14 @@ package dev.odradek.compat.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.DockerClient;
+import dev.odradek.compat.harness.Child;
+import dev.odradek.compat.harness.Home;
+import dev.odradek.compat.harness.Page;
+import dev.odradek.compat.harness.Ports;
+import dev.odradek.compat.harness.Requirement;
 import dev.odradek.compat.harness.RoundTrip;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +31,31 @@ class ImageIT {
     private static final Duration START = Duration.ofSeconds(60);
     private static final int STOP_S = 30;
     private static final String READY = ".*Kafka Server started.*";
+
+    @Test
+    void startsWithTheCommandsOfTheManual() throws IOException {
+        String heading = "Build and start the image";
+        Page page = Page.read("operating/container.md");
+        assertThat(page.headings()).containsExactly(heading);
+        Requirement.program("docker", "docker.io");
+        assertThat(Image.as("apache/kafka").asCanonicalNameString()).isEqualTo("odradek:0.1.0");
+        int port = Ports.free();
+        String name = "odradek-page-" + port;
+        String script =
+                ("cd \"$1\"\n" + String.join("", page.blocks(heading)))
+                        .replace("odradek-1", name)
+                        .replace("127.0.0.1:9092:", "127.0.0.1:" + port + ":");
+        Path directory = Home.work().resolve("container-page");
+        var command = List.of("bash", "-ec", script, "bash", Home.checkout().toString());
+        try {
+            Child.Ended ended = Child.run(directory, Map.of(), command);
+
+            assertThat(ended.status()).as(ended.err()).isZero();
+            assertThat(ended.out()).contains("Created topic first.");
+        } finally {
+            Child.run(directory, Map.of(), List.of("docker", "rm", "-fv", name));
+        }
+    }
 
     @Test
     void theJavaModuleForApacheKafkaStartsIt() {
