@@ -69,6 +69,7 @@ public record Host(Member member, Machine machine, Map<String, String> names)
                         "/opt/odradek", Home.checkout().toString(),
                         "/opt/kafka", home.resolve("kafka").toString(),
                         "/etc/kafka", home.toString(),
+                        "node_id=1", "node_id=" + member.id(),
                         "/etc/systemd/system", home.resolve("units").toString(),
                         "kafka-1:9092,kafka-2:9092,kafka-3:9092", brokers);
         var environment =
