@@ -1,0 +1,67 @@
+package dev.odradek.compat.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Page;
+import dev.odradek.compat.harness.RoundTrip;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Runs the commands of `docs/operating/upgrading.md` on a cluster with the feature levels of Kafka
+/// 4.1. The nodes restart on the same build: `PackageIT` covers the installation of a new package,
+/// and `ReleasedDirectoryIT` the directories of earlier releases.
+@Tag("long")
+class UpgradingPageIT {
+    private static final String INTRODUCTION = "Upgrading";
+    private static final String CHECK = "Check the cluster";
+    private static final String RESTART = "Upgrade one node at a time";
+    private static final String RAISE = "Raise feature levels";
+    private static final String BACK = "What prevents going back";
+    private static final String STREAMS = "streams.version";
+
+    @Test
+    void restartsEveryNodeAndChangesFeatureLevels() throws Exception {
+        Page page = Page.read("operating/upgrading.md");
+        assertThat(page.headings()).containsExactly(INTRODUCTION, CHECK, RESTART, RAISE, BACK);
+        try (var cluster = new PageCluster("upgrading-page")) {
+            cluster.setUp("offsets.topic.num.partitions=4\n", "--release-version 4.1");
+            RoundTrip.check(cluster.bootstrap(), "orders", List.of("before"));
+            Map<String, Short> before = levels(cluster);
+            assertThat(before).doesNotContainKey(STREAMS);
+            PackagedMachine first = cluster.machine(1);
+            cluster.machines().forEach(machine -> machine.follow(page.blocks(INTRODUCTION)));
+            first.follow(page.blocks(CHECK));
+
+            for (PackagedMachine machine : cluster.machines()) {
+                machine.follow(page.blocks(RESTART));
+            }
+            assertThat(levels(cluster)).isEqualTo(before);
+
+            first.follow(page.blocks(RAISE));
+            PageCluster.await("enabled", () -> levels(cluster).containsKey(STREAMS));
+            first.run(
+                    "kafka-features.sh --bootstrap-server $brokers downgrade --unsafe --metadata 4.2"
+                            + " # prints \"Unsupported metadata.version downgrade\"");
+
+            first.follow(page.blocks(BACK));
+            PageCluster.await("disabled", () -> !levels(cluster).containsKey(STREAMS));
+            RoundTrip.check(cluster.bootstrap(), "orders", List.of("before", "after"));
+        }
+    }
+
+    private static Map<String, Short> levels(PageCluster cluster) throws Exception {
+        var levels = new TreeMap<String, Short>();
+        try (Admin admin = cluster.admin()) {
+            admin.describeFeatures()
+                    .featureMetadata()
+                    .get()
+                    .finalizedFeatures()
+                    .forEach((name, range) -> levels.put(name, range.maxVersionLevel()));
+        }
+        return levels;
+    }
+}
