@@ -103,7 +103,8 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
                                 + " election until it has followed a leader. If a majority of"
                                 + " the voters have lost this file, no leader can be elected:"
                                 + " stop all voters and write"
-                                + " {\"leaderId\":-1,\"leaderEpoch\":{},\"votedId\":-1,\"data_version\":1}"
+                                + " {\"leaderId\":-1,\"leaderEpoch\":{},\"votedId\":-1,"
+                                + "\"votedDirectoryId\":\"AAAAAAAAAAAAAAAAAAAAAA\",\"data_version\":1}"
                                 + " to the file on each of them",
                         QuorumStateFile.NAME,
                         store.directory(),
