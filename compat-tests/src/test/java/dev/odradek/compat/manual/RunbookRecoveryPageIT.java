@@ -1,0 +1,126 @@
+package dev.odradek.compat.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.compat.harness.Page;
+import dev.odradek.compat.harness.RoundTrip;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Runs the commands of `docs/operating/runbook-recovery.md`, each after the failure that it fixes.
+@Tag("long")
+class RunbookRecoveryPageIT {
+    private static final String INTRODUCTION = "Recovery and backup";
+    private static final String DIRECTORY = "Replace a lost metadata directory";
+    private static final String MAJORITY = "Recover from a lost majority";
+    private static final String QUORUM_STATE = "Restore lost quorum-state files";
+    private static final String PARTITION = "Recover a partition without a leader";
+    private static final String BACKUP = "Back up the cluster";
+    private static final String RESTORE = "Restore a backup";
+
+    @Test
+    void recoversTheQuorumAPartitionAndABackup() throws Exception {
+        Page page = Page.read("operating/runbook-recovery.md");
+        assertThat(page.headings())
+                .containsExactly(
+                        INTRODUCTION,
+                        DIRECTORY,
+                        MAJORITY,
+                        QUORUM_STATE,
+                        PARTITION,
+                        BACKUP,
+                        RESTORE);
+        try (var cluster = new PageCluster("runbook-recovery-page")) {
+            cluster.setUp("offsets.topic.num.partitions=4\n", "");
+            cluster.machines().forEach(machine -> machine.follow(page.blocks(INTRODUCTION)));
+            RoundTrip.check(cluster.bootstrap(), "orders", List.of("one"));
+
+            loseTwoMetadataDirectories(page, cluster);
+            RoundTrip.check(cluster.bootstrap(), "orders", List.of("one", "two"));
+
+            loseQuorumState(page, cluster);
+            RoundTrip.check(cluster.bootstrap(), "orders", List.of("one", "two", "three"));
+
+            loseLastInSyncReplica(page, cluster);
+            backUpAndRestore(page, cluster);
+        }
+    }
+
+    private static void loseTwoMetadataDirectories(Page page, PageCluster cluster)
+            throws Exception {
+        cluster.machine(1).run("$quorum describe --status # repeat until MaxFollowerLag is 0");
+        cluster.machines().forEach(PackagedMachine::kill);
+        cluster.machine(2).run("rm -r /var/lib/odradek/metadata");
+        cluster.machine(3).run("rm -r /var/lib/odradek/metadata");
+
+        cluster.machine(1).start();
+        cluster.machine(2).follow(page.blocks(MAJORITY));
+        cluster.machine(3).follow(page.blocks(DIRECTORY));
+
+        assertThat(cluster.voters()).containsExactly(1, 2, 3);
+        cluster.awaitIsr("orders", 1, 2, 3);
+    }
+
+    private static void loseQuorumState(Page page, PageCluster cluster) throws Exception {
+        for (PackagedMachine machine : cluster.machines()) {
+            machine.kill();
+            machine.run("rm /var/lib/odradek/metadata/__cluster_metadata-0/quorum-state");
+        }
+        cluster.machines().forEach(PackagedMachine::start);
+        // The warning must suggest the same content as the page, apart from the epoch.
+        String content = page.blocks(QUORUM_STATE).getFirst().split("'", 3)[1];
+        cluster.machines().forEach(machine -> machine.awaitLog(content.replace("42", "[0-9]*")));
+        cluster.machines().forEach(PackagedMachine::stop);
+
+        cluster.machines().forEach(machine -> machine.follow(page.blocks(QUORUM_STATE)));
+        startAll(cluster);
+    }
+
+    private static void loseLastInSyncReplica(Page page, PageCluster cluster) throws Exception {
+        cluster.create(
+                new NewTopic("payments", Map.of(0, List.of(2, 3)))
+                        .configs(Map.of("min.insync.replicas", "1")));
+        RoundTrip.check(cluster.bootstrap(), "payments", List.of("kept"));
+        cluster.machine(3).stop();
+        cluster.awaitIsr("payments", 2);
+        RoundTrip.check(cluster.bootstrap(), "payments", List.of("kept", "lost"));
+        cluster.machine(2).kill();
+        cluster.machine(3).start();
+        cluster.machine(3).awaitStarted();
+        PageCluster.await(
+                "the partition is offline",
+                () -> cluster.partitions("payments").getFirst().leader() == null);
+
+        cluster.machine(1).follow(page.blocks(PARTITION));
+
+        cluster.machine(2).start();
+        cluster.awaitIsr("payments", 2, 3);
+        cluster.awaitIsr("__consumer_offsets", 1, 2, 3);
+        cluster.machine(1)
+                .run(
+                        "kafka-get-offsets.sh --bootstrap-server $brokers --topic payments"
+                                + " # prints \"payments:0:1\"");
+    }
+
+    private static void backUpAndRestore(Page page, PageCluster cluster) throws Exception {
+        for (String block : page.blocks(BACKUP)) {
+            cluster.machines().forEach(machine -> machine.run(block));
+        }
+        startAll(cluster);
+        RoundTrip.check(cluster.bootstrap(), "orders", List.of("one", "two", "three", "lost"));
+        cluster.machines().forEach(PackagedMachine::kill);
+
+        cluster.machines().forEach(machine -> machine.follow(page.blocks(RESTORE)));
+
+        cluster.machines().forEach(PackagedMachine::awaitStarted);
+        RoundTrip.check(cluster.bootstrap(), "orders", List.of("one", "two", "three", "four"));
+    }
+
+    private static void startAll(PageCluster cluster) throws Exception {
+        cluster.machines().forEach(PackagedMachine::start);
+        cluster.machines().forEach(PackagedMachine::awaitStarted);
+    }
+}
