@@ -1,5 +1,6 @@
 package dev.odradek.broker.storage;
 
+import java.util.Objects;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.log.checkpoint.CorruptCheckpointException;
@@ -230,23 +231,29 @@ public record NodeDirectories(
         return complete;
     }
 
+    /// Never suggests `--standalone` or a new cluster ID to a node that has other nodes configured:
+    /// it would form a cluster of its own.
     private String notFormattedMessage(BrokerConfig config, String formatCommand) {
         String clusterId = clusterId();
-        String voters =
-                config.isController() && config.voters().isEmpty() && clusterId == null
-                        ? " --standalone"
-                        : config.isController() && config.voters().isEmpty()
-                                ? " --no-initial-controllers"
-                                : "";
+        boolean isNewSingleNode =
+                clusterId == null
+                        && config.isController()
+                        && config.voters().size() <= 1
+                        && config.bootstrapControllers().size() <= 1;
+        var command = new StringBuilder(formatCommand);
+        if (config.isController() && config.voters().isEmpty()) {
+            command.append(isNewSingleNode ? " --standalone" : " --no-initial-controllers");
+        }
+        if (!formatted.isEmpty()) {
+            command.append(" --ignore-formatted");
+        }
+        command.append(" -t ")
+                .append(isNewSingleNode ? DirectoryIds.random() : Objects.requireNonNullElse(clusterId, "<cluster ID>"));
         return "Log directory "
                 + empty.getFirst()
                 + " is not formatted: no "
                 + MetaProperties.FILE_NAME
                 + " found. If a volume is missing there, mount it; otherwise run: "
-                + formatCommand
-                + voters
-                + (formatted.isEmpty() ? "" : " --ignore-formatted")
-                + " -t "
-                + (clusterId == null ? DirectoryIds.random() : clusterId);
+                + command;
     }
 }

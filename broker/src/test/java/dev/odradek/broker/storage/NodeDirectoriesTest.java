@@ -72,6 +72,14 @@ class NodeDirectoriesTest {
     }
 
     @Test
+    void clusterMemberGetsNoCommandThatFormsANewCluster() {
+        BrokerConfig config = BrokerConfig.of(QuickStart.properties(a, List.of("log.dirs=" + a, "controller.quorum.bootstrap.servers=kafka-1:9093,kafka-2:9093,kafka-3:9093")));
+
+        assertThatThrownBy(() -> NodeDirectories.open(disk, config, FORMAT))
+                .hasMessageEndingWith(FORMAT + " --no-initial-controllers -t <cluster ID>");
+    }
+
+    @Test
     void aForeignNodeIdNamesTheFileAndBothIds() throws IOException {
         quickStart();
         BrokerConfig other =
