@@ -16,6 +16,7 @@ done
 signal=${SIGNAL:-TERM}
 role=
 node=
+filtered=$#
 while [ $# -gt 0 ]; do
   case $1 in
     --process-role=*) role=${1#*=} ;;
@@ -26,6 +27,11 @@ while [ $# -gt 0 ]; do
   esac
   shift
 done
+# An unset shell variable in the caller's command must not stop every node.
+if [ "$filtered" -gt 0 ] && [ -z "$role$node" ]; then
+  echo "No node was stopped: the value of --node-id or --process-role is empty"
+  exit 1
+fi
 
 # Prints the last value of property $2 in file $1. The file may have a byte-order mark or be UTF-16, as PowerShell writes it.
 # Deleting the mark and the NUL bytes leaves the same ASCII text in all cases.

@@ -53,6 +53,7 @@ class StopIT {
                             await "Kafka Server started"
                             bin/kafka-server-stop.sh --node-id=18
                             bin/kafka-server-stop.sh --process-role=broker
+                            bin/kafka-server-stop.sh --node-id= || true
                             echo "alive: $(pgrep -c java)"
                             bin/kafka-server-stop.sh --node-id=17
                             stopped
@@ -62,9 +63,7 @@ class StopIT {
             assertThat(ended.lines())
                     .containsExactly(
                             "started: 0",
-                            NO_MATCH,
-                            NO_MATCH,
-                            "alive: 1",
+                            NO_MATCH, NO_MATCH, "No node was stopped: the value of --node-id or --process-role is empty", "alive: 1",
                             "No kafka server to stop",
                             "status: 1");
             assertThat(node.directory().resolve("logs/kafkaServer.out"))
