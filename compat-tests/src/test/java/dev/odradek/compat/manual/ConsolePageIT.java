@@ -2,6 +2,7 @@ package dev.odradek.compat.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import dev.odradek.compat.harness.Page;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +23,7 @@ class ConsolePageIT {
             host.awaitHttp();
             host.run("kafka-topics.sh --bootstrap-server kafka-1:9092 --create --topic orders");
 
-            assertThat(host.output("curl -fsSL -H Accept:text/html http://127.0.0.1:9404/")).contains("<html");
+            for (String path : List.of("/", "/console", "/console/")) { assertThat(host.output("curl -fsSL -H Accept:text/html http://127.0.0.1:9404" + path)).contains("<html"); }
             host.await("curl -fsS http://127.0.0.1:9404/console/api/topics", "orders");
         }
     }

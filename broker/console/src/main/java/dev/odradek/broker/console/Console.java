@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
 /// | `/health/storage` | 200 while no directory is stalled or offline, otherwise 503 |
 /// | `/console/` | the console, on brokers that have started: [ConsolePages] |
 public final class Console implements HttpPages {
+    /// The paths from which a browser is redirected to the console's page.
+    private static final Set<String> ENTRY_PATHS = Set.of("/", "/console", ConsolePages.FILES);
+
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(Console.class));
     private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
     private static final Set<Part> DEFAULT_PARTS =
@@ -145,7 +148,7 @@ public final class Console implements HttpPages {
                     "The console is not available: it is only served by brokers that"
                             + " have finished starting");
         } else if (pages != null
-                && (request.path().equals("/") || request.path().equals("/console"))
+                && ENTRY_PATHS.contains(request.path())
                 && accepted != null
                 && accepted.contains("text/html")) {
             reply.send(302, Map.of("Location", ConsolePages.PAGE), new byte[0]);
