@@ -2,6 +2,8 @@ package dev.odradek.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +21,18 @@ class DataFolderTest {
         folder.close();
 
         assertThat(parent).isEmptyDirectory();
+    }
+
+    /// POSIX locks belong to the process, so only the kernel's table shows whether one was lost.
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void secondDirectoryKeepsTheLockOfTheFirst() throws IOException {
+        try (DataFolder first = DataFolder.create(parent);
+                var _ = DataFolder.create(parent)) {
+            Object inode = Files.getAttribute(first.path().resolve("in-use"), "unix:ino");
+
+            assertThat(Files.readString(Path.of("/proc/locks"))).contains(":" + inode + " ");
+        }
     }
 
     @Test

@@ -127,7 +127,7 @@ class SettingReadersTest {
                 wrong.put(
                         setting.scope() + " " + setting,
                         isSaidToAct
-                                ? "is never read: its definition needs notImplemented()"
+                                ? "is never read: its definition needs noEffect()"
                                 : "is read by " + actors + ": its support level must not be " + setting.supportLevel());
             }
         }

@@ -57,7 +57,7 @@ public class StartTest {
 
         assertThat(BrokerConfig.of(properties).startupWarnings())
                 .containsExactly(
-                        "Ignoring settings that are not implemented yet:" + " share.coordinator.append.linger.ms");
+                        "Settings have no effect because writes are never delayed, and concurrent" + " writes share a flush: share.coordinator.append.linger.ms");
     }
 
     @ParameterizedTest

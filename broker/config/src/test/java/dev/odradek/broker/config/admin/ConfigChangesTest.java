@@ -223,7 +223,7 @@ class ConfigChangesTest {
                 .containsExactly(
                         "listener.name.plaintext.message.max.bytes=7 has no effect: it cannot" + " be set per listener; set message.max.bytes instead",
                         "num.network.threads=4 has no effect: it is only read from the" + " properties file at startup; set it there and restart the" + " node",
-                        "remote.log.reader.threads=9 has no effect: it is not implemented yet");
+                        "remote.log.reader.threads=9 has no effect: tiered storage is not supported");
     }
 
     @Test
