@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Clients that mean no good, all at once, hardly disturb a stock client, get no memory for what
-/// they announce, and do not fill the log.
+/// Concurrent abusive clients barely affect a stock client, get no memory allocated for the request
+/// sizes that they announce, and do not flood the log.
 @Tag("alone")
 @Tag("long")
 class AbuseIT {
@@ -23,17 +23,17 @@ class AbuseIT {
     private static final int ANNOUNCED_BYTES = 100 * MIB;
     private static final int TAG_FRAME_BYTES = 40 * MIB;
     private static final int SILENT = 5_000;
-    // With the default of 50, 5,000 connections take most of a minute: each that finds the backlog
-    // full is tried again after a second. All at once is worse for the broker.
+    // With the default backlog of 50, opening 5,000 connections takes most of a minute, because
+    // each attempt that finds the backlog full is retried after a second. A burst is also harder on
+    // the broker.
     private static final Map<String, String> SETTINGS =
             Map.of("socket.listen.backlog.size", "4096");
 
     private static final int RECORDS_PER_SECOND = 200;
     private static final int ROUND_RECORDS = 2_000;
-    // 8 ms on a machine that does nothing else; a broker that serves nobody any more takes for
-    // ever.
+    // The p99 is 8 ms on an idle machine, and infinite if the broker stops serving requests.
     private static final double P99_MS = Integer.getInteger("odradek.abuse.p99.ms", 1_000);
-    // On a machine that is slower without any abuse, all may take longer in proportion.
+    // If the baseline p99 exceeds this value, the limit is scaled in proportion.
     private static final double CALM_P99_MS = 50;
     private static final int CALM_ROUNDS_MAX = 3;
     private static final long GROWTH_PER_RECEIVED_BYTE = 4;
@@ -41,7 +41,7 @@ class AbuseIT {
     private static final int LOG_LINES = 10;
 
     private static final Duration BEFORE_THE_FRAME = Duration.ofSeconds(3);
-    // A broker gives an incomplete request 30 s, and looks every second.
+    // The broker times out an incomplete request after 30 s, and checks once per second.
     private static final Duration ABUSE = Duration.ofSeconds(34);
     private static final Duration FRAME_ANSWER = Duration.ofSeconds(25);
 
@@ -58,14 +58,14 @@ class AbuseIT {
         }
     }
 
-    /// @return the last round before the abuse
+    /// Returns the latencies of the last round before the abuse.
     private static Latencies warmUp(PacedClient client) {
         Latencies calm;
         int round = 0;
         do {
             int from = client.sent();
             client.awaitSent(from + ROUND_RECORDS);
-            // The last few may be under way.
+            // The last few records may still be in flight.
             calm = client.toAcknowledge(from, from + ROUND_RECORDS - RECORDS_PER_SECOND);
         } while (++round < CALM_ROUNDS_MAX && calm.quantileMs(0.99) > CALM_P99_MS);
         return calm;
@@ -145,9 +145,9 @@ class AbuseIT {
             assertThat(announcingBeforeTheFrame).isEqualTo(ANNOUNCING);
             assertThat(frame.sentBytes()).isEqualTo(tags.length);
             assertThat(frame.ended()).isEqualTo(TagFrame.Ending.CLOSED);
-            assertThat(announcingLeft).as("announcing, after the deadline").isZero();
-            assertThat(slow.isRefused()).as("slow sender, after the deadline").isTrue();
-            assertThat(silentLeft).as("silent, before they are idle for long").isEqualTo(SILENT);
+            assertThat(announcingLeft).as("open connections that only announced a request, after the deadline").isZero();
+            assertThat(slow.isRefused()).as("slow sender is disconnected after the deadline").isTrue();
+            assertThat(silentLeft).as("open silent connections, before the idle timeout").isEqualTo(SILENT);
         }
     }
 
@@ -155,10 +155,10 @@ class AbuseIT {
         return (double) bytes / MIB;
     }
 
-    /// How much more there is than before the abuse, at the highest.
+    /// Peak memory growth since the abuse began.
     private record Growth(long heapBytes, long residentBytes) {}
 
-    /// Looks at the broker from outside.
+    /// Monitors the broker's memory and log output from outside the process.
     private static final class Watch {
         private static final Duration HEAP_EVERY = Duration.ofMillis(500);
 

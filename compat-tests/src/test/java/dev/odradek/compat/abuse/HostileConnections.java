@@ -14,10 +14,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Connections that say little, or nothing, and stay.
+/// Connections that send little or nothing and stay open.
 public final class HostileConnections implements AutoCloseable {
-    // A connection that finds the broker's backlog full is tried again after a second; with several
-    // threads the others go on meanwhile.
+    // An attempt that finds the broker's backlog full is retried after a second. The other threads
+    // keep connecting in the meantime.
     private static final int THREADS = 16;
     private static final long CONNECT_SECONDS = 60;
     private static final int OPEN_FILES_BESIDE = 500;
@@ -62,36 +62,29 @@ public final class HostileConnections implements AutoCloseable {
                 port, count, ByteBuffer.allocate(Integer.BYTES).putInt(announcedBytes).array());
     }
 
-    /// Opens connections that send this and nothing more.
+    /// Opens connections that send `opening` and nothing more.
     public static HostileConnections saying(int port, int count, byte[] opening) {
         return new HostileConnections(port, count, opening);
     }
 
-    /// Skips the test where this process and the broker may not have so many open.
+    /// Skips the test if the open file limit of this process or the broker is too low for `count`
+    /// connections.
     public static void require(int count, long brokerPid) {
         int needed = count + OPEN_FILES_BESIDE;
         long own = Vitals.of(ProcessHandle.current().pid()).openFilesMax();
         long brokers = Vitals.of(brokerPid).openFilesMax();
         if (Math.min(own, brokers) < needed) {
             Requirement.skip(
-                    count
-                            + " connections need "
-                            + needed
-                            + " open files on both sides, here are "
-                            + own
-                            + " and "
-                            + brokers
-                            + "; raise the limit with: ulimit -n "
-                            + needed);
+                    count + " connections need " + needed + " open files on both sides, but the limits are " + own + " and " + brokers + "; raise the limit with: ulimit -n " + needed);
         }
     }
 
-    /// Bytes that all of them have sent.
+    /// Returns the total bytes sent on all connections.
     public long sentBytes() {
         return (long) channels.size() * opening.length;
     }
 
-    /// How many the broker has not closed.
+    /// Returns the number of connections that the broker has not closed.
     public int stillOpen() {
         int open = 0;
         for (SocketChannel channel : channels) {
@@ -130,7 +123,7 @@ public final class HostileConnections implements AutoCloseable {
         }
     }
 
-    /// The end comes after all that the broker has said.
+    /// Drains the channel, because the end of the stream follows any data that the broker has sent.
     private static boolean isOpen(SocketChannel channel) {
         try {
             var said = ByteBuffer.allocate(READ_BYTES);

@@ -21,8 +21,8 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Clients that never finish their handshake or login are sent away after a while, and those that
-/// speak something else at once. Who is in, and who comes in meanwhile, is served.
+/// Clients that never finish the TLS handshake or authentication are disconnected after a timeout,
+/// and clients that use the wrong protocol immediately. Existing and new clients are still served.
 @Tag("alone")
 @Tag("long")
 class HostileHandshakesIT {
@@ -35,8 +35,8 @@ class HostileHandshakesIT {
     private static final int RECORDS_PER_SECOND = 200;
     private static final int WARM_UP = 400;
     private static final int CALM = 400;
-    // Ours gives a client 30 s, and looks every second. Apache Kafka has no other bound than that
-    // for idle connections.
+    // Odradek allows 30 s and checks once per second. Apache Kafka applies only its idle connection
+    // timeout.
     private static final Duration BOUND = Duration.ofSeconds(32);
     private static final Duration AT_ONCE = Duration.ofSeconds(10);
 
@@ -67,7 +67,7 @@ class HostileHandshakesIT {
         settings.put("sasl.enabled.mechanisms", ALICE.mechanism());
         settings.put(ALICE.setting(ENCRYPTED), ALICE.jaas(Map.of()));
         settings.put(ALICE.setting(PLAIN), ALICE.jaas(Map.of()));
-        // With the default of 50 the system itself keeps most of them waiting.
+        // With the default backlog of 50, the kernel would keep most connections waiting.
         settings.put("socket.listen.backlog.size", "4096");
         return settings;
     }
@@ -116,9 +116,7 @@ class HostileHandshakesIT {
             Latencies meanwhile = client.toAcknowledge(first, end);
             System.out.printf(
                     Locale.ROOT,
-                    "%d unfinished handshakes and logins at %s, connected in %d ms: acknowledged"
-                            + " %s (before: %s); a new client had its first record in %d ms; after"
-                            + " %d ms %d were open%n",
+                    "%d unfinished handshakes and authentications on %s, connected in %d ms:" + " acknowledged %s (before: %s); a new client produced its first" + " record in %d ms; after %d ms %d were open%n",
                     UNFINISHED,
                     KIND,
                     connectedMs,
@@ -127,13 +125,13 @@ class HostileHandshakesIT {
                     newcomerMs,
                     closedMs,
                     left);
-            assertThat(open).as("unfinished, before their time is over").isEqualTo(UNFINISHED);
-            assertThat(wrongLeft).as("no TLS, or a mechanism that is not offered").isZero();
+            assertThat(open).as("open unfinished handshakes, before the timeout").isEqualTo(UNFINISHED);
+            assertThat(wrongLeft).as("open connections without TLS or with an unsupported mechanism").isZero();
             assertThat(meanwhile.quantileMs(1)).as("every record is acknowledged").isFinite();
             assertThat(client.toConsume(0, end).quantileMs(1)).isFinite();
             if (KIND == Node.Kind.ODRADEK) {
-                assertThat(left).as("unfinished, when their time is over").isZero();
-                assertThat(slow.isRefused()).as("slow login, when its time is over").isTrue();
+                assertThat(left).as("open unfinished handshakes, after the timeout").isZero();
+                assertThat(slow.isRefused()).as("slow authentication is disconnected after the timeout").isTrue();
             }
         }
     }
@@ -142,7 +140,7 @@ class HostileHandshakesIT {
         return all.stream().mapToInt(HostileConnections::stillOpen).sum();
     }
 
-    /// @return ms until its first record is acknowledged
+    /// Returns the time in ms until a new client's first record is acknowledged.
     private long newcomer(Node node) {
         long beginning = System.nanoTime();
         var task = new Properties();
@@ -160,7 +158,7 @@ class HostileHandshakesIT {
         return Duration.ofNanos(System.nanoTime() - nanoTime).toMillis();
     }
 
-    /// Returns when it is so, or the time is over.
+    /// Waits until the condition holds or the timeout expires.
     private static void await(Duration atMost, BooleanSupplier condition) {
         long deadline = System.nanoTime() + atMost.toNanos();
         while (!condition.getAsBoolean() && System.nanoTime() < deadline) {

@@ -3,15 +3,16 @@ package dev.odradek.compat.abuse;
 import java.util.Arrays;
 import java.util.Locale;
 
-/// What a number of requests took.
+/// The latencies of a series of requests.
 ///
-/// @param nanos one each, in order; Long.MAX_VALUE for one that never ended
+/// @param nanos one entry per request, in order; Long.MAX_VALUE for a request that never completed
 public record Latencies(long[] nanos) {
     private static final double NANOS_PER_MS = 1e6;
 
-    /// The time within which this share of the requests was done; infinite when it never was.
+    /// Returns the latency at a quantile, or infinity if that fraction of the requests never
+    /// completed.
     ///
-    /// @param share 0 to 1
+    /// @param share the quantile, from 0 to 1
     public double quantileMs(double share) {
         long[] sorted = nanos.clone();
         Arrays.sort(sorted);

@@ -8,7 +8,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
-/// What clients say first: the beginnings of handshakes and logins.
+/// The first bytes that a client sends in a TLS handshake or a SASL authentication.
 public final class Openings {
     private static final short SASL_HANDSHAKE = 17;
     private static final short SASL_AUTHENTICATE = 36;
@@ -17,7 +17,7 @@ public final class Openings {
 
     private Openings() {}
 
-    /// The first message of a TLS handshake, which the server answers.
+    /// Returns a valid TLS ClientHello, to which the server responds.
     public static byte[] clientHello() {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
@@ -32,7 +32,7 @@ public final class Openings {
         }
     }
 
-    /// The choice of a mechanism, and its first token.
+    /// Returns a SaslHandshake request followed by a SaslAuthenticate request with the first token.
     public static byte[] login(String mechanism, String token) {
         byte[] chosen = mechanism.getBytes(StandardCharsets.UTF_8);
         byte[] first = token.getBytes(StandardCharsets.UTF_8);
@@ -48,7 +48,7 @@ public final class Openings {
         to.putInt(HEADER_BYTES - Integer.BYTES + bodyBytes)
                 .putShort(key)
                 .putShort(VERSION)
-                .putInt(1) // the request's number
-                .putShort((short) -1); // no client id
+                .putInt(1) // correlation ID
+                .putShort((short) -1); // null client ID
     }
 }

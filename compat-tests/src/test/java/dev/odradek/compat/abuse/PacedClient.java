@@ -15,11 +15,11 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// A stock producer that sends one record after another at a steady rate, each its own request with
-/// acks=all, and a stock consumer in a group that reads them.
+/// A stock producer that sends records at a steady rate, one per request with acks=all, and a stock
+/// group consumer that reads them.
 ///
-/// Every latency counts from the moment at which the record was due, not from the one at which it
-/// was sent: a stall is seen by all records that it delays.
+/// Latency is measured from when a record was due, not from when it was sent, so a stall counts
+/// against every record that it delays.
 public final class PacedClient implements AutoCloseable {
     private static final int RECORD_BYTES = 100;
     private static final int RECORDS_MAX = 100_000;
@@ -38,14 +38,14 @@ public final class PacedClient implements AutoCloseable {
     private volatile int sent;
     private volatile boolean stopping;
 
-    /// Starts both.
+    /// Starts the producer and the consumer.
     public PacedClient(String bootstrap, String topic, int recordsPerSecond) {
         this(bootstrap, topic, recordsPerSecond, Map.of());
     }
 
-    /// Starts both.
+    /// Starts the producer and the consumer.
     ///
-    /// @param security how they come in
+    /// @param security the security settings of both clients
     public PacedClient(
             String bootstrap, String topic, int recordsPerSecond, Map<String, String> security) {
         this.bootstrap = bootstrap;
@@ -56,12 +56,12 @@ public final class PacedClient implements AutoCloseable {
         this.consuming = Thread.ofPlatform().daemon().name("paced-consumer").start(this::consume);
     }
 
-    /// How many records were due so far.
+    /// Returns the number of records that were due so far.
     public int sent() {
         return sent;
     }
 
-    /// Waits until so many were due.
+    /// Waits until `count` records were due.
     public void awaitSent(int count) {
         long deadline = System.nanoTime() + SENT_IN_TIME.toNanos();
         while (sent < count) {
@@ -72,7 +72,7 @@ public final class PacedClient implements AutoCloseable {
         }
     }
 
-    /// Sends no more, and waits for what is under way.
+    /// Stops sending and waits for the records in flight.
     public void stop() {
         stopping = true;
         try {
@@ -83,12 +83,12 @@ public final class PacedClient implements AutoCloseable {
         }
     }
 
-    /// What records `from` to `to` took until they were acknowledged.
+    /// Returns the acknowledgment latencies of records `from` to `to`.
     public Latencies toAcknowledge(int from, int to) {
         return latencies(acknowledged, from, to);
     }
 
-    /// What records `from` to `to` took until the consumer had them.
+    /// Returns the end-to-end latencies of records `from` to `to`.
     public Latencies toConsume(int from, int to) {
         return latencies(consumed, from, to);
     }

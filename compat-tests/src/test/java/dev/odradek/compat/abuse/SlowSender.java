@@ -11,7 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// Sends a valid request one byte a second.
+/// Sends a valid request at one byte per second.
 public final class SlowSender implements AutoCloseable {
     private static final short API_VERSIONS = 18;
 
@@ -23,7 +23,7 @@ public final class SlowSender implements AutoCloseable {
     private volatile int sentBytes;
     private volatile boolean refused;
 
-    /// Connects, and begins.
+    /// Connects and starts sending.
     public SlowSender(int port) {
         try {
             this.socket = new Socket(InetAddress.getLoopbackAddress(), port);
@@ -40,7 +40,7 @@ public final class SlowSender implements AutoCloseable {
         return sentBytes;
     }
 
-    /// Whether a byte could not be sent any more.
+    /// Whether a write has failed because the broker closed the connection.
     public boolean isRefused() {
         return refused;
     }
@@ -66,7 +66,7 @@ public final class SlowSender implements AutoCloseable {
         }
     }
 
-    /// Takes more than a minute.
+    /// Returns a request that takes more than a minute to send.
     private static ByteBuffer frame() {
         byte[] clientId = "c".repeat(100).getBytes(StandardCharsets.US_ASCII);
         int length = 3 * Short.BYTES + Integer.BYTES + clientId.length;

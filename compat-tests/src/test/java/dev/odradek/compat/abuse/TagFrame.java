@@ -13,36 +13,36 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// An ApiVersions request whose header is nothing but empty tagged fields, in rising order, as the
-/// protocol wants them. It is valid.
+/// A valid ApiVersions request whose header is filled with empty tagged fields, in ascending order
+/// as the protocol requires.
 public final class TagFrame {
     private static final short API_VERSIONS = 18;
     private static final short FLEXIBLE = 3;
     private static final String CLIENT_ID = "tags";
     private static final int VARINT_BYTES_MAX = 5;
-    // Name "a" and version "1" of the client's software, no tags.
+    // Client software name "a" and version "1", and no tagged fields.
     private static final byte[] BODY = {2, 'a', 2, '1', 0};
 
     private TagFrame() {}
 
-    /// How the broker took it.
+    /// The result of sending the request.
     ///
-    /// @param sentBytes what could be sent of it
+    /// @param sentBytes the number of bytes that could be sent
     /// @param ended how the connection ended
-    /// @param tookMs from the first byte to the end
+    /// @param tookMs the time from the first byte to the end
     public record Outcome(long sentBytes, Ending ended, long tookMs) {}
 
     /// How a connection ended.
     public enum Ending {
-        /// The broker closed it and said nothing.
+        /// The broker closed the connection without a response.
         CLOSED,
-        /// The broker answered.
+        /// The broker responded.
         ANSWERED,
-        /// The broker did neither in time.
+        /// The broker neither responded nor closed the connection in time.
         SILENCE
     }
 
-    /// A request of about `bytes`, with its length in front.
+    /// Returns a size-prefixed request of about `bytes` bytes.
     public static byte[] of(int bytes) {
         var frame = ByteBuffer.allocate(bytes);
         frame.putInt(0).putShort(API_VERSIONS).putShort(FLEXIBLE).putInt(1);
@@ -59,9 +59,9 @@ public final class TagFrame {
         return Arrays.copyOf(frame.array(), frame.position());
     }
 
-    /// Sends `frame` on a connection of its own and waits for what follows.
+    /// Sends `frame` on a new connection and waits for the broker to respond or close it.
     ///
-    /// @param within for all of it
+    /// @param within the timeout for sending and waiting together
     public static Outcome send(int port, byte[] frame, Duration within) {
         long beginning = System.nanoTime();
         long sent = 0;
@@ -81,7 +81,8 @@ public final class TagFrame {
                 }
                 ended = socket.getInputStream().read() < 0 ? Ending.CLOSED : Ending.ANSWERED;
             } catch (IOException _) {
-                // Reset, since the broker did not read all of it; or we gave up.
+                // Either the broker reset the connection with data unread, or the timeout closed
+                // it.
                 ended = late.get() ? Ending.SILENCE : Ending.CLOSED;
             }
         } catch (IOException e) {
@@ -90,12 +91,12 @@ public final class TagFrame {
         return new Outcome(sent, ended, Duration.ofNanos(System.nanoTime() - beginning).toMillis());
     }
 
-    /// Does the same on a thread of its own.
+    /// Runs [#send] on a new thread.
     public static CompletableFuture<Outcome> sendAside(int port, byte[] frame, Duration within) {
         return CompletableFuture.supplyAsync(() -> send(port, frame, within), TagFrame::run);
     }
 
-    /// Not on the common pool, whose only thread may be the one that waits.
+    /// Avoids the common pool, whose only thread may be the one that is waiting.
     private static void run(Runnable task) {
         Thread.ofPlatform().daemon().name("tag-frame").start(task);
     }

@@ -18,21 +18,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Two live processes with one `node.id`, each with a directory and ports of its own: the
-/// controller refuses the second for as long as the first lives, and then gives it the first one's
-/// place.
+/// Two live processes have the same `node.id`, each with its own directory and ports. The
+/// controller rejects the second while the first is alive, and registers it afterwards.
 @Tag("long")
 class DuplicateBrokerIdIT {
     private static final int BROKER_ID = 3;
     private static final int SESSION_MS = 6_000;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    // Each kind has words of its own for the same answer.
+    // Both Odradek and Apache Kafka log the name of the error.
     private static final Pattern REFUSED =
             Pattern.compile(
-                    "DUPLICATE_BROKER_REGISTRATION|Broker id "
-                            + BROKER_ID
-                            + " is registered by another process");
+                    "DUPLICATE_BROKER_REGISTRATION");
     private static final Pattern REGISTRATION =
             Pattern.compile("\"REGISTER_BROKER_RECORD\".*\"brokerId\":" + BROKER_ID + ",");
 
@@ -58,16 +55,18 @@ class DuplicateBrokerIdIT {
                 assertThat(registered).hasSize(1);
 
                 Child refused = second.launch().node().process();
-                refused.awaitOutput("a refusal", out -> REFUSED.matcher(out).find(), PATIENCE);
-                // A session that the first one's heartbeats did not renew would end meanwhile.
+                refused.awaitOutput("a rejected registration", out -> REFUSED.matcher(out).find(), PATIENCE);
+                // The session would expire during this pause if the first broker's heartbeats did
+                // not renew it.
                 traffic.pause(SESSION_MS + 1_000);
                 traffic.awaitFlow();
                 assertThat(registrations(controller)).isEqualTo(registered);
-                assertThat(refused.isAlive()).as("the second still tries").isTrue();
+                assertThat(refused.isAlive()).as("the second broker is still retrying").isTrue();
 
                 first.kill();
                 second.node().awaitStarted();
-                // Both replicas must be in sync for that, and the second is one of them.
+                // Traffic flows only if both replicas are in sync, and the second broker is one of
+                // them.
                 traffic.awaitFlow();
                 traffic.awaitInSync();
                 assertThat(registrations(controller)).hasSize(2).containsAll(registered);
@@ -90,7 +89,8 @@ class DuplicateBrokerIdIT {
         return settings;
     }
 
-    /// Every registration of the id that the controller wrote into its log, with its epoch.
+    /// Returns every registration record of the broker ID in the controller's log, including its
+    /// epoch.
     private static List<String> registrations(Member controller) {
         return MetadataLog.of(controller).records().stream()
                 .filter(REGISTRATION.asPredicate())

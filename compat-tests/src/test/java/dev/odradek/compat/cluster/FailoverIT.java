@@ -16,13 +16,13 @@ import java.util.Random;
 import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
 
-/// Three nodes, three replicas, two of them in sync at least: a random one is killed, stopped or
-/// shut down, round after round, under stock producers and consumers that live through it all.
-/// Nothing acknowledged is lost, twice or out of order; how long nothing was acknowledged is told
-/// by what was done to whom.
+/// In each round, a random one of three nodes is killed, paused or shut down, while long-lived
+/// stock producers and consumers use a topic with three replicas and a minimum ISR of two. No
+/// acknowledged record is lost, duplicated or reordered. The time without acknowledgments is
+/// reported by fault and by node role.
 ///
-/// `-Dodradek.crash.rounds=100` for more rounds than a few, `-Dseed=` for the same ones again,
-/// `-Dodradek.compat.kind=KAFKA` for Apache Kafka under the same script.
+/// Use `-Dodradek.crash.rounds=100` for more rounds, `-Dseed=` to repeat a run, and
+/// `-Dodradek.compat.kind=KAFKA` to run the same test against Apache Kafka.
 class FailoverIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final int ROUNDS = Integer.getInteger("odradek.crash.rounds", 3);
@@ -31,7 +31,8 @@ class FailoverIT {
 
     private final Random random = new Random(SEED);
 
-    /// One node hurt once; from that moment until all were in sync again, nano time.
+    /// One fault on one node, from its injection until all replicas were in sync again, in nano
+    /// time.
     private record Round(Harm harm, boolean activeController, long from, long until) {}
 
     @Test
@@ -101,7 +102,7 @@ class FailoverIT {
                                 .mapToDouble(round ->
                                         silences.longestOfAllMs(round.from(), round.until())));
         figures.row(
-                KIND + " " + harm + (active ? ", the active controller" : ", another"),
+                KIND + " " + harm + (active ? ", the active controller" : ", another node"),
                 rounds.size(),
                 one[one.length / 2],
                 one[one.length - 1],

@@ -15,12 +15,12 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The links between three nodes are slow, cut, or carry one way only, while stock clients reach
-/// all of them: an old leader that nobody follows any longer is still asked, and must neither
-/// acknowledge nor show anything that does not last.
+/// The links between three nodes are slowed, cut, or cut in one direction, while stock clients can
+/// reach all nodes. A deposed leader still receives requests, and must neither acknowledge nor
+/// expose records that are later lost.
 ///
-/// `-Dodradek.crash.rounds=30` for more rounds than a few, `-Dseed=` for the same ones again,
-/// `-Dodradek.compat.kind=KAFKA` for Apache Kafka under the same script.
+/// Use `-Dodradek.crash.rounds=30` for more rounds, `-Dseed=` to repeat a run, and
+/// `-Dodradek.compat.kind=KAFKA` to run the same test against Apache Kafka.
 @Tag("long")
 class LinkFaultsIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
@@ -28,28 +28,28 @@ class LinkFaultsIT {
     private static final long SEED = Long.getLong("seed", 1);
     private static final Duration DELAY = Duration.ofMillis(1);
     private static final int SLOW_MS = 3_000;
-    // Longer than a broker's session, and than replicas may lag.
+    // Longer than both the broker session timeout and `replica.lag.time.max.ms`.
     private static final int CUT_MS = 12_000;
     private static final Map<String, String> SETTINGS = Map.of("replica.lag.time.max.ms", "6000");
 
     private final Random random = new Random(SEED);
 
-    /// What is wrong with the links.
+    /// A network fault.
     private enum Fault {
-        /// All are slower by a millisecond.
+        /// All links are delayed by one millisecond.
         SLOW,
-        /// One node and the others do not hear of each other.
+        /// One node is partitioned from the others.
         ISOLATED,
-        /// One node does not hear another, which hears it.
+        /// The link between two nodes is cut in one direction.
         ONE_WAY
     }
 
-    /// One fault; from its beginning until all were in sync again, nano time.
+    /// One fault, from its injection until all replicas were in sync again, in nano time.
     private record Round(Fault fault, long from, long until) {}
 
     @Test
     void whatWasAcknowledgedOutlivesBadLinks() {
-        System.out.println("bad links of " + KIND + " with -Dseed=" + SEED);
+        System.out.println("link faults of " + KIND + " with -Dseed=" + SEED);
         List<Round> rounds = new ArrayList<>();
         try (var links = new Links();
                 var cluster =
@@ -84,7 +84,7 @@ class LinkFaultsIT {
             case ISOLATED -> {
                 links.isolate(members.get(first));
                 traffic.pause(CUT_MS);
-                traffic.awaitFlow(); // the others go on without it
+                traffic.awaitFlow(); // the other nodes continue without it
             }
             case ONE_WAY -> {
                 links.cut(members.get(first), members.get(second));
@@ -96,7 +96,7 @@ class LinkFaultsIT {
     private static void report(List<Round> rounds, Traffic.Outcome outcome) {
         var figures =
                 outcome.addTo(
-                        new Figures("bad links, " + rounds.size() + " rounds", KIND.toString()));
+                        new Figures("link faults, " + rounds.size() + " rounds", KIND.toString()));
         for (Fault fault : Fault.values()) {
             rounds.stream()
                     .filter(round -> round.fault() == fault)

@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Controllers and a broker in processes of their own, with each way in which controllers know each
-/// other: the quorum describes itself as Apache Kafka's does, by the transcripts in
-/// `quorum-transcripts/`, and outlives the loss of its leader.
+/// Runs controllers and a broker in separate processes, with each way of configuring the voters.
+/// The quorum's description matches Apache Kafka's transcripts in `quorum-transcripts/`, and the
+/// quorum survives the loss of its leader.
 class RolesApartIT {
     private static final int CONTROLLERS = 3;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -59,7 +59,7 @@ class RolesApartIT {
         }
     }
 
-    /// Voters that joined look like those that were there at first.
+    /// Voters that joined later are described like the initial voters of a dynamic quorum.
     private static Path transcript(Shape.Voters voters) {
         String file = voters == Shape.Voters.STATIC ? "static.txt" : "dynamic.txt";
         return Transcript.folder("quorum-transcripts").resolve(file);
@@ -69,7 +69,7 @@ class RolesApartIT {
         long untilNanos = System.nanoTime() + PATIENCE.toNanos();
         while (topics.voters().size() < CONTROLLERS) {
             assertThat(System.nanoTime())
-                    .as("not all are voters%n%s", cluster.printed())
+                    .as("not all controllers are voters%n%s", cluster.printed())
                     .isLessThan(untilNanos);
         }
     }

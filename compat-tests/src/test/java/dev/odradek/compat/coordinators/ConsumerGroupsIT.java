@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/// Stock consumers with `group.protocol=consumer` read all that is written, while members of their
-/// group die without a word and nodes are killed, the coordinator among them.
+/// Stock consumers with `group.protocol=consumer` read every record while group members die without
+/// leaving the group and nodes are killed, including the coordinator.
 class ConsumerGroupsIT {
     private static final int ROUNDS = Integer.getInteger("odradek.crash.rounds", 1);
     private static final long SEED = Long.getLong("seed", 1);
 
-    /// A dead member is missed after six seconds instead of 45.
+    /// A dead member's session expires after 6 seconds instead of 45.
     private static final Map<String, String> SHORT_SESSIONS =
             Map.of(
                     "group.consumer.session.timeout.ms", "6000",

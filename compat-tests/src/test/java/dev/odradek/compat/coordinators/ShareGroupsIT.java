@@ -14,8 +14,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Stock share consumers process all that is written, while members of their group and nodes are
-/// killed in turn; nothing is delivered more often than allowed, or once it is accepted.
+/// Stock share consumers process every record while group members and nodes are killed in turn. No
+/// record is delivered more often than the limit allows, or after it was accepted.
 @Tag("long")
 class ShareGroupsIT {
     private static final int ROUNDS = Integer.getInteger("odradek.crash.rounds", 1);
@@ -23,7 +23,7 @@ class ShareGroupsIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final int DELIVERIES_MAX = 5;
 
-    /// A dead member is missed after six seconds, and what it had comes back as soon.
+    /// A dead member's session and its acquisition locks expire after 6 seconds.
     private static final Map<String, String> SETTINGS =
             Map.of(
                     "group.share.session.timeout.ms", "6000",
@@ -35,7 +35,7 @@ class ShareGroupsIT {
                     "group.share.delivery.count.limit", Integer.toString(DELIVERIES_MAX),
                     "share.coordinator.state.topic.num.partitions", "4");
 
-    /// When somebody was killed, and when all went on again; nano time.
+    /// The interval from a kill until traffic resumed, in nano time.
     private record Kill(long from, long until) {}
 
     @Test
@@ -43,7 +43,7 @@ class ShareGroupsIT {
         goThrough("share-groups", ROUNDS, KIND);
     }
 
-    /// State that one kind keeps is read by leaders of the other.
+    /// Share state that one implementation stores is read by partition leaders of the other.
     @Test
     void theGroupLivesOnNodesOfBothKinds() {
         goThrough("mixed-share-groups", Math.ceilDiv(ROUNDS, 2), KIND, Node.Kind.KAFKA, KIND);
@@ -79,7 +79,7 @@ class ShareGroupsIT {
             String kinds, ShareTraffic.Outcome outcome, List<Kill> members, List<Kill> nodes) {
         new Figures("share group, " + nodes.size() + " rounds, seed " + SEED, kinds)
                 .row("records", outcome.records())
-                .row("delivered again", outcome.deliveredAgain())
+                .row("redelivered", outcome.deliveredAgain())
                 .row("most deliveries of a record", outcome.mostDeliveries())
                 .print();
         var figures =

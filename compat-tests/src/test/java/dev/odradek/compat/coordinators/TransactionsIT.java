@@ -23,11 +23,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/// Kafka's own copier of records copies a topic in transactions while nodes and copiers are killed,
-/// in turn and random ones: a reader of what is committed finds the copy equal to the original.
+/// Kafka's transactional message copier copies a topic while random nodes and copiers are killed in
+/// turn. A `read_committed` consumer finds the copy equal to the original.
 ///
-/// `-Dodradek.crash.records=1000000 -Dodradek.crash.kills=100` for more than a few, `-Dseed=` for
-/// the same kills again.
+/// Use `-Dodradek.crash.records=1000000 -Dodradek.crash.kills=100` for a longer run, and `-Dseed=`
+/// to repeat the same kills.
 class TransactionsIT {
     private static final Kind KIND = Kind.underTest();
     private static final int KILLS = Integer.getInteger("odradek.crash.kills", 2);
@@ -48,7 +48,7 @@ class TransactionsIT {
 
     private final Random random = new Random(SEED);
 
-    /// What happens while records are copied.
+    /// A fault or node replacement that occurs while records are copied.
     @FunctionalInterface
     private interface Event {
         void happen(Copiers copying, String copy);
@@ -65,7 +65,8 @@ class TransactionsIT {
         copy("transactions-mixed", this::kills, KIND, Kind.KAFKA, KIND);
     }
 
-    /// Kafka's nodes are replaced one by one, and then back; a copier is killed after each.
+    /// Kafka's nodes are replaced one by one, and then switched back. A copier is killed after each
+    /// replacement.
     @Test
     @EnabledIfSystemProperty(named = "odradek.crash.kills", matches = "[1-9][0-9]+")
     void aCopyEqualsTheOriginalWhileNodesAreReplaced() {
@@ -132,21 +133,21 @@ class TransactionsIT {
             new Figures(name + ", seed " + SEED, Arrays.toString(kinds))
                     .row("kills and replacements", happened)
                     .row("copies", copies)
-                    .row("records of each", RECORDS)
+                    .row("records per copy", RECORDS)
                     .row("copiers started", copiers)
                     .row("seconds", (System.nanoTime() - beginning) / 1e9)
                     .print();
         }
     }
 
-    /// Kills a node, and starts it again when the others lead what it led.
+    /// Kills a node, and restarts it once other nodes lead its partitions.
     private void killNode(Cluster cluster, Topics topics, String copy) {
         Member killed = cluster.member(1 + random.nextInt(cluster.members().size()));
         killed.kill();
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (topics.leaders(copy).contains(killed.id())) {
             assertThat(System.nanoTime())
-                    .withFailMessage(() -> killed + " still leads\n" + cluster.printed())
+                    .withFailMessage(() -> killed + " is still a leader\n" + cluster.printed())
                     .isLessThan(deadline);
             Writers.pauseMs(50);
         }
@@ -154,7 +155,7 @@ class TransactionsIT {
         awaitInSync(topics);
     }
 
-    /// Those of transactions and offsets are there once a copier has needed them.
+    /// Includes the transaction state and offsets topics, which exist once a copier has used them.
     private static void awaitInSync(Topics topics) {
         topics.names().forEach(topic -> topics.awaitInSync(topic, PATIENCE));
     }

@@ -18,25 +18,26 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
-/// How many records of 100 bytes stock producers get acknowledged with acks=all.
+/// The rate at which stock producers get 100-byte records acknowledged with acks=all.
 ///
-/// @param perSecond records, all producers together
-/// @param latencies of single records; without any when they were not waited for one by one
+/// @param perSecond records per second, over all producers
+/// @param latencies per-record latencies; empty unless the records were sent one by one
 public record AckRate(double perSecond, Latencies latencies) {
     private static final int VALUE_BYTES = 100;
     private static final int PATIENCE_SECONDS = 60;
 
     /// How producers send.
     public enum Sending {
-        /// The next record when the one before is acknowledged.
+        /// Each record is sent after the previous one is acknowledged.
         ONE_BY_ONE,
-        /// As many as the default settings allow.
+        /// As many records are in flight as the default settings allow.
         DEFAULTS
     }
 
-    /// Measures for `measured`, after each producer has had an acknowledgement and `warmUp`.
+    /// Measures for the duration `measured`, after each producer's first acknowledgment and
+    /// `warmUp`.
     ///
-    /// @param partitions of the topic; producer `n` writes to `n % partitions`
+    /// @param partitions the topic's partition count; producer `n` writes to `n % partitions`
     public static AckRate measure(
             String bootstrap,
             String topic,
@@ -82,13 +83,13 @@ public record AckRate(double perSecond, Latencies latencies) {
         private volatile boolean counting;
         private volatile boolean stopping;
 
-        @SuppressWarnings("NullAway") // the client takes a null key, and does not say so
+        @SuppressWarnings("NullAway") // the client accepts a null key but does not annotate it
         One(String bootstrap, String topic, int partition, Sending sending) {
             this.settings = new HashMap<>(Map.of("bootstrap.servers", bootstrap, "acks", "all"));
             if (sending == Sending.ONE_BY_ONE) {
                 settings.put("linger.ms", "0");
             } else {
-                settings.put("buffer.memory", 4L << 20); // fifty of them share this machine
+                settings.put("buffer.memory", 4L << 20); // fifty producers share this machine
             }
             this.record = new ProducerRecord<>(topic, partition, null, new byte[VALUE_BYTES]);
             this.sending = sending;
@@ -118,7 +119,7 @@ public record AckRate(double perSecond, Latencies latencies) {
         void end() {
             try {
                 if (!thread.join(Duration.ofSeconds(PATIENCE_SECONDS))) {
-                    throw new AssertionError("a producer does not end");
+                    throw new AssertionError("a producer did not stop");
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -126,7 +127,7 @@ public record AckRate(double perSecond, Latencies latencies) {
             }
             Throwable failed = failure.get();
             if (failed != null) {
-                throw new AssertionError("a record was refused", failed);
+                throw new AssertionError("a record was rejected", failed);
             }
         }
 
@@ -146,7 +147,7 @@ public record AckRate(double perSecond, Latencies latencies) {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } finally {
-                producer.close(Duration.ZERO); // what waits in it is not counted any longer
+                producer.close(Duration.ZERO); // records that are still buffered are not counted
             }
         }
 

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/// How many records a second fifty stock producers get acknowledged (acks=all) when each of them is
-/// flushed first, `flush.messages=1`, on the file system of the power cuts.
+/// Measures how many records per second fifty stock producers get acknowledged (acks=all) with
+/// `flush.messages=1`, on the file system that the power cut tests use.
 ///
-/// `-Dodradek.crash.rate.seconds=20` says for how long, and turns the rig on.
+/// `-Dodradek.crash.rate.seconds=20` enables the test and sets its duration.
 @EnabledIfSystemProperty(named = "odradek.crash.rate.seconds", matches = "\\d+")
 @Tag("alone")
 class FlushRateIT {
@@ -32,7 +32,7 @@ class FlushRateIT {
         String latencies(AckRate rate) {
             return switch (sending) {
                 case ONE_BY_ONE -> rate.latencies().toString();
-                case DEFAULTS -> "not one by one";
+                case DEFAULTS -> "not measured";
             };
         }
     }
@@ -45,7 +45,7 @@ class FlushRateIT {
         }
         var figures =
                 new Figures(
-                        "flush.messages=1, " + PRODUCERS + " producers, acks=all, of 100 bytes",
+                        "flush.messages=1, " + PRODUCERS + " producers, acks=all, 100-byte records",
                         "ODRADEK records/s",
                         "KAFKA records/s",
                         "ODRADEK latencies",

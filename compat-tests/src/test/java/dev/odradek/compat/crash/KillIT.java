@@ -21,11 +21,12 @@ import java.util.Random;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
-/// `kill -9` at random moments, some of them while the broker recovers from the one before, under
-/// stock idempotent producers that live on across all of them: nothing acknowledged is lost, twice
-/// or out of order. A topic keeps everything, one is cut by retention, one is compacted.
+/// Kills the broker with `kill -9` at random times, sometimes during recovery from the previous
+/// kill, while long-lived stock idempotent producers write. No acknowledged record is lost,
+/// duplicated or reordered. One topic keeps all records, one is limited by retention, and one is
+/// compacted.
 ///
-/// `-Dodradek.crash.kills=200` for more kills than a few, `-Dseed=` for the same moments again.
+/// Use `-Dodradek.crash.kills=200` for more kills, and `-Dseed=` to repeat a run.
 class KillIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final int KILLS = Integer.getInteger("odradek.crash.kills", 4);
@@ -91,17 +92,17 @@ class KillIT {
                 writers.forEach(Writer::finish);
                 reader.finish();
             }
-            assertThat(along.complaints()).as("read along").isEmpty();
-            assertThat(along.lostAtEnd()).as("lost, read along").isZero();
+            assertThat(along.complaints()).as("violations seen by the concurrent reader").isEmpty();
+            assertThat(along.lostAtEnd()).as("records lost, concurrent reader").isZero();
             topics.set("compacted", "min.cleanable.dirty.ratio", "1");
             node.stop().start(KIND);
             var afterwards = History.afterwards(strands);
             Reader.readAll(node.bootstrap(), afterwards);
             report(writers, topics, along, afterwards, System.nanoTime() - beginning);
-            assertThat(afterwards.complaints()).as("read at the end").isEmpty();
-            assertThat(afterwards.lostAtEnd()).as("lost, read at the end").isZero();
+            assertThat(afterwards.complaints()).as("violations seen by the final read").isEmpty();
+            assertThat(afterwards.lostAtEnd()).as("records lost, final read").isZero();
             assertThat(topics.sizeBytes("retained"))
-                    .as("what retention keeps")
+                    .as("bytes kept by retention")
                     .isGreaterThanOrEqualTo(Math.min(RETAINED_BYTES, topics.sizeBytes("stays")));
             node.stop();
         } finally {
@@ -120,14 +121,15 @@ class KillIT {
                 id, node.bootstrap(), partitions, LOAD, SEED, Map.of("compression.type", codec));
     }
 
-    /// Waits for enough acknowledgements since the kill before, and then for a random moment.
+    /// Waits for enough acknowledgments since the previous kill, and then for a random time.
     private void awaitAcknowledged(List<Writer> writers, Node node) {
         long before = Writers.awaitMore(writers, ACKNOWLEDGED_BETWEEN_MIN, node);
         Writers.pauseMs(random.nextInt(MORE_MS_MAX));
         between = Math.min(between, Writers.acknowledged(writers) - before);
     }
 
-    /// Kills, and starts again; sometimes that start is killed as well before it serves.
+    /// Kills and restarts the node. Sometimes the new process is also killed before it serves
+    /// requests.
     private void killOnce(Node node) {
         node.kill();
         while (random.nextDouble() < RECOVERY_KILLED) {
@@ -155,15 +157,15 @@ class KillIT {
                         .sum();
         new Figures("kill -9, seed " + SEED, KIND.toString())
                 .row("kills under load", KILLS)
-                .row("kills during the recovery after one", recoveriesKilled)
+                .row("kills during recovery", recoveriesKilled)
                 .row("acknowledged between two kills, at least", between)
-                .row("acknowledged in all", Writers.acknowledged(writers))
-                .row("to serve again, median ms", startsMs.get(startsMs.size() / 2))
-                .row("to serve again, longest ms", startsMs.getLast())
-                .row("read along", along.records())
+                .row("acknowledged in total", Writers.acknowledged(writers))
+                .row("restart time, median ms", startsMs.get(startsMs.size() / 2))
+                .row("restart time, longest ms", startsMs.getLast())
+                .row("read concurrently", along.records())
                 .row("read at the end", afterwards.records())
                 .row("lost", afterwards.lostAtEnd())
-                .row("twice, out of order, lost in between", afterwards.complaints().size())
+                .row("duplicates, reorderings and gaps", afterwards.complaints().size())
                 .row("stays: bytes", topics.sizeBytes("stays"))
                 .row("retained: bytes", topics.sizeBytes("retained"))
                 .row("retained: first offset of partition 0", topics.start("retained", 0))

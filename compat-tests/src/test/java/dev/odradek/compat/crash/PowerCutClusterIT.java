@@ -19,12 +19,13 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The power of all three nodes is cut at once, so that no replica's memory helps: each node's data
-/// is on a disk of its own, an ext4 file system on a loop device. Where each message is flushed
-/// nothing acknowledged is lost; Apache Kafka without that loses some, or the rig is blind.
+/// Cuts the power of all three nodes at once, so that no replica's memory can help. Each node has
+/// its own disk, an ext4 file system on a loop device. No acknowledged record is lost if every
+/// message is flushed. Apache Kafka without flushes must lose records, which proves that the test
+/// can detect a loss.
 ///
-/// `-Dodradek.crash.cuts=20` for more cuts than a few, `-Dseed=` for the same moments again,
-/// `-Dodradek.compat.kind=KAFKA` for Apache Kafka under the same script.
+/// Use `-Dodradek.crash.cuts=20` for more cuts, `-Dseed=` to repeat a run, and
+/// `-Dodradek.compat.kind=KAFKA` to run the same test against Apache Kafka.
 @Tag("alone")
 @Tag("long")
 class PowerCutClusterIT {
@@ -75,9 +76,9 @@ class PowerCutClusterIT {
             long lost = traffic.lost();
             new Figures("power cut of all nodes, not flushed", "KAFKA")
                     .row("acknowledged", traffic.acknowledged())
-                    .row("of them lost", lost)
+                    .row("acknowledged, then lost", lost)
                     .print();
-            assertThat(lost).as("lost, as a rig must see").isPositive();
+            assertThat(lost).as("lost records, which the test must be able to detect").isPositive();
         } finally {
             disks.forEach(Ext4Image::close);
         }
@@ -105,7 +106,7 @@ class PowerCutClusterIT {
         return cluster.start();
     }
 
-    /// At once, for a disk that is busy takes its time to say that it is cut.
+    /// Cuts all disks in parallel, because the call can take a while on a busy disk.
     private void cut() {
         var cutting =
                 disks.stream()
@@ -116,7 +117,7 @@ class PowerCutClusterIT {
         try {
             CompletableFuture.allOf(cutting).join();
         } catch (CompletionException e) {
-            // What skips a test must reach it as it is.
+            // An exception that skips the test must be rethrown unwrapped.
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
     }

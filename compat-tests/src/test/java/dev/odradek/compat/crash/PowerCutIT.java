@@ -23,12 +23,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The power of the disk is cut while stock producers write: an ext4 file system on a loop device
-/// is shut down without a flush of its journal, the broker killed, the file system mounted again.
-/// Apache Kafka goes through the same, a cut or two of it, which also shows that the rig can see.
+/// Cuts the power of the disk while stock producers write: an ext4 file system on a loop device is
+/// shut down without flushing its journal, the broker is killed, and the file system is mounted
+/// again. Apache Kafka goes through one or two cuts as well, which also proves that the test can
+/// detect a loss.
 ///
-/// `-Dodradek.crash.cuts=50` and `-Dodradek.crash.kafka.cuts=5` for more cuts than a few, `-Dseed=`
-/// for the same moments again.
+/// Use `-Dodradek.crash.cuts=50` and `-Dodradek.crash.kafka.cuts=5` for more cuts, and `-Dseed=` to
+/// repeat a run.
 @Tag("alone")
 class PowerCutIT {
     private static final long SEED = Long.getLong("seed", 1);
@@ -107,10 +108,10 @@ class PowerCutIT {
                     .row("acknowledged", Writers.acknowledged(writers))
                     .row("read", afterwards.records())
                     .row("acknowledged, then lost", afterwards.lostAtEnd())
-                    .row("twice, out of order, lost in between", afterwards.complaints().size())
+                    .row("duplicates, reorderings and gaps", afterwards.complaints().size())
                     .print();
-            assertThat(along.complaints()).as("read along").isEmpty();
-            assertThat(afterwards.complaints()).as("read at the end").isEmpty();
+            assertThat(along.complaints()).as("violations seen by the concurrent reader").isEmpty();
+            assertThat(afterwards.complaints()).as("violations seen by the final read").isEmpty();
             assertThat(afterwards.lostAtEnd()).as("lost").isZero();
             node.stop();
         } finally {
@@ -142,15 +143,15 @@ class PowerCutIT {
         }
         assertThat(all).allSatisfy(cut -> assertThat(cut.complaints()).isEmpty());
         if (kind == Node.Kind.KAFKA) {
-            assertThat(all).as("a rig that sees losses").anyMatch(cut -> cut.lost() > 0);
+            assertThat(all).as("the test can detect a loss").anyMatch(cut -> cut.lost() > 0);
         }
     }
 
-    /// What one cut took away.
+    /// The data lost in one power cut.
     ///
-    /// @param bytesPerSecond of values, acknowledged before it
-    /// @param oldestLostMs how long before the cut the oldest lost record had been acknowledged
-    /// @param loadMs for how long there had been load
+    /// @param bytesPerSecond the rate of value bytes acknowledged before the cut
+    /// @param oldestLostMs how long before the cut the oldest lost record was acknowledged
+    /// @param loadMs how long the load ran
     private record Cut(
             long acknowledged,
             double bytesPerSecond,
@@ -207,7 +208,7 @@ class PowerCutIT {
                 .row("oldest lost, ms before the cut: median", ages.get(ages.size() / 2))
                 .row("oldest lost, ms before the cut: longest", ages.getLast())
                 .row(
-                        "twice, out of order, lost in between",
+                        "duplicates, reorderings and gaps",
                         cuts.stream().mapToInt(cut -> cut.complaints().size()).sum())
                 .print();
         System.out.println("oldest lost, ms before each cut: " + ages);
@@ -224,12 +225,12 @@ class PowerCutIT {
         restart(disk, node, kind);
     }
 
-    /// Starts again after a cut. Ours must not believe that what it had written is there.
+    /// Restarts the node after a cut. Odradek must not assume that the page cache survived.
     private static void restart(Ext4Image disk, Node node, Node.Kind kind) {
         disk.powerUp();
         node.start(kind);
         if (kind == Node.Kind.ODRADEK) {
-            assertThat(node.process().out()).contains("after an unclean stop;");
+            assertThat(node.process().out()).contains("after an unclean shutdown;");
         }
     }
 

@@ -20,10 +20,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/// Written at full speed with the defaults that each broker ships, killed right after the last
-/// acknowledgement, started again: how soon is the next record acknowledged, and is all there.
+/// Writes at full speed with each broker's shipped defaults, kills the broker right after the last
+/// acknowledgment, and restarts it. Measures the time until the next record is acknowledged, and
+/// checks that no record is missing.
 ///
-/// `-Dodradek.crash.gib=10` says how much, and turns the rig on; [KillIT] asks for the records
+/// `-Dodradek.crash.gib=10` enables the test and sets the data volume. [KillIT] checks durability
 /// alone.
 @EnabledIfSystemProperty(named = "odradek.crash.gib", matches = ".+")
 @Tag("alone")

@@ -11,11 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/// An ext4 file system of its own in a file, mounted through a loop device, whose power can be cut:
-/// what was not written to the device by then is gone after the next mount, which replays the
-/// journal. It needs root; where the machine does not allow it the test is skipped.
+/// An ext4 file system in an image file, mounted through a loop device, whose power can be cut.
+/// Data that has not reached the device by then is lost after the next mount, which replays the
+/// journal. Requires root; the test is skipped if the machine does not allow mounting.
 ///
-/// Threads: one.
+/// Not thread-safe.
 public final class Ext4Image implements AutoCloseable {
     private static final int MIB = 1 << 20;
 
@@ -30,12 +30,12 @@ public final class Ext4Image implements AutoCloseable {
         this.mountPoint = directory.resolve("mnt");
     }
 
-    /// Makes one and mounts it.
+    /// Creates and mounts a file system.
     ///
-    /// @param name of the folder below the tests' work folder in which it lies; what an earlier run
-    ///   left there is unmounted and deleted
-    /// @param sizeBytes of the file system; so much of the disk below is taken at once, so that
-    ///   this one never lacks room that it should have
+    /// @param name the image's directory under the tests' work directory; leftovers from an earlier
+    ///   run are unmounted and deleted
+    /// @param sizeBytes the size of the file system, which is preallocated so that the underlying
+    ///   disk cannot run out of space first
     public static Ext4Image create(String name, long sizeBytes) {
         Mounts.needRoot();
         Path directory = Home.work().resolve(name);
@@ -59,32 +59,32 @@ public final class Ext4Image implements AutoCloseable {
         return made;
     }
 
-    /// Where it is mounted.
+    /// Returns the mount point.
     public Path path() {
         return mountPoint;
     }
 
-    /// Cuts its power: from now on nothing reaches the device, and everybody who writes gets an
-    /// error. The journal's last transaction is not written either.
+    /// Cuts the power: nothing more reaches the device, and every write fails. The journal's last
+    /// transaction is not written either.
     public void cut() {
         int error = FileSystemShutdown.withoutLogFlush(mountPoint);
         if (error != 0) {
-            Requirement.notAllowed("EXT4_IOC_SHUTDOWN fails with errno " + error);
+            Requirement.notAllowed("EXT4_IOC_SHUTDOWN failed with errno " + error);
         }
     }
 
-    /// Powers it up again after a cut. Nobody may have a file of it open.
+    /// Remounts the file system after a cut. None of its files may be open.
     public void powerUp() {
         Mounts.must("umount", mountPoint.toString());
         Mounts.must("mount", "-o", "loop", image.toString(), mountPoint.toString());
     }
 
-    /// Writes all it has in memory to the device.
+    /// Flushes the file system to the device.
     public void sync() {
         Mounts.must("sync", "-f", mountPoint.toString());
     }
 
-    /// How many bytes a second one who writes a file from front to back gets onto the device.
+    /// Measures the sequential write rate to the device, in bytes per second.
     public double sequentialBytesPerSecond(long bytes) {
         Path file = mountPoint.resolve("sequential");
         ByteBuffer block = ByteBuffer.allocateDirect(MIB);
@@ -106,7 +106,7 @@ public final class Ext4Image implements AutoCloseable {
         }
     }
 
-    /// Unmounts it and deletes the file.
+    /// Unmounts the file system and deletes the image.
     @Override
     public void close() {
         cleanUp();

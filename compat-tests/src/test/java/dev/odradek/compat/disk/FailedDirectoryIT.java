@@ -25,8 +25,8 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 
-/// One of two log directories fails under stock clients: where a segment is to begin lies a
-/// directory, which fails for root, too.
+/// One of two log directories fails under stock clients. The failure is caused by a directory at
+/// the path of the next segment, which also stops root from creating the file.
 class FailedDirectoryIT {
     private static final String TOPIC = "spread";
     private static final int PARTITIONS = 6;
@@ -58,7 +58,8 @@ class FailedDirectoryIT {
                 Files.createDirectories(obstacle);
                 Files.writeString(obstacle.resolve("in the way"), "");
 
-                // KAFKA_STORAGE_ERROR, or, once it is known that nobody leads, nothing but waiting.
+                // The send fails with KAFKA_STORAGE_ERROR, or times out once the partition is known
+                // to have no leader.
                 assertThatThrownBy(() -> send(producer, one))
                         .isInstanceOf(ExecutionException.class)
                         .cause()

@@ -14,7 +14,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 import java.nio.file.Path;
 
-/// The ioctl by which ext4 stops at once, as if its device had lost power. Source: Linux,
+/// The ioctl that stops ext4 immediately, as if its device had lost power. Source: Linux,
 /// `EXT4_IOC_SHUTDOWN` in `fs/ext4/ioctl.c`.
 final class FileSystemShutdown {
     private static final long SHUTDOWN = 0x8004587DL; // _IOR('X', 125, __u32)
@@ -33,9 +33,9 @@ final class FileSystemShutdown {
 
     private FileSystemShutdown() {}
 
-    /// Stops the file system that is mounted at `mountPoint`.
+    /// Shuts down the file system that is mounted at `mountPoint`.
     ///
-    /// @return 0, or the error's number
+    /// @return 0 on success, or the errno
     static int withoutLogFlush(Path mountPoint) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(STATE);
@@ -54,7 +54,7 @@ final class FileSystemShutdown {
         }
     }
 
-    /// @param fixed how many arguments come before the variable ones
+    /// @param fixed the number of arguments before the variadic ones
     @SuppressWarnings("restricted") // functions of the C library, which every JVM has loaded
     private static MethodHandle handle(String name, int fixed, FunctionDescriptor descriptor) {
         return Linker.nativeLinker()

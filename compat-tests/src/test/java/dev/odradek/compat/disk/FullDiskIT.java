@@ -35,9 +35,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// An ext4 file system of 1 GiB is filled to the brim while stock producers write to it: they get
-/// the error that Kafka gives, consumers go on, nothing acknowledged is lost, and when there is
-/// space again the broker goes on without a restart.
+/// A 1 GiB ext4 file system fills up while stock producers write to it. Producers get the same
+/// error as from Kafka, consumers keep reading, no acknowledged record is lost, and the broker
+/// resumes without a restart once space is freed.
 @Tag("alone")
 class FullDiskIT {
     private static final long IMAGE_BYTES = 1L << 30;
@@ -86,7 +86,7 @@ class FullDiskIT {
                 var history = History.afterwards(strands);
                 Reader.readAll(node.bootstrap(), history);
                 new Figures("a full disk", "ODRADEK")
-                        .row("acknowledged before it was full", stoppedAt)
+                        .row("acknowledged before the disk was full", stoppedAt)
                         .row("acknowledged at the end", writer.acknowledged())
                         .row("read at the end", history.records())
                         .row("acknowledged, then lost", history.lostAtEnd())
@@ -98,7 +98,8 @@ class FullDiskIT {
         }
     }
 
-    /// The first group finds no room for the topic of groups; nothing but space is to be needed.
+    /// The offsets topic cannot be created for the first group because the disk is full. Freeing
+    /// space must be enough to recover.
     @Tag("long")
     @Test
     void groupsAreServedAsSoonAsThereIsRoomForTheirTopic() throws Exception {
@@ -115,7 +116,7 @@ class FullDiskIT {
                         node,
                         () -> {
                             member.poll(Duration.ofMillis(100));
-                            return node.process().printed().contains("log of __consumer_offsets");
+                            return node.process().printed().contains("log of partition __consumer_offsets");
                         });
 
                 delete(filler);
@@ -145,14 +146,14 @@ class FullDiskIT {
     private static Node node(Ext4Image disk, Path metadata) {
         var settings = new HashMap<String, String>();
         settings.put("log.dirs", disk.path().resolve("data").toString());
-        // Records must not take away the room of what the cluster knows.
+        // The metadata log is on another disk, so that records cannot use up its space.
         settings.put("metadata.log.dir", metadata.toString());
         return Node.create("full-disk", settings)
                 .format(Node.Kind.underTest())
                 .start(Node.Kind.underTest());
     }
 
-    /// Takes all the room that is left.
+    /// Uses up all remaining space.
     private static void fill(Path filler) {
         int bytes = FILLER_BLOCK_BYTES;
         try (var channel =
@@ -177,13 +178,13 @@ class FullDiskIT {
         }
     }
 
-    /// @return how many were acknowledged when for a while no more were
+    /// Waits until acknowledgments stall, and returns the number of acknowledged records.
     private static long awaitStandstill(Writer writer, Path filler) {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         long before = -1;
         while (before != writer.acknowledged()) {
             before = writer.acknowledged();
-            // What the file system gave back meanwhile is taken as well.
+            // Also use up any space that the file system has released in the meantime.
             fill(filler);
             assertThat(System.nanoTime()).as("the disk is full").isLessThan(deadline);
             LockSupport.parkNanos(QUIET.toNanos());
@@ -221,7 +222,8 @@ class FullDiskIT {
         }
     }
 
-    /// Reads what there is from the start on, as far as it comes at once.
+    /// Reads from the beginning until at least `FIRST_RECORDS` records have arrived or the timeout
+    /// expires, and returns the count.
     private static long read(Node node) {
         Map<String, Object> settings =
                 Map.of("bootstrap.servers", node.bootstrap(), "auto.offset.reset", "earliest");

@@ -14,7 +14,7 @@ import java.util.Map;
 final class Mounts {
     private Mounts() {}
 
-    /// Skips the test where nobody may mount anything.
+    /// Skips the test unless it runs as root.
     static void needRoot() {
         if (!isRoot()) {
             Requirement.notAllowed("mounting a file system needs root");
@@ -43,11 +43,11 @@ final class Mounts {
         }
     }
 
-    /// Unmounts whatever is mounted there.
+    /// Unmounts everything that is mounted at `mountPoint`.
     static void unmount(Path mountPoint) {
         while (isMounted(mountPoint)) {
             if (run("umount", mountPoint.toString()).status() != 0) {
-                // Somebody still has a file open; the loop device goes with the last of them.
+                // A file is still open. The loop device is released when the last one is closed.
                 must("umount", "-l", mountPoint.toString());
             }
         }

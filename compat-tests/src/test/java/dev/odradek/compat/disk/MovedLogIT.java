@@ -55,7 +55,7 @@ class MovedLogIT {
         try (Node node = Node.create("moved-log", settings())) {
             node.format(Node.Kind.underTest()).start(Node.Kind.underTest());
             var topics = new Topics(node.bootstrap());
-            // What is acknowledged is durable, in whichever directory.
+            // Acknowledged records are durable in either directory.
             topics.create(MOVED.topic(), 1, Map.of("flush.messages", "1"));
             topics.create(
                     KEPT.topic(),
@@ -80,7 +80,7 @@ class MovedLogIT {
                     Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
                 History alongside = History.alongside(writer.strands());
                 try (Reader reader = Reader.follow(node.bootstrap(), alongside)) {
-                    await("something to move", () -> writer.acknowledged() > 8_000);
+                    await("enough records to move", () -> writer.acknowledged() > 8_000);
                     Path home = place(MOVED);
                     Path away = other(home);
                     byTool(node, admin, away);
@@ -102,7 +102,8 @@ class MovedLogIT {
 
                 node.kill().start(Node.Kind.underTest());
                 readAll(node, writer);
-                // Apache Kafka takes over, and would refuse to if a log were there twice.
+                // Apache Kafka takes over. It would refuse to start if a log existed in both
+                // directories.
                 node.stop().start(Node.Kind.KAFKA);
                 readAll(node, writer);
                 assertThat(place(MOVED)).isEqualTo(place);
@@ -111,8 +112,8 @@ class MovedLogIT {
         }
     }
 
-    /// With one request at a time on the way: what a broker knows of the others it may forget when
-    /// it is killed right behind a roll, wherever the log lies.
+    /// Uses one request in flight at a time, because a broker that is killed right after a segment
+    /// roll may forget the others, whichever directory holds the log.
     @Tag("long")
     @Test
     void killsInTheMiddleOfMovesLoseNothing() throws Exception {
@@ -130,7 +131,7 @@ class MovedLogIT {
                                     1,
                                     Map.of());
                     Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
-                await("something to move", () -> writer.acknowledged() > 4_000);
+                await("enough records to move", () -> writer.acknowledged() > 4_000);
                 for (int turn = 0; turn < 10; turn++) {
                     killWithin(node, admin, other(place(MOVED)), 10 * turn);
                     writer.check();
@@ -154,7 +155,8 @@ class MovedLogIT {
         return settings;
     }
 
-    /// With a throttle, so that the copy can be seen.
+    /// Moves the partition with the stock tool, throttled so that the future replica can be
+    /// observed.
     private void byTool(Node node, Admin admin, Path to) throws IOException {
         Path plan = node.directory().resolve("plan.json");
         Files.writeString(
@@ -214,8 +216,8 @@ class MovedLogIT {
         await(partition + " in " + to, () -> to.equals(placeOrNull(partition)));
     }
 
-    /// Kills the broker some time after a move has begun; the next start goes on with it, or it is
-    /// asked for again.
+    /// Kills the broker `delayMs` after a move has started. The move resumes after the restart, or
+    /// is requested again.
     private void killWithin(Node node, Admin admin, Path to, long delayMs) {
         var replica = new TopicPartitionReplica(MOVED.topic(), MOVED.partition(), NODE);
         answer(admin.alterReplicaLogDirs(Map.of(replica, to.toString())).all());
@@ -225,7 +227,7 @@ class MovedLogIT {
         move(admin, MOVED, to);
     }
 
-    /// A move that one broker has begun the other one ends.
+    /// A move that one implementation has started is completed by the other.
     @Tag("long")
     @ParameterizedTest
     @EnumSource(Node.Kind.class)
@@ -245,14 +247,14 @@ class MovedLogIT {
                 var replica = new TopicPartitionReplica(MOVED.topic(), 0, NODE);
                 answer(admin.alterReplicaLogDirs(Map.of(replica, to.toString())).all());
                 await(
-                        "a part of the copy",
+                        "a partially copied future replica",
                         () -> future(admin, to) instanceof ReplicaInfo found && found.size() > 0);
                 node.stop().start(ends);
                 ReplicaInfo found =
                         requireNonNull(future(admin, to), "the future replica on " + ends);
                 assertThat(found.size()).isPositive();
                 throttle(admin, "1000000000");
-                // Apache Kafka has both for a moment.
+                // Apache Kafka briefly has both directories.
                 await(
                         "the end of the move",
                         () ->
@@ -301,13 +303,13 @@ class MovedLogIT {
     private @Nullable Path placeOrNull(TopicPartition partition) {
         boolean here = Files.isDirectory(first.resolve(partition.toString()));
         boolean there = Files.isDirectory(second.resolve(partition.toString()));
-        assertThat(here && there).as("%s in both", partition).isFalse();
+        assertThat(here && there).as("%s is in both directories", partition).isFalse();
         return here ? first : there ? second : null;
     }
 
     private void awaitOneDirectoryEach() {
         await(
-                "the deletion of what was moved",
+                "the deletion of the old logs",
                 () -> directories(MOVED) == 1 && directories(KEPT) == 1);
     }
 

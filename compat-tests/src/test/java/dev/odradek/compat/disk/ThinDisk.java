@@ -8,16 +8,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// A disk that has less room than it claims, as a thin volume may have: what is written to it stays
-/// in memory, and the device refuses it later. It needs root and memory for what it holds; where
-/// the machine does not allow it the test is skipped.
+/// A thin-provisioned disk that has less space than it reports: writes are accepted into memory,
+/// and the device rejects them later. Requires root, and enough memory for its contents; the test
+/// is skipped if the machine does not allow mounting.
 ///
-/// Threads: one.
+/// Not thread-safe.
 public final class ThinDisk implements AutoCloseable {
     private static final String CLAIMED = "600M";
     private static final String ROOM = "140M";
 
-    /// What is on the disk.
+    /// The file system on the disk.
     public enum FileSystem {
         EXT4("mkfs.ext4", "-q", "-E", "nodiscard,lazy_itable_init=0"),
         XFS("mkfs.xfs", "-q", "-K"),
@@ -48,10 +48,10 @@ public final class ThinDisk implements AutoCloseable {
         this.overlay = directory.resolve("overlay");
     }
 
-    /// Makes one and mounts it.
+    /// Creates and mounts a disk.
     ///
-    /// @param name of the folder below the tests' work folder in which it lies; what an earlier run
-    ///   left there is unmounted and deleted
+    /// @param name the disk's directory under the tests' work directory; leftovers from an earlier
+    ///   run are unmounted and deleted
     public static ThinDisk create(String name, FileSystem fileSystem) {
         Mounts.needRoot();
         var made = new ThinDisk(Home.work().resolve(name), fileSystem);
@@ -88,18 +88,18 @@ public final class ThinDisk implements AutoCloseable {
         }
     }
 
-    /// Where it is mounted.
+    /// Returns the mount point.
     public Path path() {
         return fileSystem == FileSystem.OVERLAY ? overlay : disk;
     }
 
-    /// Syncs its file system as any other process may.
+    /// Syncs the file system from another process.
     public void syncByNeighbour() {
         Mounts.run("sync", "-f", path().toString());
     }
 
-    /// Gives it the room that it claims to have, and forgets what only memory has of it. Nobody may
-    /// have a file of it open.
+    /// Gives the disk the space that it reports, and discards data that exists only in the page
+    /// cache. None of its files may be open.
     public void mend() {
         Mounts.unmount(overlay);
         Mounts.unmount(disk);
@@ -107,7 +107,7 @@ public final class ThinDisk implements AutoCloseable {
         mount();
     }
 
-    /// Unmounts it and deletes it.
+    /// Unmounts and deletes the disk.
     @Override
     public void close() {
         cleanUp();

@@ -24,18 +24,18 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A disk takes records into memory and refuses them later, and another process may hear of that
-/// first. What the node counts as flushed is there all the same when the memory is gone, and the
-/// log names the directory that has failed.
+/// A disk accepts records into memory and rejects them later, and another process may receive the
+/// write error first. Records that the node counts as flushed must still exist once the page cache
+/// is discarded, and the node must log which directory failed.
 ///
-/// Runs with `-Dodradek.crash.thin=true` alone: the disk may refuse what the file system keeps of
-/// itself, too, and then no broker can read it.
+/// Runs only with `-Dodradek.crash.thin=true`, because the disk may also reject the file system's
+/// own metadata, and then no broker can read it.
 @EnabledIfSystemProperty(named = "odradek.crash.thin", matches = "true")
 @Tag("alone")
 class ThinDiskIT {
     private static final long SEED = Long.getLong("seed", 1);
     private static final String TOPIC = "thin";
-    // Enough for them to be flushed together.
+    // Enough partitions for their logs to be flushed together.
     private static final int PARTITIONS = 24;
     private static final int VALUE_BYTES = 60_000;
     private static final int ROUNDS_MAX = 300;
@@ -63,7 +63,7 @@ class ThinDiskIT {
             long acknowledged = produceUntilItFails(node, disk, neighbourSyncs);
 
             Path data = node.dataDirectory();
-            assertThat(node.process().printed()).contains(data + " has failed");
+            assertThat(node.process().printed()).contains(data + " failed and accepts no more writes");
             Map<Integer, Long> flushed = recoveryPoints(data);
             node.kill();
             disk.mend();
@@ -77,8 +77,7 @@ class ThinDiskIT {
                 sum += each.getValue();
             }
             System.out.printf(
-                    "%s, neighbour syncs %s: %d acknowledged, %d of them flushed, none lost%n",
-                    fileSystem, neighbourSyncs, acknowledged, sum);
+                    "%s, neighbor syncs %s: %d acknowledged, %d of them flushed, none lost%n", fileSystem, neighbourSyncs, acknowledged, sum);
             assertThat(sum).as("records that were flushed").isPositive();
             node.stop();
         }
@@ -100,9 +99,9 @@ class ThinDiskIT {
                 .start(Node.Kind.underTest());
     }
 
-    /// The last log directory takes the node with it.
+    /// Produces until the node exits because its last log directory has failed.
     ///
-    /// @return records acknowledged
+    /// @return the number of acknowledged records
     private long produceUntilItFails(Node node, ThinDisk disk, boolean neighbourSyncs) {
         long acknowledged = 0;
         Map<String, Object> settings =
@@ -121,7 +120,7 @@ class ThinDiskIT {
                 new KafkaProducer<>(
                         settings, new ByteArraySerializer(), new ByteArraySerializer())) {
             for (int round = 0; node.process().isAlive(); round++) {
-                assertThat(round).as("rounds that the disk seems to take").isLessThan(ROUNDS_MAX);
+                assertThat(round).as("rounds without a disk failure").isLessThan(ROUNDS_MAX);
                 var answers = new ArrayList<Future<?>>();
                 for (int partition = 0; partition < PARTITIONS; partition++) {
                     byte[] value = new byte[VALUE_BYTES];
@@ -150,7 +149,8 @@ class ThinDiskIT {
         }
     }
 
-    /// What the node has told its next start to be on the device.
+    /// Returns the checkpointed recovery points, below which the next startup assumes that records
+    /// are on the device.
     private static Map<Integer, Long> recoveryPoints(Path data) throws IOException {
         var points = new TreeMap<Integer, Long>();
         for (String line : Files.readAllLines(data.resolve("recovery-point-offset-checkpoint"))) {

@@ -37,7 +37,7 @@ public final class Batch {
         this.bytes = ByteBuffer.wrap(bytes);
     }
 
-    /// A sound batch of `count` small records as of now.
+    /// Returns a valid batch of `count` small records with the current timestamp.
     public static Batch of(Compression compression, int count) {
         var records = new SimpleRecord[count];
         for (int n = 0; n < count; n++) {
@@ -50,7 +50,7 @@ public final class Batch {
         return of(compression, records);
     }
 
-    /// A sound batch of records that are given.
+    /// Returns a valid batch of the given records.
     public static Batch of(Compression compression, SimpleRecord... records) {
         ByteBuffer built = MemoryRecords.withRecords(compression, records).buffer();
         byte[] bytes = new byte[built.remaining()];
@@ -58,7 +58,7 @@ public final class Batch {
         return new Batch(bytes);
     }
 
-    /// A sound batch of two records, not compressed.
+    /// Returns a valid uncompressed batch of two records.
     public static Batch plain() {
         return of(Compression.NONE, 2);
     }
@@ -68,7 +68,7 @@ public final class Batch {
         return plain().payload(payload).attributes(codec.id);
     }
 
-    /// Replaces what follows the header; the length is put right.
+    /// Replaces the bytes after the header and updates the length.
     public Batch payload(byte[] payload) {
         bytes = ByteBuffer.wrap(Arrays.copyOf(bytes.array(), RECORDS_AT + payload.length));
         bytes.put(RECORDS_AT, payload);
@@ -99,21 +99,21 @@ public final class Batch {
         return this;
     }
 
-    /// As an idempotent producer's batch.
+    /// Sets the fields of an idempotent producer's batch.
     public Batch producer(long id, int epoch, int sequence) {
         return setLong(PRODUCER_ID_AT, id)
                 .setShort(EPOCH_AT, epoch)
                 .setInt(BASE_SEQUENCE_AT, sequence);
     }
 
-    /// The bytes, with the checksum that fits them.
+    /// Returns the bytes with a recomputed checksum.
     public byte[] sealed() {
         var crc = new CRC32C();
         crc.update(bytes.array(), ATTRIBUTES_AT, bytes.capacity() - ATTRIBUTES_AT);
         return setInt(CRC_AT, (int) crc.getValue()).unsealed();
     }
 
-    /// The bytes, with whatever checksum they have.
+    /// Returns the bytes without updating the checksum.
     public byte[] unsealed() {
         return bytes.array().clone();
     }

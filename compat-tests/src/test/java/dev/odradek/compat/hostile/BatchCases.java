@@ -16,7 +16,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
-/// Record batches whose header is wrong, or what they are sent with.
+/// Record batches with an invalid header, or in an invalid Produce request.
 final class BatchCases {
     private BatchCases() {}
 
@@ -61,7 +61,7 @@ final class BatchCases {
                         "the transactional bit without a producer id",
                         "53",
                         produce(Batch.plain().attributes(0x10).sealed())),
-                // What is stored of the next three is for HostileInputIT to see.
+                // HostileInputIT checks what is stored for the next three cases.
                 same(
                         "the LogAppendTime bit",
                         "0",
@@ -71,7 +71,7 @@ final class BatchCases {
                         "0",
                         produce(Batch.plain().attributes(0x40).sealed())),
                 same(
-                        "a maximal timestamp that lies",
+                        "an incorrect max timestamp",
                         "0",
                         produce(Batch.plain().setLong(Batch.MAX_TIMESTAMP_AT, 5).sealed())),
                 better(
@@ -101,7 +101,7 @@ final class BatchCases {
     private static List<Case> sets() {
         byte[] sound = Batch.plain().sealed();
         return List.of(
-                same("a sound batch", "0", produce(sound)),
+                same("a valid batch", "0", produce(sound)),
                 same("a message of magic 0", "87", produce(message(0))),
                 same("a message of magic 1", "87", produce(message(1))),
                 same("an empty record set", "87", produce(new byte[0])),
@@ -115,7 +115,7 @@ final class BatchCases {
                 better("a partition twice", "0", "42", twice(sound)));
     }
 
-    /// A message of the time before batches: 34 bytes, of which 12 go before its length.
+    /// Returns a legacy message of 34 bytes, including the 12 bytes of offset and length.
     private static byte[] message(int magic) {
         byte[] bytes = new byte[34];
         bytes[11] = 22;
@@ -137,7 +137,7 @@ final class BatchCases {
                         "0 45",
                         produce(by(9004, 0, 0)),
                         produce(by(9004, 1, 2))),
-                same("a batch again", "0 0", produce(by(9005, 0, 0)), produce(by(9005, 0, 0))),
+                same("a duplicate batch", "0 0", produce(by(9005, 0, 0)), produce(by(9005, 0, 0))),
                 same("an unknown producer at 5", "0", produce(by(9006, 0, 5))),
                 better("producer epoch -1", "0", "87", produce(by(9007, -1, 0))));
     }
@@ -154,7 +154,7 @@ final class BatchCases {
                 same("1.2 MB", "10", produce(Batch.of(Compression.NONE, large()).sealed())),
                 same("a timestamp in ten years", "32", produce(at(now + 10L * 365 * 86_400_000))),
                 same("timestamp -2^63", "32", produce(at(Long.MIN_VALUE))),
-                same("a timestamp that runs over", "32", produce(overflowing())),
+                same("a timestamp that overflows", "32", produce(overflowing())),
                 same(
                         "no key in a compacted topic",
                         "87",
@@ -181,7 +181,7 @@ final class BatchCases {
                 .sealed();
     }
 
-    /// A base of 2^63-1, and a record that is 10 ms later.
+    /// Returns a batch with base timestamp 2^63-1 and a record with a timestamp delta of 10 ms.
     private static byte[] overflowing() {
         return Batch.of(Compression.NONE, 1)
                 .payload(bytes(12, 0, 20, 0, 1, 1, 0))

@@ -15,7 +15,7 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/// Bodies that cannot be read, and Metadata.
+/// Request bodies that cannot be parsed, and invalid Metadata requests.
 final class BodyCases {
     private BodyCases() {}
 
@@ -37,7 +37,7 @@ final class BodyCases {
                         frame(v12, bytes(0xff, 0xff, 0xff, 0xff, 0x07))),
                 better("an array of -2", "0", CLOSE, frame(v1, bytes(0xff, 0xff, 0xff, 0xfe))),
                 same("a string of -5", CLOSE, frame(v1, bytes(0, 0, 0, 1, 0xff, 0xfb))),
-                same("null where it must not be", CLOSE, frame(v1, bytes(0, 0, 0, 1, 0xff, 0xff))));
+                same("null in a non-nullable field", CLOSE, frame(v1, bytes(0, 0, 0, 1, 0xff, 0xff))));
     }
 
     private static List<Case> metadata() {
@@ -47,7 +47,7 @@ final class BodyCases {
                 same("Metadata of an unknown id", "100", metadata(null, Uuid.randomUuid())));
     }
 
-    @SuppressWarnings("NullAway") // the generated class takes a null name; it does not say so
+    @SuppressWarnings("NullAway") // the generated class accepts a null name but does not annotate it
     private static byte[] metadata(@Nullable String name, Uuid id) {
         return frame(
                 ApiKeys.METADATA,

@@ -16,28 +16,28 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.jspecify.annotations.Nullable;
 
-/// One row of the tables: frames on one connection, and what comes back for each: error codes as
-/// numbers (0 alone when there is none), `close` or `silence`.
+/// One hostile input case: frames sent on one connection, and the expected result of each, which is
+/// numeric error codes (0 if there is no error), `close` or `silence`.
 ///
-/// @param kafka what Apache Kafka 4.3.1 answers
-/// @param ours what we answer, the same but where we do better or have yet to build something
+/// @param kafka the results from Apache Kafka 4.3.1
+/// @param ours the results from Odradek, which differ only where it is stricter or lacks a feature
 public record Case(String name, List<byte[]> frames, String kafka, String ours) {
     /// The connection was closed.
     static final String CLOSE = "close";
 
-    /// Nothing came within two seconds.
+    /// No response arrived within two seconds.
     public static final String SILENCE = "silence";
 
     static Case same(String name, String answer, byte[]... frames) {
         return new Case(name, List.of(frames), answer, answer);
     }
 
-    /// A row that is bold in the tables.
+    /// A case in which Odradek deliberately differs from Apache Kafka.
     static Case better(String name, String kafka, String ours, byte[]... frames) {
         return new Case(name, List.of(frames), kafka, ours);
     }
 
-    /// What this server should answer.
+    /// Returns the results expected from this implementation.
     public String expected(Node.Kind kind) {
         return switch (kind) {
             case ODRADEK -> ours;
@@ -45,7 +45,7 @@ public record Case(String name, List<byte[]> frames, String kafka, String ours) 
         };
     }
 
-    /// Sends the frames, and says what came back.
+    /// Sends the frames and returns the results.
     public String play(int port, Duration within) throws IOException {
         var answers = new ArrayList<String>();
         try (var wire = new Wire(port)) {
@@ -89,7 +89,8 @@ public record Case(String name, List<byte[]> frames, String kafka, String ours) 
         return codes.isEmpty() ? "0" : codes;
     }
 
-    /// To a version it does not know a server answers in version 0, so that old and new understand.
+    /// A server responds to an unsupported ApiVersions version in version 0, which every client can
+    /// parse.
     private static String apiVersionsOfZero(ByteBuffer answer) {
         answer.getInt();
         var body = new ApiVersionsResponseData(new ByteBufferAccessor(answer), (short) 0);

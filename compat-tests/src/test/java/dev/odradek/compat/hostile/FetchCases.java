@@ -38,7 +38,8 @@ final class FetchCases {
                             at.setPartitionMaxBytes(-1);
                         })),
                 same("Fetch with epoch 999", "75", fetch((_, at) -> at.setCurrentLeaderEpoch(999))),
-                // Cut to what FetchService allows; nobody waits long enough here to see it.
+                // FetchService caps the wait, but this test does not wait long enough to see the
+                // response.
                 same(
                         "Fetch that waits for 2^31-1 ms",
                         Case.SILENCE,

@@ -119,7 +119,7 @@ final class FrameCases {
         return Wire.written(new MetadataRequestData().setTopics(List.of()), (short) version);
     }
 
-    /// A varint with their number, then empty tags that count up from 0.
+    /// Returns a varint count followed by empty tagged fields with tags ascending from 0.
     private static byte[] tags(int count) {
         var tags = ByteBuffer.allocate(5 + 4 * count);
         ByteUtils.writeUnsignedVarint(count, tags);
@@ -130,7 +130,7 @@ final class FrameCases {
         return Arrays.copyOf(tags.array(), tags.position());
     }
 
-    /// A varint with their number, then empty tags that are all numbered 0.
+    /// Returns a varint count followed by empty tagged fields that all have tag 0.
     private static byte[] zeroTags(int count) {
         var tags = ByteBuffer.allocate(5 + 2 * count);
         ByteUtils.writeUnsignedVarint(count, tags);

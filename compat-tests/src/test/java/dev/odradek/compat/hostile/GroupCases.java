@@ -14,7 +14,7 @@ import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// Groups, and the offsets they commit.
+/// Invalid group and offset commit requests.
 final class GroupCases {
     private GroupCases() {}
 
@@ -27,7 +27,7 @@ final class GroupCases {
     private static List<Case> joins() {
         return List.of(
                 same("FindCoordinator of type 9", "42", findCoordinator(9)),
-                same("JoinGroup of no group", "24", join(it -> it.setGroupId(""))),
+                same("JoinGroup with an empty group ID", "24", join(it -> it.setGroupId(""))),
                 same("JoinGroup for 1 ms", "26", join(it -> it.setSessionTimeoutMs(1))),
                 same(
                         "JoinGroup for 2^31-1 ms",
@@ -44,17 +44,17 @@ final class GroupCases {
                         "JoinGroup with an empty protocol type",
                         "23",
                         join(it -> it.setProtocolType(""))),
-                same("JoinGroup of a ghost", "25", join(it -> it.setMemberId("ghost"))),
+                same("JoinGroup of an unknown member", "25", join(it -> it.setMemberId("ghost"))),
                 same("JoinGroup for the first time", "79", join(_ -> {})),
                 same(
-                        "DescribeGroups of an unknown one",
+                        "DescribeGroups of an unknown group",
                         "69",
                         frame(
                                 ApiKeys.DESCRIBE_GROUPS,
                                 6,
                                 new DescribeGroupsRequestData().setGroups(List.of("nobody")))),
                 same(
-                        "DeleteGroups of an unknown one",
+                        "DeleteGroups of an unknown group",
                         "69",
                         frame(
                                 ApiKeys.DELETE_GROUPS,
@@ -69,28 +69,28 @@ final class GroupCases {
                         "12",
                         commit(it -> partition(it).setCommittedMetadata("m".repeat(5000)))),
                 same(
-                        "OffsetCommit of a ghost, to a group that has none",
+                        "OffsetCommit of an unknown member, to an empty group",
                         "25",
                         commit(it -> ghost(it).setGroupId(HostileInput.GROUP))),
                 same(
-                        "OffsetCommit of a ghost, to no group, by an old client",
+                        "OffsetCommit of an unknown member, to an unknown group, by an old" + " client",
                         "22",
                         commit(it -> ghost(it).setGroupId("none"))),
                 same(
-                        "OffsetCommit of a ghost, to no group",
+                        "OffsetCommit of an unknown member, to an unknown group",
                         "69",
                         commit(9, it -> ghost(it).setGroupId("none"))),
-                // A commit by nobody in particular makes the group, also where nothing comes of it.
+                // A commit without a member ID creates the group, even if the commit is rejected.
                 same(
-                        "OffsetCommit of a ghost, after one that was refused",
+                        "OffsetCommit of an unknown member, after a rejected commit",
                         "12 25",
                         commit(it ->
                                 partition(it.setGroupId("refused"))
                                         .setCommittedMetadata("m".repeat(5000))),
                         commit(it -> ghost(it).setGroupId("refused"))),
-                // Old simple consumers commit without the name of a group.
+                // Old simple consumers commit with an empty group ID.
                 same(
-                        "OffsetCommit to the group without a name",
+                        "OffsetCommit with an empty group ID",
                         "0",
                         commit(it -> it.setGroupId(""))),
                 same(

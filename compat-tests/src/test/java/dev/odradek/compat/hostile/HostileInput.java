@@ -3,10 +3,11 @@ package dev.odradek.compat.hostile;
 import java.util.ArrayList;
 import java.util.List;
 
-/// All rows of the tables, and what they need to be there. Not among them is what takes more than
-/// one connection or a look into the server: memory and deadlines of requests that do not come
-/// (FrameAssemblerTest, FrameBudgetTest, RequestMemoryTest in `broker/net`), what the log shows
-/// (LogTextTest, RateLimitedLogTest), bounded allocation while a message is read (`wire`).
+/// All hostile input cases, and the names of the resources that they need. Behavior that takes more
+/// than one connection or access to the server's internals is tested elsewhere: memory and
+/// deadlines of incomplete requests (FrameAssemblerTest, FrameBudgetTest, RequestMemoryTest in
+/// `broker/net`), log output (LogTextTest, RateLimitedLogTest), and bounded allocation while
+/// parsing (`wire`).
 public final class HostileInput {
     /// A topic of one partition, into which nothing is written.
     public static final String EMPTY = "empty";
@@ -20,12 +21,12 @@ public final class HostileInput {
     /// A group that has committed offsets and no members.
     public static final String GROUP = "committed";
 
-    /// The id of a producer that has begun nothing.
+    /// The transactional ID of a producer that has not started a transaction.
     public static final String TRANSACTIONAL_ID = "begun";
 
     private HostileInput() {}
 
-    /// Every case. No case depends on another, as long as each is played once.
+    /// Returns all cases. They are independent of each other as long as each runs only once.
     public static List<Case> cases() {
         var cases = new ArrayList<Case>();
         cases.addAll(FrameCases.all());

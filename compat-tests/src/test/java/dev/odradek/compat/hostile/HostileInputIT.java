@@ -2,7 +2,7 @@ package dev.odradek.compat.hostile;
 
 import dev.odradek.compat.harness.Node;
 
-/// Odradek responds to hostile input as the tables expect.
+/// Checks Odradek's responses to hostile input.
 class HostileInputIT extends HostileInputReplay {
     HostileInputIT() {
         super(Node.Kind.ODRADEK);

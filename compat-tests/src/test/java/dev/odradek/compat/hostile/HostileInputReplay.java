@@ -28,8 +28,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// Replays the tables of hostile input against one node. Odradek responds as Apache Kafka does,
-/// except in the cases that the tables mark as better or as not built yet.
+/// Replays the hostile input cases against one node. Odradek responds as Apache Kafka does, except
+/// in the cases that are marked as deliberate differences.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class HostileInputReplay {
     private static final Duration ANSWER = Duration.ofSeconds(15);
@@ -73,7 +73,7 @@ abstract class HostileInputReplay {
             String expected = one.expected(kind);
             String answer = one.play(node.port(), expected.equals(Case.SILENCE) ? SILENCE : ANSWER);
             if (!answer.equals(expected)) {
-                differences.add(one.name() + ": " + answer + " and not " + expected);
+                differences.add(one.name() + ": got " + answer + ", expected " + expected);
             }
         }
 
@@ -91,7 +91,8 @@ abstract class HostileInputReplay {
             assertThat(Stored.of(wire, stamped(now).setLong(Batch.MAX_TIMESTAMP_AT, 5)))
                     .isEqualTo(clean);
             assertThat(Stored.of(wire, stamped(now).attributes(0x08))).isEqualTo(clean);
-            // A batch of Apache Kafka keeps what the cleaner then takes for the end of a delay.
+            // Apache Kafka keeps the delete horizon bit, which its cleaner then treats as the end
+            // of the tombstone retention period.
             int kept =
                     switch (kind) {
                         case ODRADEK -> 0;
@@ -132,8 +133,8 @@ abstract class HostileInputReplay {
         }
     }
 
-    /// On -1 stock producers may store a batch twice. Apache Kafka does answer with it, so these
-    /// batches are hostile enough.
+    /// After UNKNOWN_SERVER_ERROR (-1), a stock producer may write a batch twice. Apache Kafka does
+    /// return that error, which shows that these batches are hostile enough.
     @Test
     void noBatchIsAnsweredWithUnknownServerError() throws Exception {
         long seed = Long.getLong("seed", 1);
@@ -154,8 +155,8 @@ abstract class HostileInputReplay {
         }
     }
 
-    /// Makes the topics and, so that no case meets a coordinator that is not there yet, a group and
-    /// a transactional id.
+    /// Creates the topics, and also a group and a transactional ID so that every case finds its
+    /// coordinator loaded.
     private static void prepare(Node node) throws Exception {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
             var compacted =

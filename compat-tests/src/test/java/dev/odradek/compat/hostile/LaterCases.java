@@ -10,7 +10,7 @@ import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// Requests of new consumer groups, and logins where none is due.
+/// ConsumerGroupHeartbeat requests, and SASL requests on a listener without SASL.
 final class LaterCases {
     private LaterCases() {}
 
@@ -21,7 +21,7 @@ final class LaterCases {
                         "42",
                         heartbeat(it -> it.setMemberEpoch(-5))),
                 same(
-                        "ConsumerGroupHeartbeat to no group",
+                        "ConsumerGroupHeartbeat with an empty group ID",
                         "42",
                         heartbeat(it -> it.setGroupId(""))),
                 same(
@@ -29,7 +29,7 @@ final class LaterCases {
                         "42",
                         heartbeat(it -> it.setRebalanceTimeoutMs(-1))),
                 same(
-                        "ConsumerGroupHeartbeat of a ghost",
+                        "ConsumerGroupHeartbeat of an unknown member",
                         "0 25",
                         heartbeat(_ -> {}),
                         heartbeat(it -> it.setMemberId("ghost").setMemberEpoch(99))),

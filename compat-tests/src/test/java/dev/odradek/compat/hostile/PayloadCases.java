@@ -18,7 +18,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.ByteBufferOutputStream;
 import org.apache.kafka.common.utils.ByteUtils;
 
-/// Record batches whose compression is wrong, or too good.
+/// Record batches with invalid compression, and decompression bombs.
 final class PayloadCases {
     private static final byte[] XERIAL = {(byte) 0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0};
     private static final byte[] GARBAGE =
@@ -41,7 +41,7 @@ final class PayloadCases {
             byte[] sealed = Batch.withPayload(CompressionType.SNAPPY, xerial(chunk)).sealed();
             cases.add(better("a snappy chunk of " + chunk, "-1", "87", produce(sealed)));
         }
-        // Snappy cannot do it: a MiB of it is not more than 22 MiB of records.
+        // Snappy is left out because 1 MiB of it expands to at most 22 MiB of records.
         cases.add(bomb("a GiB", CompressionType.ZSTD, 1 << 30));
         cases.add(bomb("200 MiB", CompressionType.GZIP, 200 << 20));
         cases.add(bomb("200 MiB", CompressionType.LZ4, 200 << 20));
@@ -91,7 +91,7 @@ final class PayloadCases {
                 .array();
     }
 
-    /// One record whose value is nothing but zeros, as many as that.
+    /// Returns a case with one record whose value is `zeros` zero bytes.
     private static Case bomb(String amount, CompressionType codec, int zeros) {
         var head = ByteBuffer.allocate(32);
         head.put(new byte[] {0, 0, 0});

@@ -11,7 +11,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
-/// Produce requests of version 7, with acks=all unless said.
+/// Produce requests of version 7, with acks=all unless specified otherwise.
 public final class ProduceFrames {
     /// The version of the requests.
     public static final short VERSION = 7;
@@ -21,7 +21,7 @@ public final class ProduceFrames {
 
     private ProduceFrames() {}
 
-    /// Writes to the topic of the cases.
+    /// Returns a request that writes to [HostileInput#WRITTEN].
     public static byte[] produce(byte @Nullable [] records) {
         return produce(-1, HostileInput.WRITTEN, records);
     }
@@ -34,8 +34,8 @@ public final class ProduceFrames {
         return produce(-1, HostileInput.WRITTEN, List.of(partition(records), partition(records)));
     }
 
-    /// Writes a record of a transaction that no coordinator knows of, which a node accepts if it
-    /// does not verify transactions.
+    /// Returns a request with a record of a transaction that is unknown to any coordinator. A node
+    /// accepts it if transaction verification is disabled.
     public static byte[] hanging(String topic, long timestamp) {
         byte[] records =
                 Batch.of(Compression.NONE, new SimpleRecord(timestamp, new byte[] {'h'}))
@@ -64,7 +64,7 @@ public final class ProduceFrames {
                 .setTopicData(topics);
     }
 
-    @SuppressWarnings("NullAway") // the generated class takes null records; it does not say so
+    @SuppressWarnings("NullAway") // the generated class accepts null records but does not annotate them
     private static ProduceRequestData.PartitionProduceData partition(byte @Nullable [] records) {
         return new ProduceRequestData.PartitionProduceData()
                 .setIndex(0)

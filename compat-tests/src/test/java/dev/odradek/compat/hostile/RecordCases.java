@@ -18,7 +18,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.ByteBufferOutputStream;
 import org.apache.kafka.common.utils.ByteUtils;
 
-/// Record batches with a sound header around records that are not.
+/// Record batches with a valid header and invalid records.
 final class RecordCases {
     private RecordCases() {}
 
@@ -48,14 +48,15 @@ final class RecordCases {
                                         bytes(
                                                 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80,
                                                 0x80, 0x80, 1)))),
-                // Apache Kafka takes these, and its consumers pass over records of others.
+                // Apache Kafka accepts these batches, and its consumers then skip other producers'
+                // records.
                 better(
-                        "one record that says it is the tenth",
+                        "a single record with offset delta 9",
                         "0",
                         "87",
                         produce(record(sized(bytes(0, 0, 18, 1, 1, 0))))),
                 better(
-                        "two records that both say they are the first",
+                        "two records with offset delta 0",
                         "0",
                         "87",
                         produce(
@@ -66,7 +67,7 @@ final class RecordCases {
                                                         sized(bytes(0, 0, 0, 1, 1, 0))))
                                         .sealed())),
                 better(
-                        "offsets that do not count up, compressed",
+                        "non-sequential offsets, compressed",
                         "-1",
                         "87",
                         produce(compressed(sized(bytes(0, 0, 18, 1, 1, 0))))));
@@ -86,12 +87,12 @@ final class RecordCases {
                 .sealed();
     }
 
-    /// A batch of one record, whose bytes are given from its length on.
+    /// Returns a batch of one record, given as bytes that start with its length.
     private static byte[] record(byte[] record) {
         return Batch.of(Compression.NONE, 1).payload(record).sealed();
     }
 
-    /// The bytes with their length in front.
+    /// Returns the bytes prefixed with their varint length.
     private static byte[] sized(byte[] record) {
         var sized = ByteBuffer.allocate(record.length + 5);
         ByteUtils.writeVarint(record.length, sized);

@@ -15,8 +15,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /// A batch as it is read back.
 ///
-/// @param attributes all bits of them
-/// @param sound whether the checksum fits
+/// @param attributes all attribute bits
+/// @param sound whether the checksum is valid
 public record Stored(int attributes, long maxTimestamp, boolean sound) {
     private static final Duration ANSWER = Duration.ofSeconds(15);
     private static final short FETCH_VERSION = 11;
@@ -82,10 +82,10 @@ public record Stored(int attributes, long maxTimestamp, boolean sound) {
     private static ByteBuffer answer(Wire wire, byte[] frame) throws IOException {
         wire.send(frame);
         if (wire.receive(ANSWER) instanceof Wire.Reply.Answer(ByteBuffer bytes)) {
-            // Both requests are answered with the header that has no tags.
+            // Both responses use the header version without tagged fields.
             new ResponseHeaderData(new ByteBufferAccessor(bytes), (short) 0);
             return bytes;
         }
-        throw new AssertionError("there is no answer");
+        throw new AssertionError("no response received");
     }
 }

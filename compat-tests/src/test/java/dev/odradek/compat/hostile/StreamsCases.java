@@ -14,7 +14,7 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInf
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// Members of streams groups, and topologies that lead nowhere.
+/// Invalid requests of streams group members, and invalid topologies.
 final class StreamsCases {
     private StreamsCases() {}
 
@@ -24,13 +24,13 @@ final class StreamsCases {
                         "StreamsGroupHeartbeat with epoch -5",
                         "42",
                         heartbeat("s1", it -> it.setMemberEpoch(-5))),
-                same("StreamsGroupHeartbeat to no group", "42", heartbeat("", _ -> {})),
+                same("StreamsGroupHeartbeat with an empty group ID", "42", heartbeat("", _ -> {})),
                 same(
                         "StreamsGroupHeartbeat of a static member",
                         "42",
                         heartbeat("s2", it -> it.setInstanceId("i"))),
                 same(
-                        "StreamsGroupHeartbeat of a ghost",
+                        "StreamsGroupHeartbeat of an unknown member",
                         "0 25",
                         heartbeat("s3", _ -> {}),
                         heartbeat(
@@ -59,7 +59,7 @@ final class StreamsCases {
                                                 .setRepartitionSourceTopics(
                                                         List.of(new TopicInfo().setName("loop"))))),
                 better(
-                        "StreamsGroupHeartbeat with a copartition group of nothing",
+                        "StreamsGroupHeartbeat with a copartition index out of range",
                         "-1",
                         "130",
                         reading(

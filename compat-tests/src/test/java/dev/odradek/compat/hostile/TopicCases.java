@@ -9,7 +9,7 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// Topics, and the records deleted from them.
+/// Invalid CreateTopics and DeleteRecords requests.
 final class TopicCases {
     private TopicCases() {}
 
@@ -18,7 +18,7 @@ final class TopicCases {
                 same("CreateTopics of .", "17", create(it -> it.setName("."))),
                 same("CreateTopics of ..", "17", create(it -> it.setName(".."))),
                 same("CreateTopics of a/b", "17", create(it -> it.setName("a/b"))),
-                same("CreateTopics of nothing", "17", create(it -> it.setName(""))),
+                same("CreateTopics of an empty name", "17", create(it -> it.setName(""))),
                 same(
                         "CreateTopics of 250 letters",
                         "17",

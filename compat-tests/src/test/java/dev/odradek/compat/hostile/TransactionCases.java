@@ -9,7 +9,7 @@ import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// Transactional ids.
+/// Requests with invalid transactional IDs, timeouts and producer IDs.
 final class TransactionCases {
     private static final int QUARTER_OF_AN_HOUR_MS = 900_000;
 
@@ -28,9 +28,9 @@ final class TransactionCases {
                         "AddPartitionsToTxn of another producer",
                         "49",
                         add(HostileInput.TRANSACTIONAL_ID)),
-                same("AddPartitionsToTxn of nobody", "49", add("nobody")),
+                same("AddPartitionsToTxn of an unknown transactional ID", "49", add("nobody")),
                 same("EndTxn of another producer", "49", end(HostileInput.TRANSACTIONAL_ID)),
-                same("EndTxn of nobody", "49", end("nobody")));
+                same("EndTxn of an unknown transactional ID", "49", end("nobody")));
     }
 
     private static byte[] init(String id, int timeoutMs) {

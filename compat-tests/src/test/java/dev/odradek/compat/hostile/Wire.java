@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
-/// Frames as bytes, and one connection that carries them.
+/// Builds raw request frames and sends them on one connection.
 public final class Wire implements AutoCloseable {
     /// Every request carries this correlation id.
     public static final int CORRELATION_ID = 77;
@@ -28,20 +28,20 @@ public final class Wire implements AutoCloseable {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
     }
 
-    /// Connects to a port from another address of the loopback interface, as another host does.
+    /// Connects from another loopback address, to appear as a different host.
     public Wire(int port, InetAddress from) throws IOException {
         socket = new Socket(InetAddress.getByName("127.0.0.1"), port, from, 0);
     }
 
-    /// What came back.
+    /// The result of waiting for a response.
     public sealed interface Reply {
-        /// An answer, from the response header on.
+        /// A response, starting with its header.
         record Answer(ByteBuffer bytes) implements Reply {}
 
         /// The server closed the connection.
         record Closed() implements Reply {}
 
-        /// Nothing within the time given.
+        /// Nothing arrived before the timeout.
         record Silence() implements Reply {}
     }
 
@@ -58,7 +58,7 @@ public final class Wire implements AutoCloseable {
                 written(body, (short) version));
     }
 
-    /// A frame of pieces that are given.
+    /// Returns the concatenated pieces, prefixed with their length.
     public static byte[] frame(byte[]... pieces) {
         byte[] content = joined(pieces);
         return ByteBuffer.allocate(Integer.BYTES + content.length)
@@ -67,7 +67,7 @@ public final class Wire implements AutoCloseable {
                 .array();
     }
 
-    /// The pieces, one after the other.
+    /// Concatenates the pieces.
     public static byte[] joined(byte[]... pieces) {
         var all = new ByteArrayOutputStream();
         for (byte[] piece : pieces) {
@@ -94,12 +94,12 @@ public final class Wire implements AutoCloseable {
                 .array();
     }
 
-    /// A header of version 2 with tags as given, their number in front.
+    /// Returns a version 2 header. `tags` holds the tagged fields, prefixed with their count.
     public static byte[] headerWithTags(int apiKey, int version, byte[] tags) {
         return ByteBuffer.allocate(10 + tags.length).put(header(apiKey, version)).put(tags).array();
     }
 
-    /// Bytes from numbers, for what is shorter to say so.
+    /// Converts the values to bytes, to keep literals short.
     public static byte[] bytes(int... values) {
         byte[] bytes = new byte[values.length];
         for (int i = 0; i < values.length; i++) {
@@ -108,16 +108,16 @@ public final class Wire implements AutoCloseable {
         return bytes;
     }
 
-    /// Sends bytes; that the server has closed already shows in the reply.
+    /// Sends the bytes. If the server has already closed the connection, [#receive] reports it.
     public void send(byte[] bytes) throws IOException {
         try {
             socket.getOutputStream().write(bytes);
         } catch (SocketException _) {
-            // The server closed while this was sent.
+            // The server closed the connection during the write.
         }
     }
 
-    /// Waits for one answer.
+    /// Waits for one response.
     public Reply receive(Duration within) throws IOException {
         socket.setSoTimeout((int) within.toMillis());
         try {

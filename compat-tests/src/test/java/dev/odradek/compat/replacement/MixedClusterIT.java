@@ -24,11 +24,11 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Odradek and Apache Kafka in one cluster, in either role, under stock clients while nodes of both
-/// kinds are killed. In a run about Apache Kafka itself all of them are Apache Kafka.
+/// Runs Odradek and Apache Kafka in one cluster, in either role, under stock clients while nodes of
+/// both kinds are killed. If Apache Kafka is the implementation under test, all nodes run it.
 ///
-/// `-Dodradek.mixed.minutes=10` for at least so long and 20 kills of each kind, at 1,000
-/// acknowledged records a second or more; `-Dseed=` for the same kills again.
+/// `-Dodradek.mixed.minutes=10` runs for at least that long, with 20 kills of each kind and at
+/// least 1,000 acknowledged records per second. Use `-Dseed=` to repeat the same kills.
 @Tag("long")
 class MixedClusterIT {
     private static final int MINUTES = Integer.getInteger("odradek.mixed.minutes", 0);
@@ -37,8 +37,8 @@ class MixedClusterIT {
     private static final long SEED = Long.getLong("seed", 1);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    // Controllers write snapshots and forget what is older; leaders drop who lags from the ISR
-    // before the controller fences him.
+    // Controllers write snapshots and delete older records. Leaders remove a lagging follower from
+    // the ISR before the controller fences it.
     private static final Map<String, String> SETTINGS =
             Map.of(
                     "metadata.log.max.snapshot.interval.ms", "10000",
@@ -72,16 +72,16 @@ class MixedClusterIT {
         goThrough("voters", Shape.combined(3), Kind.ODRADEK, Kind.KAFKA, Kind.ODRADEK);
     }
 
-    /// Neither of two voters is elected without the other, so the one that has lost its log must
-    /// follow the other, and begins with a snapshot.
+    /// With two voters, an election needs both. The voter that has lost its log must therefore
+    /// follow the other, starting from a snapshot.
     @Test
     void votersLoadEachOthersSnapshots() {
         Map<String, String> settings =
                 Map.of(
                         "metadata.log.max.snapshot.interval.ms", "1000",
                         "broker.session.timeout.ms", "5000");
-        // Static voters, since dynamic ones are lost with the log: Apache Kafka may then take the
-        // leader's answer for a bug, and end.
+        // The voters are static because a dynamic voter set is lost with the log. Apache Kafka may
+        // then treat the leader's response as a bug and exit.
         Shape shape = Shape.combined(2).with(Shape.Voters.STATIC);
         try (var cluster =
                 Cluster.create("mixed-snapshots", shape, settings)
@@ -111,7 +111,7 @@ class MixedClusterIT {
                 .hasSameBinaryContentAs(kept.directory().resolve(loaded.getFileName().toString()));
     }
 
-    /// One that the node did not load itself, nor was formatted with.
+    /// Waits for a snapshot that the node wrote itself, rather than fetched or was formatted with.
     private static void awaitOwnSnapshot(MetadataLog log) {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (log.snapshots().stream().noneMatch(one -> MetadataLog.offset(one) > log.start())) {
@@ -132,7 +132,7 @@ class MixedClusterIT {
                 Set<Kind> tried = EnumSet.noneOf(Kind.class);
                 var topics = new Topics(cluster.bootstrap());
                 for (Member broker : cluster.brokers()) {
-                    // While the active controller stands still, nobody's ISR changes.
+                    // No ISR can change while the active controller is paused.
                     if (topics.activeController() != broker.id() && tried.add(broker.kind())) {
                         isLeftBehindAndReturns(broker, cluster, traffic);
                     }
@@ -153,8 +153,8 @@ class MixedClusterIT {
         }
     }
 
-    /// A broker stands still for less than its session: the leaders drop it from their ISRs by
-    /// themselves, and take it back.
+    /// Pauses a broker for less than its session timeout. The leaders must remove it from their
+    /// ISRs on their own, and add it again afterwards.
     private static void isLeftBehindAndReturns(Member broker, Cluster cluster, Traffic traffic) {
         MetadataLog log = MetadataLog.of(cluster.member(broker.id() == 1 ? 2 : 1));
         int before = log.records().size();
@@ -166,10 +166,10 @@ class MixedClusterIT {
         }
         traffic.awaitFlow();
         traffic.awaitInSync();
-        traffic.check("after " + broker + " stood still");
+        traffic.check("after " + broker + " was paused");
     }
 
-    /// @param before how many records the log had when the broker was still there
+    /// @param before the number of records in the log before the broker was paused
     private static void awaitLeftBehind(Member broker, MetadataLog log, int before) {
         var isrWithout =
                 Pattern.compile("\"isr\":\\[(?!([0-9]+,)*" + broker.id() + "[,\\]])").asPredicate();
@@ -182,10 +182,10 @@ class MixedClusterIT {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         List<String> since;
         do {
-            assertThat(System.nanoTime()).as("%s is in sync", broker).isLessThan(deadline);
+            assertThat(System.nanoTime()).as("%s is still in the ISR", broker).isLessThan(deadline);
             List<String> all = log.records();
             since = all.subList(before, all.size());
-            assertThat(since).as("the controller was first").noneMatch(fenced);
+            assertThat(since).as("the controller fenced the broker before a leader shrank its ISR").noneMatch(fenced);
         } while (since.stream().noneMatch(isrWithout));
     }
 

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// An Apache Kafka broker serves a share group, whose state is on another broker: the one under
-/// test and Apache Kafka in turn, on the same directory.
+/// An Apache Kafka broker serves a share group whose state is stored on another broker. That broker
+/// alternates between the implementation under test and Apache Kafka, on the same directory.
 @Tag("long")
 class MixedShareStateIT {
     private static final String TOPIC = "jobs";
@@ -64,7 +64,7 @@ class MixedShareStateIT {
                 keeps.stop();
                 keeps.become(next);
                 keeps.start();
-                // It reads the state anew.
+                // The restart forces the broker to read the share state again.
                 serves.stop();
                 serves.start();
 
@@ -98,9 +98,9 @@ class MixedShareStateIT {
         return new NewTopic(topic, Map.of(0, List.of(broker)));
     }
 
-    /// Writes records, and has a member of the group work until it has as many.
+    /// Writes the records, and consumes with a group member until as many have arrived.
     ///
-    /// @return what it got
+    /// @return the values that the member received
     private static List<String> work(Member serves, String... values)
             throws InterruptedException, ExecutionException, TimeoutException {
         var serializer = new StringSerializer();
@@ -119,7 +119,7 @@ class MixedShareStateIT {
             consumer.subscribe(List.of(TOPIC));
             long untilNanos = System.nanoTime() + PATIENCE.toNanos();
             while (got.size() < values.length) {
-                assertThat(System.nanoTime()).as("only %s", got).isLessThan(untilNanos);
+                assertThat(System.nanoTime()).as("received only %s", got).isLessThan(untilNanos);
                 consumer.poll(POLL).forEach(record -> got.add(record.value()));
                 consumer.commitSync()
                         .forEach((partition, error) ->

@@ -31,7 +31,7 @@ class MixedTransactionsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration POLL = Duration.ofMillis(100);
 
-    // The topic of the transactions is made while the other broker is not there yet.
+    // The transaction state topic is created before the other broker starts.
     private static final Map<String, String> SETTINGS =
             Map.of(
                     "transaction.state.log.replication.factor", "1",
@@ -96,7 +96,7 @@ class MixedTransactionsIT {
             consumer.seekToBeginning(List.of(ORDERS));
             long untilNanos = System.nanoTime() + PATIENCE.toNanos();
             while (values.size() < count) {
-                assertThat(System.nanoTime()).as("only %s", values).isLessThan(untilNanos);
+                assertThat(System.nanoTime()).as("received only %s", values).isLessThan(untilNanos);
                 consumer.poll(POLL).forEach(record -> values.add(record.value()));
             }
         }

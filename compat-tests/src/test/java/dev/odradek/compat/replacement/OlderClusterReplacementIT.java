@@ -70,7 +70,8 @@ class OlderClusterReplacementIT {
                 var load = new Load(new Topics(cluster.bootstrap()), traffic, transactor);
                 load.awaitProgress("on Kafka alone");
 
-                // With the active controller last, our brokers serve under Kafka's controller.
+                // The active controller is replaced last, so that Odradek brokers run under Kafka's
+                // controller.
                 int active = load.topics().activeController();
                 List<Member> order =
                         cluster.members().stream()
@@ -79,7 +80,7 @@ class OlderClusterReplacementIT {
                 for (Member member : order) {
                     load.replace(member, Kind.ODRADEK);
                 }
-                // And Kafka's broker under ours.
+                // Then a Kafka broker runs under Odradek's controller.
                 load.replace(order.getLast(), Kind.KAFKA);
                 load.replace(order.getLast(), Kind.ODRADEK);
 
@@ -88,7 +89,7 @@ class OlderClusterReplacementIT {
 
                 var figures =
                         new Figures("an older cluster replaced", voters + " voters")
-                                .row("topics made, settings changed", changes.finish())
+                                .row("topics created, configs changed", changes.finish())
                                 .row("transactions committed", transactor.finish());
                 traffic.finish().addTo(figures).print();
             }

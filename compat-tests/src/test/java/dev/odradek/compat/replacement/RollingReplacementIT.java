@@ -21,14 +21,15 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// A live cluster of three Apache Kafka nodes is replaced node by node, each on its old directory
-/// and its old properties, and then back again, with nothing but a stop and a start. Stock clients
-/// live through all of it: producers, a reader, a classic consumer group, and one that makes topics
-/// and changes settings. In a run about Apache Kafka itself every node is replaced by its like.
+/// A live cluster of three Apache Kafka nodes is replaced node by node and then switched back, with
+/// only a stop and a start on each node's existing directory and properties. Stock clients run
+/// throughout: producers, a reader, a classic consumer group, and an admin client that creates
+/// topics and changes configs. If Apache Kafka is the implementation under test, every node is
+/// replaced by Kafka again.
 ///
-/// A long run only, for [ReplacingPageIT] does the same without kills: `-Dodradek.mixed.minutes=10`
-/// for at least so long and 20 kills of each kind, at 1,000 acknowledged records a second or more;
-/// `-Dseed=` for the same kills again.
+/// Enabled only for long runs, because [ReplacingPageIT] does the same without kills.
+/// `-Dodradek.mixed.minutes=10` runs for at least that long, with 20 kills of each kind and at
+/// least 1,000 acknowledged records per second. Use `-Dseed=` to repeat the same kills.
 @EnabledIfSystemProperty(named = "odradek.mixed.minutes", matches = "[1-9][0-9]*")
 class RollingReplacementIT {
     private static final int MINUTES = Integer.getInteger("odradek.mixed.minutes", 0);
@@ -48,7 +49,7 @@ class RollingReplacementIT {
         replaceAndBack(voters + " voters", voters, Map.of(), List.of());
     }
 
-    /// Nodes log in at each other over TLS, and may do only what access control lists allow.
+    /// Nodes authenticate to each other over TLS, and an authorizer enforces ACLs.
     @Test
     void aSecuredClusterIsReplacedAndReplacedBack() {
         replaceAndBack("secured", Shape.Voters.DYNAMIC, secured(), BROKERS.addScram());
@@ -106,7 +107,7 @@ class RollingReplacementIT {
                                                 "replaced node by node, " + what,
                                                 "KAFKA, " + OTHER + ", KAFKA")
                                         .row("kills", kills.toString())
-                                        .row("topics made, settings changed", made))
+                                        .row("topics created, configs changed", made))
                         .print();
                 outcome.atLeast(1_000);
             }

@@ -31,10 +31,10 @@ public final class LockWaits {
     private final Vitals process;
     private final Path file;
 
-    /// One monitor or lock that was contended.
+    /// A contended monitor or lock.
     ///
-    /// @param loops names of the event loops that waited for it
-    /// @param stack of one of the waits
+    /// @param loops the names of the event loops that waited for it
+    /// @param stack the stack trace of one of the waits
     public record Contention(
             String type, Set<String> loops, int waits, Duration total, String stack) {
         Contention plus(Contention other) {

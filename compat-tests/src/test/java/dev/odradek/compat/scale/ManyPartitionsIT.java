@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// One node with many partitions: its start after a clean stop, its stop, its open files and its
-/// heap. `-Dodradek.compat.partitions=20000` for the full number; of more than that most stay
-/// empty.
+/// Measures one node with many partitions: startup after a clean shutdown, shutdown time, open
+/// files and heap. Use `-Dodradek.compat.partitions=20000` for the full size. Above that number,
+/// most partitions stay empty.
 @Tag("alone")
 @Tag("long")
 class ManyPartitionsIT {
@@ -46,7 +46,7 @@ class ManyPartitionsIT {
     private static final long SEED = 20260;
     private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final long MIB = 1024 * 1024;
-    // Each has half a dozen files, and the file system has an inode for each 16 KiB.
+    // Each partition has about six files, and the file system has one inode per 16 KiB.
     private static final long IMAGE_BYTES = 2048 * MIB + PARTITIONS * 160L * 1024;
     private static final long OPEN_FILES = PARTITIONS <= WRITTEN_MAX ? 4_000 : 20_000;
     private static final long HEAP_MIB = PARTITIONS <= WRITTEN_MAX ? 512 : 1024;
@@ -57,7 +57,8 @@ class ManyPartitionsIT {
         settings.put("initial.broker.registration.timeout.ms", "300000");
         // The default follows the machine's limit, which may allow a file for every partition.
         settings.put("odradek.open.files.max", "3000");
-        // Making a file costs seven times as much on some file systems that are long in use.
+        // Uses a fresh file system, because creating a file is seven times slower on some aged
+        // ones.
         try (var disk = Ext4Image.create("many-partitions-disk", IMAGE_BYTES);
                 Node node = Node.create("many-partitions", on(disk, settings))) {
             node.environment("KAFKA_HEAP_OPTS", "-Xmx" + HEAP_MIB + "m");
@@ -80,11 +81,7 @@ class ManyPartitionsIT {
 
             System.out.printf(
                     Locale.ROOT,
-                    "%d partitions on %s, %d cores: made in %.1f s, one record to each of %d in"
-                            + " %.1f s, %d files open; stop %.2f s; start to serving %.2f s, to the"
-                            + " first acknowledged record %.2f s, %.1f s CPU, %d files open; %d appends"
-                            + " to random partitions in %.1f s, %.0f a second, %d files open, %d MiB of"
-                            + " heap live; stop %.2f s%n",
+                    "%d partitions on %s, %d cores: created in %.1f s, one record to each of %d" + " in %.1f s, %d files open; stop %.2f s; start to serving %.2f s," + " to the first acknowledged record %.2f s, %.1f s CPU, %d files" + " open; %d appends to random partitions in %.1f s, %.0f per" + " second, %d files open, %d MiB of heap live; stop %.2f s%n",
                     PARTITIONS,
                     KIND,
                     Runtime.getRuntime().availableProcessors(),
@@ -107,15 +104,15 @@ class ManyPartitionsIT {
             if (KIND == Node.Kind.ODRADEK) {
                 assertThat(filesAfterWrites).isLessThan(OPEN_FILES);
                 assertThat(filesAfterRandom).isLessThan(OPEN_FILES);
-                assertThat(filesAtStart).as("nothing is opened").isLessThan(500);
+                assertThat(filesAtStart).as("open files after startup").isLessThan(500);
                 assertThat(heapMib).isLessThan(HEAP_MIB);
                 assertThat(server.out() + server.err())
-                        .containsPattern("Loaded \\d+ logs .* " + PARTITIONS + " unopened");
+                        .containsPattern("Loaded \\d+ logs .* restored " + PARTITIONS + " logs from the manifest");
             }
         }
     }
 
-    /// A start, timed by a producer that waits for it.
+    /// One startup, timed by a producer that waits for the node.
     private static final class Start {
         final double serving;
         final double first;
@@ -155,7 +152,7 @@ class ManyPartitionsIT {
                                 .all());
             }
         }
-        // Asks until the broker knows of what the controller has made.
+        // Blocks until the broker's metadata includes the last topic.
         try (var producer = producer(node.bootstrap(), 0)) {
             producer.partitionsFor(topic(TOPICS - 1));
         }
@@ -188,7 +185,7 @@ class ManyPartitionsIT {
         }
     }
 
-    /// Which partition the i-th record goes to.
+    /// Maps a record's number to its partition.
     private interface Route {
         TopicPartition of(int number);
     }

@@ -131,7 +131,7 @@ class ManyProcessorsIT {
         }
         var loads = new ArrayList<PartitionLoad>();
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            // The consumer is on another loop than the producer.
+            // The consumer and the producer are on different event loops.
             Wire consumer = connections.get(PARTITIONS + (partition + 1) % PARTITIONS);
             loads.add(new PartitionLoad(connections.get(partition), consumer, TOPIC, partition));
         }

@@ -20,7 +20,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 /// A producer and a consumer of one partition, each with a connection of its own. In each round the
 /// consumer waits in a fetch session for the batch that the producer sends.
 public final class PartitionLoad {
-    /// The newest versions that name topics, and whose response header has a fixed size.
+    /// The latest versions that identify topics by name and have a fixed-size response header.
     private static final short PRODUCE_VERSION = 8;
 
     private static final short FETCH_VERSION = 11;

@@ -38,8 +38,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Every API with each permission taken away: the client gets the answer that Apache Kafka gives.
-/// Nobody logs in here, so that the client differs from the administrator by its address.
+/// Calls every API with each permission denied in turn, and checks that the client gets the same
+/// response as from Apache Kafka. No client authenticates, so the ACLs distinguish the client from
+/// the administrator by its address.
 class AuthorizationIT {
     private static final String CLIENT = "127.0.0.2";
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -50,8 +51,8 @@ class AuthorizationIT {
                     "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                     "allow.everyone.if.no.acl.found",
                     "true",
-                    // Lists show the same state of a streams group, however long the questions
-                    // take.
+                    // List responses then show the same state for a streams group, however long the
+                    // requests take.
                     "group.streams.initial.rebalance.delay.ms",
                     "0");
 
@@ -116,7 +117,8 @@ class AuthorizationIT {
         }
     }
 
-    /// The broker creates the internal topics of a streams group, with the rights of its members.
+    /// The broker creates the internal topics of a streams group with the permissions of its
+    /// members.
     @Tag("long")
     @Test
     void whoMayNotCreateTopicsHearsWhichOnesItsApplicationLacks() throws Exception {
@@ -153,7 +155,7 @@ class AuthorizationIT {
         return StandardCharsets.ISO_8859_1.decode(answer).toString();
     }
 
-    /// The first words of a member that counts what it reads.
+    /// Returns the first heartbeat of a member whose topology counts its input.
     private static StreamsGroupHeartbeatRequestData counting() {
         var changelog =
                 new StreamsGroupHeartbeatRequestData.TopicInfo().setName("counts-changelog");
@@ -211,8 +213,8 @@ class AuthorizationIT {
                 .orElseThrow();
     }
 
-    /// A topic, a group and a transactional id; and everybody may do everything, by entries of the
-    /// list, so that one denial does not change what holds for the rest.
+    /// Creates a topic, a group and a transactional ID. Also adds ACLs that allow everything to
+    /// everyone, so that adding one denial does not change the other permissions.
     private static void prepare(Node node, Admin admin) throws Exception {
         admin.createTopics(List.of(new NewTopic("seen", 1, (short) 1))).all().get();
         admin.alterConsumerGroupOffsets(
@@ -242,7 +244,8 @@ class AuthorizationIT {
                 new AccessControlEntry("User:ANONYMOUS", host, operation, permission));
     }
 
-    /// Each permission alone, and together what can stand in for each other.
+    /// Returns each permission on its own, and combinations of permissions that can substitute for
+    /// each other.
     private static List<List<AclBinding>> denials() {
         List<List<AclBinding>> denials = new ArrayList<>();
         PERMISSIONS.forEach((type, operations) ->

@@ -29,7 +29,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Delegation tokens: made and ended as with Apache Kafka, and good for a login at every node.
+/// Delegation tokens are created and expired as in Apache Kafka, and are valid for authentication
+/// on every node.
 class DelegationTokensIT {
     private static final Kind KIND = Kind.underTest();
     private static final String TOPIC = "orders";
@@ -43,7 +44,8 @@ class DelegationTokensIT {
         return new SaslLogin("SCRAM-SHA-512", name, name + "-secret");
     }
 
-    /// Clients log in and may do nothing, but for the administrator; nodes trust each other.
+    /// Returns a cluster in which clients must authenticate, and only the administrator and the
+    /// nodes have permissions.
     private static Cluster cluster(String name, Shape.Role... roles) {
         Map<String, String> settings = new HashMap<>();
         settings.put(
@@ -89,7 +91,7 @@ class DelegationTokensIT {
         }
     }
 
-    /// Until a node has heard of a token that was made at another one.
+    /// Waits until a node knows a token that was created on another node.
     private static void awaitKnown(Member at, DelegationToken token) throws Exception {
         long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         try (Admin admin = admin(at)) {
@@ -97,7 +99,7 @@ class DelegationTokensIT {
                     .delegationTokens()
                     .get(PATIENCE_SECONDS, TimeUnit.SECONDS)
                     .contains(token)) {
-                assertThat(System.nanoTime()).as("%s knows it", at).isLessThan(untilNanos);
+                assertThat(System.nanoTime()).as("%s knows the token", at).isLessThan(untilNanos);
             }
         }
     }
@@ -107,7 +109,7 @@ class DelegationTokensIT {
                 mechanism, token.tokenInfo().tokenId(), token.hmacAsBase64String(), true);
     }
 
-    /// @return the offset of the record, which only the administrator may write
+    /// Produces a record, which only the administrator is authorized to do, and returns its offset.
     private static long produce(Member at, SaslLogin login) throws Exception {
         Map<String, Object> settings = new HashMap<>(login.settings());
         settings.put("bootstrap.servers", at.node().bootstrap());

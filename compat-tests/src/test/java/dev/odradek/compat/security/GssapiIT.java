@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Clients and nodes log in with tickets of a real KDC.
+/// Clients and nodes authenticate with tickets from a real KDC.
 class GssapiIT {
     private static final Kind KIND = Kind.underTest();
     private static final String CONFIGURATION = "java.security.krb5.conf";
@@ -38,7 +38,8 @@ class GssapiIT {
                     + " mechanism GSSAPI";
     private static final int DAY = 86_400;
 
-    /// The node's key for clients of the listener STALE, which the KDC has replaced since.
+    /// The node's principal on the listener STALE. The KDC has changed its keys since the keytab
+    /// was written.
     private static final String STALE = "stale/" + Kdc.host();
 
     private static Kdc kdc;
@@ -51,7 +52,7 @@ class GssapiIT {
     @BeforeAll
     static void start() throws IOException {
         kdc = Kdc.start("gssapi-kdc");
-        // Read once, by the first login of this JVM.
+        // The property is read once, by the first Kerberos login in this JVM.
         System.setProperty(CONFIGURATION, kdc.configuration().toString());
         alice = kdc.add("alice", DAY);
         bob = kdc.add("bob", DAY);
@@ -77,7 +78,7 @@ class GssapiIT {
                 "PLAINTEXT:SASL_PLAINTEXT,STALE:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT");
         settings.put("listener.name.stale.sasl.kerberos.service.name", "stale");
         settings.put(jaasSetting("stale"), jaas(STALE, staleKey, "isInitiator=false"));
-        // Only the right name may write.
+        // Only a correctly mapped principal name is authorized to write.
         settings.put("sasl.kerberos.principal.to.local.rules", "RULE:[1:$1]/U,DEFAULT");
         settings.put(
                 "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
@@ -106,7 +107,7 @@ class GssapiIT {
         System.clearProperty(CONFIGURATION);
     }
 
-    /// For nodes of both kinds, in the variable [#OPTIONS].
+    /// Returns the JVM options for nodes of both kinds, to be passed in the variable [#OPTIONS].
     private static String javaOptions(Path configuration) {
         return "-D" + CONFIGURATION + "=" + configuration;
     }
@@ -162,7 +163,7 @@ class GssapiIT {
         return Child.run(node.directory(), kdc.environment(), command).lines();
     }
 
-    /// Brokers and voters of both kinds, whose tickets end while they work.
+    /// Uses brokers and voters of both kinds, whose tickets expire while they run.
     @Tag("long")
     @Test
     void nodesLogInAtEachOther() {
@@ -183,13 +184,14 @@ class GssapiIT {
             cluster.of(KIND, Kind.KAFKA).format().start();
             new Topics(cluster.bootstrap()).create("replicated", 2, Map.of());
 
-            // By then the tickets and sessions of the start have ended.
+            // After six logins, the initial tickets and sessions have expired.
             kdc.awaitLogins(service, 6);
             writeToBothLeaders(cluster);
         }
     }
 
-    /// Each partition has another leader, and acknowledges when the other node has the record.
+    /// The two partitions have different leaders, and each acknowledges only after the other node
+    /// has the record.
     private static void writeToBothLeaders(Cluster cluster) {
         var task = new Properties();
         task.put("bootstrap.servers", cluster.bootstrap());
@@ -271,8 +273,8 @@ class GssapiIT {
                 "correct its address in " + nobody);
     }
 
-    /// @param reason that both kinds name
-    /// @param advice of ours, in the only line
+    /// @param reason the cause, which both implementations print
+    /// @param advice the advice that Odradek adds in its single line of output
     private static void assertRefused(
             Node refused,
             Path configuration,
@@ -301,7 +303,7 @@ class GssapiIT {
                     .singleElement()
                     .asString()
                     .contains(
-                            "Listener PLAINTEXT with GSSAPI cannot log in to Kerberos as "
+                            "Listener PLAINTEXT with GSSAPI failed to log in to Kerberos as "
                                     + principal,
                             advice);
         }

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// Clients get tokens from an OpenID Connect provider that others wrote, with Kafka's own login
-/// classes, and come in by them. So do nodes.
+/// Clients and nodes obtain tokens from a third-party OpenID Connect provider with Kafka's own
+/// login classes, and authenticate with them.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OAuthIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
@@ -93,7 +93,8 @@ class OAuthIT {
                 .hasMessageContaining("{\"status\":\"invalid_token\"}");
     }
 
-    /// The first token with a new key has the broker ask for the keys again, and is refused.
+    /// The first token that is signed with a new key is rejected, and makes the broker fetch the
+    /// keys again.
     @Test
     void newKeysOfTheProviderAreTakenOver() {
         assertThat(produce("orders", "orders-secret")).containsEntry("acknowledged", "1");
@@ -110,8 +111,8 @@ class OAuthIT {
         } while (!outcome.equals("acknowledged"));
     }
 
-    /// With the same properties, one of ours and one of Apache Kafka sign their own assertions, and
-    /// replicate from each other.
+    /// An Odradek node and an Apache Kafka node with the same properties sign their own assertions
+    /// and replicate from each other.
     @Tag("long")
     @Test
     void nodesGetTokensForAssertions() {
@@ -174,7 +175,7 @@ class OAuthIT {
         return new Produce().apply(task);
     }
 
-    /// One record for each partition.
+    /// Returns a task that produces one record to each partition.
     private static Properties task(String bootstrap, String topic, int partitions) {
         var task = new Properties();
         task.put("bootstrap.servers", bootstrap);

@@ -26,11 +26,11 @@ import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.network.RequestConvertToJson;
 
-/// A line of `access-questions.txt`, and its answer as text: equal answers give equal texts,
-/// without what differs from run to run and with lists in the order of their elements' texts.
+/// A request from a line of `access-questions.txt`. Its response is rendered as canonical text:
+/// fields that vary between runs are omitted, and list elements are sorted.
 ///
-/// @param isForController on which listener it is asked
-/// @param isBrief whether the codes of errors are all that is told
+/// @param isForController whether the request is sent to the controller listener
+/// @param isBrief whether only the error codes are rendered
 public record Question(
         String line,
         boolean isForController,
@@ -43,7 +43,7 @@ public record Question(
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /// Chosen by the node or by the clock, or said in our own words.
+    /// Fields that depend on the node or the clock, or whose wording is Odradek's own.
     private static final Set<String> CHANGING =
             Set.of(
                     "throttleTimeMs",
@@ -53,7 +53,7 @@ public record Question(
                     "leaderEpoch",
                     "errorMessage");
 
-    /// All that there are, in their order.
+    /// Returns all requests in file order.
     public static List<Question> all() throws IOException {
         Path file = Home.checkout().resolve("compat-tests/src/test/resources/access-questions.txt");
         List<Question> all = new ArrayList<>();
@@ -85,7 +85,7 @@ public record Question(
                 body(api, version, (ObjectNode) JSON.readTree(parts.group(5))));
     }
 
-    /// The request that has these fields, and defaults otherwise.
+    /// Returns a request with the given fields, and defaults for all others.
     private static Message body(ApiKeys api, short version, ObjectNode fields) {
         String type = "org.apache.kafka.common.message." + api.name + "RequestData";
         try {
@@ -107,7 +107,7 @@ public record Question(
         }
     }
 
-    /// Asks, as a client at that address of the loopback interface.
+    /// Sends the request from the given loopback address and returns the response as text.
     public String answer(int port, InetAddress from) throws IOException {
         try (var wire = new Wire(port, from)) {
             wire.send(Wire.frame(api, version, body));

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Clients, tools and nodes log in by SASL, and hear what Apache Kafka says when they cannot.
+/// Clients, tools and nodes authenticate with SASL, and get Apache Kafka's error messages when
+/// authentication fails.
 class SaslIT {
     private static final Kind KIND = Kind.underTest();
     private static final SaslLogin PLAIN = new SaslLogin("PLAIN", "alice", "alice-secret");
@@ -44,7 +45,7 @@ class SaslIT {
 
     private static Node node;
 
-    /// One whose users of SCRAM exist from the first moment, since it needs one itself.
+    /// Formats the node with its SCRAM users, because it needs one of them itself at startup.
     @BeforeAll
     static void start() {
         var settings = new HashMap<String, String>();
@@ -62,7 +63,8 @@ class SaslIT {
         node.format(KIND, users).start(KIND);
     }
 
-    /// How nodes log in at each other: brokers by SCRAM, at controllers by PLAIN.
+    /// Returns the settings for authentication between nodes: SCRAM to brokers, PLAIN to
+    /// controllers.
     private static Map<String, String> betweenNodes(String brokers) {
         return Map.of(
                 "sasl.mechanism.inter.broker.protocol",
@@ -87,7 +89,7 @@ class SaslIT {
         node.close();
     }
 
-    /// Clients before 3.9 cannot log in on a JVM as new as that of these tests.
+    /// Clients before 3.9 cannot use SASL on the JVM version that runs these tests.
     @ParameterizedTest
     @EnumSource(names = {"V3_9_2", "CURRENT"})
     void javaClientsLogIn(ClientRelease release) {
@@ -115,8 +117,8 @@ class SaslIT {
         return requireNonNull(release.run("Produce", task).get("acknowledged"));
     }
 
-    /// Before release 2.6.1 librdkafka does not repeat the nonce of SCRAM as it should, and Apache
-    /// Kafka 4.3.1 refuses it, too.
+    /// Before 2.6.1, librdkafka does not echo the SCRAM nonce correctly, and Apache Kafka 4.3.1
+    /// rejects it too.
     @Tag("long")
     @Test
     void librdkafkaLogsIn() {
@@ -164,7 +166,7 @@ class SaslIT {
         return StockTool.run(name, "", all);
     }
 
-    /// Replicas and voters of both kinds, none of which talks to a stranger.
+    /// Uses replicas and voters of both kinds, all of which require authentication.
     @Test
     void nodesLogInAtEachOther() {
         var settings = new HashMap<>(betweenNodes("BROKERS"));

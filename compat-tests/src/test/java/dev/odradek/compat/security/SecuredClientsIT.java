@@ -30,8 +30,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Clients of all kinds come in through TLS, by their certificate or by a login, and hear what
-/// Apache Kafka says when they may not.
+/// Clients of all kinds connect over TLS and authenticate with a certificate or with SASL. If
+/// authentication fails, they get the same errors as from Apache Kafka.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SecuredClientsIT {
     private static final Kind KIND = Kind.underTest();
@@ -82,7 +82,8 @@ class SecuredClientsIT {
         node.close();
     }
 
-    /// On a Java as old as they need. What the current release does is in [TlsIT] and [SaslIT].
+    /// Runs older clients on the Java version that they need. [TlsIT] and [SaslIT] cover the
+    /// current release.
     @Tag("long")
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CURRENT")
@@ -106,7 +107,7 @@ class SecuredClientsIT {
         check(ended.out().lines().toList(), "SslAuthenticationException", "acknowledged");
     }
 
-    /// @return the file with the properties of a producer
+    /// Writes a producer's properties to a file and returns its path.
     private String task(String name, String listener, String protocol, Map<String, String> settings)
             throws IOException {
         var task = new TreeMap<>(settings);
@@ -137,8 +138,8 @@ class SecuredClientsIT {
         check(logins(ForeignClient.PLATFORMATIC), "Connection closed", "acknowledged");
     }
 
-    /// Before release 2.6.1 librdkafka does not repeat the nonce of SCRAM as it should, and Apache
-    /// Kafka 4.3.1 refuses it, too.
+    /// Before 2.6.1, librdkafka does not echo the SCRAM nonce correctly, and Apache Kafka 4.3.1
+    /// rejects it too.
     @Test
     void confluentPythonComesInOrHearsWhyNot() throws IOException {
         var outcomes = new ArrayList<>(logins(ForeignClient.CONFLUENT_PYTHON));
@@ -191,8 +192,8 @@ class SecuredClientsIT {
         return right.mechanism() + (tried.equals(right) ? "" : "-wrong");
     }
 
-    /// @param toStranger what a client says whose certificate is not trusted
-    /// @param byScram what comes of a login by SCRAM with the right password
+    /// @param toStranger the error that a client reports if its certificate is not trusted
+    /// @param byScram the outcome of SCRAM authentication with the correct password
     private static void check(List<String> outcomes, String toStranger, String byScram) {
         var expected = new LinkedHashMap<String, String>();
         expected.put("certified", "acknowledged");

@@ -46,12 +46,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// TLS with stock clients and tools, with OpenSSL, and between nodes of both kinds. Everybody must
-/// show a certificate.
+/// TLS with stock clients and tools, with OpenSSL, and between nodes of both kinds. Client
+/// certificates are required.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TlsIT {
     private static final int RECORD_BYTES = 100_000;
-    // Ten full fetches. The test JVM has no AES intrinsics, so that each megabyte is expensive.
+    // Ten full fetches. The test JVM has no AES intrinsics, so every megabyte is expensive.
     private static final int RECORDS = 100;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -164,7 +164,7 @@ class TlsIT {
         }
     }
 
-    /// A stranger who trusts the node.
+    /// Returns the settings of an untrusted client that trusts the node.
     private Map<String, String> mixed(Map<String, String> stranger) {
         var settings = new TreeMap<>(stranger);
         settings.putAll(certificates.trust());
@@ -229,13 +229,13 @@ class TlsIT {
         }
     }
 
-    /// Kafka needs a call of AlterConfigs for this.
+    /// Kafka reloads a certificate only after an AlterConfigs request.
     @Tag("long")
     @Test
     void aNewCertificateIsShownWithoutARestart() throws Exception {
         Certificates own = Certificates.make(Home.work().resolve("tls-renewal"), "node");
         var settings = new TreeMap<>(own.settings("node"));
-        // The node reaches itself there, and must trust what it shows.
+        // The node connects to itself on this listener, so it must trust its own certificate.
         settings.put("ssl.truststore.location", settings.get("ssl.keystore.location"));
         settings.put("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,PLAINTEXT:SSL");
         try (Node renewed = Node.create("tls-renewed", settings)) {
@@ -247,7 +247,7 @@ class TlsIT {
             long deadline = System.nanoTime() + PATIENCE.toNanos();
             while (!shownBy(renewed).equals(own.certificate("node"))) {
                 assertThat(System.nanoTime())
-                        .as("the old certificate is still shown%n%s", renewed.process().printed())
+                        .as("the old certificate is still presented%n%s", renewed.process().printed())
                         .isLessThan(deadline);
             }
         }

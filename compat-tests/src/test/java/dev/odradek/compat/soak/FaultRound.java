@@ -64,9 +64,9 @@ public record FaultRound(
                 random.nextInt(PAUSE_MS_MIN, PAUSE_MS_MAX));
     }
 
-    /// Injects the faults, and returns when they have ended and all nodes run.
+    /// Injects the faults, and returns when they have ended and all nodes are running.
     ///
-    /// @param meanwhile is started when the faults have begun, and must not block
+    /// @param meanwhile runs once the faults have started, and must not block
     public void inject(SoakCluster cluster, Runnable meanwhile) {
         DiskFaults.Directory stalled = cluster.logDirectories(stalledNode).get(stalledDirectory);
         List<DiskFaults.Directory> slow = cluster.logDirectories(slowNode);

@@ -47,9 +47,9 @@ public final class Footprints {
         this.cluster = cluster;
     }
 
-    /// Takes a sample, which includes a full collection on each node.
+    /// Takes a sample, which includes a full garbage collection on each node.
     ///
-    /// @return the values, for a line of progress
+    /// @return the values, formatted for a progress line
     public String sample() {
         List<Map<Resource, Long>> sample =
                 cluster.members().stream().map(Footprints::read).toList();
@@ -92,7 +92,7 @@ public final class Footprints {
         return figures;
     }
 
-    /// The resources that have grown, of the nodes that were never restarted.
+    /// Returns the resources that have grown on nodes that were never restarted.
     public List<String> grown() {
         List<String> grown = new ArrayList<>();
         for (Resource resource : Resource.values()) {

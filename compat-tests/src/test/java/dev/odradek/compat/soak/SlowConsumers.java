@@ -37,9 +37,9 @@ import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// Consumers behind narrow links. Each fetches the same large record over TLS again and again, from
-/// a node that is never restarted, and reads the response at a few kilobytes per second. None may
-/// lose its connection or receive other bytes.
+/// Consumers on slow links. Each repeatedly fetches the same large record over TLS from a node that
+/// is never restarted, and reads the response at a few kilobytes per second. No consumer may lose
+/// its connection or receive corrupt data.
 public final class SlowConsumers implements AutoCloseable {
     private static final String TOPIC = "archive";
     private static final int PARTITIONS = 4;
@@ -116,7 +116,8 @@ public final class SlowConsumers implements AutoCloseable {
         socket.setSoTimeout(Math.toIntExact(TIMEOUT.toMillis()));
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         var secured = (SSLSocket) tls.createSocket(socket, "localhost", port, true);
-        // One at a time and before the first fault, or the node's handshake timeout might expire.
+        // Handshakes run one at a time and before the first fault, or the node's handshake timeout
+        // might expire.
         secured.startHandshake();
         return secured;
     }

@@ -36,10 +36,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 
 /// Three nodes with the default heap. Each has two log directories, a directory for the metadata
-/// log, and a TLS listener. Every flush takes 20 ms longer.
+/// log, and a TLS listener. Every flush is delayed by 20 ms.
 ///
-/// Only the directories of [#RESTARTED_NODE] fail. The other two nodes run from the beginning to
-/// the end, so that a leak has time to show.
+/// Only the directories of [#RESTARTED_NODE] fail. The other two nodes run throughout the test, so
+/// that a leak has time to show.
 public final class SoakCluster implements AutoCloseable {
     static final int NODES = 3;
     static final int LOG_DIRECTORIES = 2;
@@ -100,7 +100,7 @@ public final class SoakCluster implements AutoCloseable {
                                 Math.toIntExact(TIMEOUT.toMillis())));
     }
 
-    /// @return the settings that name the directories
+    /// Creates a node's directories and returns the settings that name them.
     private Map<String, String> createDirectories(int id, DiskFaults faults) {
         Path disks = Home.work().resolve(NAME + "-disks/node-" + id);
         DiskFaults.Directory metadata = faults.directory(disks.resolve("metadata"));
@@ -199,7 +199,7 @@ public final class SoakCluster implements AutoCloseable {
                 .allMatch(partition -> partition.isr().size() == partition.replicas().size());
     }
 
-    /// Processor time of the nodes and of this process, whose exited children are included.
+    /// Returns the CPU time of the nodes and of this process, including its exited children.
     public double cpuSeconds() {
         return Stream.concat(
                         Stream.of(ProcessHandle.current().pid()),
@@ -223,7 +223,7 @@ public final class SoakCluster implements AutoCloseable {
         }
     }
 
-    /// Lines about bugs in the output of all processes of a node.
+    /// Returns the lines that report bugs in the output of all processes of a node.
     private static List<String> bugs(Node node) {
         List<String> found = new ArrayList<>();
         for (Path file : Folders.walk(node.directory())) {
@@ -238,7 +238,8 @@ public final class SoakCluster implements AutoCloseable {
         return found;
     }
 
-    /// Waits for a condition. A retriable error of the admin client counts as not yet.
+    /// Waits for a condition. A retriable admin client error counts as the condition not holding
+    /// yet.
     void await(String what, BooleanSupplier condition) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!holds(condition)) {
@@ -258,7 +259,7 @@ public final class SoakCluster implements AutoCloseable {
         }
     }
 
-    /// The result of a client's call, whose wait the client itself bounds.
+    /// Waits for the result of a client call. The client's own timeout bounds the wait.
     static <T> T get(Future<T> future) {
         try {
             return future.get();

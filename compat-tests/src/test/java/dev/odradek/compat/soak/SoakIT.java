@@ -97,7 +97,7 @@ class SoakIT {
         }
     }
 
-    /// A directory fails in the second round, and later now and then.
+    /// A directory fails in the second round, and occasionally after that.
     private FaultRound nextRound(int number) {
         boolean fails =
                 number == ROUNDS_MIN

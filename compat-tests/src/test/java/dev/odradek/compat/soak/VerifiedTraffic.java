@@ -71,7 +71,7 @@ public final class VerifiedTraffic implements AutoCloseable {
                     return sent.entrySet().stream()
                             .allMatch(each -> each.getKey().acknowledged() >= each.getValue());
                 });
-        assertThat(history.complaints()).as("found by the consumer").isEmpty();
+        assertThat(history.complaints()).as("violations seen by the consumer").isEmpty();
     }
 
     public long acknowledged() {
@@ -87,7 +87,7 @@ public final class VerifiedTraffic implements AutoCloseable {
         Reader.readAll(cluster.bootstrap(), afterwards);
         afterwards.holdsWhatWasReadBy(history);
         for (History each : List.of(history, afterwards)) {
-            assertThat(each.complaints()).as("found by the consumer").isEmpty();
+            assertThat(each.complaints()).as("violations seen by the consumer").isEmpty();
             assertThat(each.lostAtEnd()).as("lost at the ends of logs").isZero();
         }
     }

@@ -14,12 +14,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
-/// Many records, written as fast as a stock producer can with acks=all: record `n` goes to
-/// partition `n % partitions`, its value begins with its number and does not compress.
+/// A large number of records, written as fast as a stock producer can with acks=all. Record `n`
+/// goes to partition `n % partitions`; its value starts with `n` and is incompressible.
 ///
-/// @param records how many
-/// @param valueBytes of each
-/// @param keys from how many keys each draws one; 0 for no keys
+/// @param records the number of records
+/// @param valueBytes the size of each value
+/// @param keys the number of distinct keys, or 0 for null keys
 public record Bulk(String topic, int partitions, long records, int valueBytes, int keys) {
     private static final byte[] NOISE = new byte[1 << 20];
     private static final Duration PATIENCE = Duration.ofMinutes(30);
@@ -28,10 +28,10 @@ public record Bulk(String topic, int partitions, long records, int valueBytes, i
         new SplittableRandom(2).nextBytes(NOISE);
     }
 
-    /// Writes them all.
+    /// Writes all records.
     ///
-    /// @param producers how many write at once, each every so many-th record
-    /// @return when the last one was acknowledged, nano time
+    /// @param producers the number of concurrent producers, which take the records in turn
+    /// @return the nano time at which the last record was acknowledged
     public long write(String bootstrap, int producers) {
         var writing =
                 IntStream.range(0, producers)
@@ -81,11 +81,11 @@ public record Bulk(String topic, int partitions, long records, int valueBytes, i
         }
         Exception failed = failure.get();
         if (failed != null) {
-            throw new AssertionError("a record was refused", failed);
+            throw new AssertionError("a record was rejected", failed);
         }
     }
 
-    @SuppressWarnings("NullAway") // the client takes a null key, and does not say so
+    @SuppressWarnings("NullAway") // the client accepts a null key but does not annotate it
     private ProducerRecord<byte[], byte[]> record(long number) {
         int from = (int) Long.remainderUnsigned(mix(number) >>> 20, NOISE.length - valueBytes);
         byte[] value = Arrays.copyOfRange(NOISE, from, from + valueBytes);
@@ -97,7 +97,7 @@ public record Bulk(String topic, int partitions, long records, int valueBytes, i
         return new ProducerRecord<>(topic, (int) (number % partitions), key, value);
     }
 
-    /// The key of record `number`, from 0 until `keys`.
+    /// Returns the key of record `number`, from 0 (inclusive) to `keys` (exclusive).
     public int key(long number) {
         return (int) Long.remainderUnsigned(mix(number), keys);
     }

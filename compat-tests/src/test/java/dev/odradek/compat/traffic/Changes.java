@@ -22,10 +22,10 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.jspecify.annotations.Nullable;
 
-/// A stock admin client that makes a topic and changes the setting of another every moment, lives
-/// on whatever becomes of the cluster, and remembers what it was told is done.
+/// A stock admin client that periodically creates a topic and changes the config of another. It
+/// keeps running through cluster faults, and records every acknowledged change.
 ///
-/// Threads: one of its own; what it remembers is guarded by this object's lock.
+/// Threads: runs on its own thread; the recorded changes are guarded by this object's lock.
 public final class Changes implements AutoCloseable {
     private static final String SETTING = "retention.ms";
     private static final short REPLICAS = 2;
@@ -39,7 +39,7 @@ public final class Changes implements AutoCloseable {
     private final Thread thread;
     private volatile boolean stopping;
 
-    /// Something asked of the cluster.
+    /// An admin request.
     private interface Change {
         KafkaFuture<Void> ask();
     }
@@ -50,23 +50,23 @@ public final class Changes implements AutoCloseable {
         this.thread = Thread.ofPlatform().daemon().name("changes").start(this::run);
     }
 
-    /// Starts to change things.
+    /// Starts making changes at the given interval.
     public static Changes start(String bootstrap, Duration every) {
         return new Changes(bootstrap, every);
     }
 
-    /// Changes nothing more, and checks that all that was done is there.
+    /// Stops making changes, and checks that every acknowledged change is present.
     ///
-    /// @return how many topics were made
+    /// @return the number of topics created
     public int finish() {
         stopping = true;
         try {
             if (!thread.join(PATIENCE)) {
-                throw new AssertionError("a change does not end");
+                throw new AssertionError("a change did not complete");
             }
             Throwable failed = failure.get();
             if (failed != null) {
-                throw new AssertionError("a change was refused", failed);
+                throw new AssertionError("a change was rejected", failed);
             }
             assertThat(found()).as("topics and their %s", SETTING).isEqualTo(settings());
         } catch (InterruptedException e) {
@@ -134,7 +134,7 @@ public final class Changes implements AutoCloseable {
         settings.put(topic, value);
     }
 
-    /// Asks again when the answer does not say whether it was done.
+    /// Retries the request while its outcome is unknown.
     private static void untilDone(Change change) throws InterruptedException, ExecutionException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
@@ -143,7 +143,7 @@ public final class Changes implements AutoCloseable {
                 return;
             } catch (ExecutionException e) {
                 if (e.getCause() instanceof TopicExistsException) {
-                    return; // by an earlier try
+                    return; // created by an earlier attempt
                 }
                 if (!(e.getCause() instanceof RetriableException) || System.nanoTime() > deadline) {
                     throw e;

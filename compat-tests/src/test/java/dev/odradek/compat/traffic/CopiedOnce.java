@@ -10,13 +10,13 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.Function;
 
-/// An application that promises to copy a topic exactly once is held to it: it is killed in the
-/// middle of its work, and so is the broker.
+/// Verifies that an application copies a topic exactly once, by killing first the application and
+/// then the broker in the middle of the copy.
 public final class CopiedOnce {
-    /// The topic that is copied, its records being those of a [NumberedTopic].
+    /// The topic that is copied. It holds the records of a [NumberedTopic].
     public static final String ORIGINAL = "original";
 
-    /// The partitions of the original, and of the copy.
+    /// The partition count of both the original and the copy.
     public static final int PARTITIONS = 2;
 
     private static final int RECORDS = 30_000;
@@ -24,10 +24,10 @@ public final class CopiedOnce {
 
     private CopiedOnce() {}
 
-    /// @param node a new one, which this formats and starts
+    /// @param node a new node, which this method formats and starts
     /// @param copy the topic to which the application writes
-    /// @param launch starts the application, whose process gets the name that is given
-    /// @throws AssertionError when a record is missing in the copy, there twice or out of order
+    /// @param launch starts the application with the given process name
+    /// @throws AssertionError if a record in the copy is missing, duplicated or out of order
     public static void acrossKills(
             Node node, Kind kind, String copy, Function<String, Child> launch) {
         node.format(kind).start(kind);

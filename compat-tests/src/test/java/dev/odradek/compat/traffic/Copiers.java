@@ -10,12 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// Kafka's `TransactionalMessageCopier`, a process for each partition of a topic: it copies the
-/// partition to another topic, and commits its offsets in the transactions of the copies. One that
-/// ended too early is started again, and goes on.
+/// Runs Kafka's `TransactionalMessageCopier`, one process per partition. Each process copies its
+/// partition to another topic and commits its offsets in the same transactions. A copier that exits
+/// early is restarted and resumes.
 public final class Copiers implements AutoCloseable {
     private static final String TOOL = "org.apache.kafka.tools.TransactionalMessageCopier";
-    // Who starts again reads no offsets before the transaction is over that its predecessor left.
+    // A restarted copier cannot read its offsets until its predecessor's open transaction has
+    // ended.
     private static final String TRANSACTION_TIMEOUT_MS = "5000";
 
     private final Cluster cluster;
@@ -24,10 +25,10 @@ public final class Copiers implements AutoCloseable {
     private final List<Child> processes = new ArrayList<>();
     private int starts;
 
-    /// What to copy.
+    /// The topics to copy between.
     ///
-    /// @param output also the name of the consumer group and of the producers
-    /// @param recordsPerTransaction at most
+    /// @param output the output topic, also used for the consumer group and the transactional IDs
+    /// @param recordsPerTransaction the maximum number of records in a transaction
     public record Plan(String input, String output, int partitions, int recordsPerTransaction) {}
 
     private Copiers(Cluster cluster, Plan plan) {
@@ -72,13 +73,13 @@ public final class Copiers implements AutoCloseable {
                 Node.kafkaTool(TOOL, arguments));
     }
 
-    /// `kill -9` of the copier of a partition, and a new start.
+    /// Kills a partition's copier with `kill -9` and restarts it.
     public void killOnce(int partition) {
         processes.get(partition).kill();
         processes.set(partition, launch(partition));
     }
 
-    /// Whether all partitions are copied; starts copiers again that ended before.
+    /// Whether all partitions are copied. Restarts any copier that has failed.
     public boolean areDone() {
         boolean done = true;
         for (int partition = 0; partition < plan.partitions(); partition++) {
@@ -93,12 +94,12 @@ public final class Copiers implements AutoCloseable {
         return done;
     }
 
-    /// How many processes it took.
+    /// Returns the number of processes started so far.
     public int starts() {
         return starts;
     }
 
-    /// What each printed last, for a failing test's message.
+    /// Returns the latest output of each copier, for failure messages.
     @Override
     public String toString() {
         return processes.stream().map(Child::printed).collect(Collectors.joining("\n"));

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// What the members of a share group say they did, held against what such a group promises: no
-/// record is delivered more often than its limit, none is accepted twice, and at the end each was
-/// processed by a member that was about to accept it.
+/// Checks what the members of a share group report against the group's guarantees: no record is
+/// delivered more often than the limit, none is accepted twice, and in the end each was processed
+/// by a member that was about to accept it.
 ///
-/// Threads: one.
+/// Not thread-safe.
 final class Deliveries {
     private static final int COMPLAINTS_MAX = 30;
 
@@ -21,19 +21,19 @@ final class Deliveries {
     private int most;
     private long again;
 
-    /// What became of a partition's records, by offset, and when some were processed.
+    /// The state of a partition's records by offset, and the times at which records were processed.
     private static final class Partition {
         final Map<Long, Boolean> isAccepted = new HashMap<>();
         final List<Long> nanos = new ArrayList<>();
         long highest = -1;
     }
 
-    /// @param limit deliveries of a record at most
+    /// @param limit the maximum number of deliveries of a record
     Deliveries(int limit) {
         this.limit = limit;
     }
 
-    /// Takes a line that [dev.odradek.compat.clients.programs.Work] printed.
+    /// Processes a line that [dev.odradek.compat.clients.programs.Work] printed.
     void read(String line) {
         String[] words = line.split(" ");
         int number = Integer.parseInt(words[2]);
@@ -54,7 +54,7 @@ final class Deliveries {
                         complain("%d: offset %d was accepted twice", number, offset);
                     }
                 }
-                default -> throw new AssertionError("a member said: " + line);
+                default -> throw new AssertionError("unexpected output from a member: " + line);
             }
         }
     }
@@ -65,19 +65,19 @@ final class Deliveries {
             again++;
         }
         if (deliveries < 1 || deliveries > limit) {
-            complain("%d: offset %d came as delivery %d", partition, offset, deliveries);
+            complain("%d: offset %d has delivery count %d", partition, offset, deliveries);
         }
     }
 
-    /// Whether a record at or behind an offset came to a member.
+    /// Whether a member has received a record at or after `offset`.
     boolean reached(int partition, long offset) {
         Partition known = partitions.get(partition);
         return known != null && known.highest >= offset;
     }
 
-    /// Complains of records that nobody processed.
+    /// Records a violation for each record that no member processed.
     ///
-    /// @param end of the partition, all of whose offsets are those of records
+    /// @param end the end offset of the partition, which has no offset gaps
     void isWhole(int partition, long end) {
         var known = partitions.getOrDefault(partition, new Partition());
         for (long offset = 0; offset < end; offset++) {
@@ -91,17 +91,17 @@ final class Deliveries {
         return List.copyOf(complaints);
     }
 
-    /// Most deliveries of one record, as the broker counts them.
+    /// Returns the highest delivery count that the broker reported.
     int most() {
         return most;
     }
 
-    /// How many deliveries were not a record's first.
+    /// Returns the number of redeliveries.
     long again() {
         return again;
     }
 
-    /// When each partition made progress.
+    /// Returns the intervals in which each partition made no progress.
     Silences silences() {
         return Silences.between(
                 partitions.values().stream()

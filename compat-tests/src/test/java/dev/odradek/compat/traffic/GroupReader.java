@@ -23,11 +23,11 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
-/// A group of stock consumers that share a topic and commit what they have read. Together they may
-/// read a record again after a rebalance, but skip none, and whoever takes a partition over begins
-/// where the group has committed, or behind.
+/// A group of stock consumers that read a topic and commit their offsets. The group may read a
+/// record again after a rebalance, but must not skip any. A partition's new owner must start at or
+/// after the committed offset.
 ///
-/// Threads: one for each member; what they share is guarded by this object's lock.
+/// Threads: one per member; shared state is guarded by this object's lock.
 final class GroupReader implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -90,7 +90,7 @@ final class GroupReader implements AutoCloseable {
         member.thread.start();
     }
 
-    /// The oldest member is gone without a word, and a new one comes.
+    /// Stops the oldest member without letting it leave the group, and adds a new member.
     void replaceMember() {
         for (Member member : members) {
             if (!member.isGone) {
@@ -105,8 +105,8 @@ final class GroupReader implements AutoCloseable {
         return List.copyOf(complaints);
     }
 
-    /// Waits until the group has committed all that is in the topic, to which nobody writes any
-    /// longer, and ends it.
+    /// Waits until the group has committed the topic's end offsets, and then closes it. The
+    /// producers must have stopped.
     void finish() {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         Map<TopicPartition, Long> ends = ends();
@@ -117,7 +117,7 @@ final class GroupReader implements AutoCloseable {
             }
             if (System.nanoTime() > deadline) {
                 throw new AssertionError(
-                        "the group does not come to the end: " + this + " of " + ends);
+                        "the group did not reach the end offsets: " + this + " of " + ends);
             }
             Writers.pauseMs(20);
         }
@@ -144,7 +144,7 @@ final class GroupReader implements AutoCloseable {
         try {
             for (Member member : members) {
                 if (!member.thread.join(PATIENCE)) {
-                    throw new AssertionError(member.thread.getName() + " does not end");
+                    throw new AssertionError(member.thread.getName() + " did not stop");
                 }
             }
         } catch (InterruptedException e) {
@@ -203,7 +203,7 @@ final class GroupReader implements AutoCloseable {
             consumer.commitSync(next);
             committed(next);
         } catch (CommitFailedException | RetriableException e) {
-            // The partitions may be another's by now, who reads again what was not committed.
+            // The partitions may have a new owner, which reads the uncommitted records again.
         }
     }
 
@@ -211,11 +211,11 @@ final class GroupReader implements AutoCloseable {
         next.forEach((partition, offset) -> committed.merge(partition, offset.offset(), Math::max));
     }
 
-    /// A member has been given a partition.
+    /// Checks the starting position of a newly assigned partition.
     private synchronized void begins(TopicPartition partition, long position) {
         long least = committed.getOrDefault(partition, 0L);
         if (position < least) {
-            complain("%s: begins at %d, committed was %d", partition, position, least);
+            complain("%s: starts at %d, but the committed offset is %d", partition, position, least);
         }
     }
 

@@ -2,18 +2,18 @@ package dev.odradek.compat.traffic;
 
 import dev.odradek.compat.harness.Member;
 
-/// What a test does to a node of a cluster.
+/// A fault that a test injects into a cluster node.
 public enum Harm {
-    /// `kill -9`; it is started again once the others go on without it.
+    /// `kill -9`. The node is restarted once the others continue without it.
     KILLED,
-    /// SIGSTOP for longer than a broker's session, then SIGCONT.
+    /// SIGSTOP for longer than the broker session timeout, then SIGCONT.
     STOPPED,
-    /// SIGTERM, and a new start once it has ended.
+    /// SIGTERM, and a restart after the node has exited.
     SHUT_DOWN;
 
     private static final long STOPPED_MS = 12_000;
 
-    /// Does it, and heals it when what is sent is acknowledged without the node.
+    /// Injects the fault, and brings the node back once records are acknowledged without it.
     public void inflict(Member member, Traffic traffic) {
         switch (this) {
             case KILLED -> {

@@ -13,12 +13,12 @@ import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/// One pass over partitions in the order of offsets, held against what writers were told: no
-/// acknowledged record is missing, none is there twice, none is out of order, and each lies at the
-/// offset at which it was acknowledged. What is missing at the end of a log is counted apart, since
-/// that, and nothing else, is what a power cut may take away.
+/// One pass over partitions in offset order, checked against the acknowledgments that the writers
+/// received: no acknowledged record is missing, duplicated or out of order, and each is at the
+/// offset at which it was acknowledged. Records missing from the end of a log are counted
+/// separately, because they are the only loss that a power cut may cause.
 ///
-/// Threads: one, that of its reader, until it ended.
+/// Threads: confined to its reader's thread until the pass has ended.
 public final class History {
     private static final int COMPLAINTS_MAX = 30;
 
@@ -29,7 +29,7 @@ public final class History {
     private long lostAtEnd;
     private long oldestLostNanos = Long.MAX_VALUE;
 
-    /// What was read of one partition.
+    /// The read state of one partition.
     private static final class Passed {
         final Map<Integer, Seen> writers = new LinkedHashMap<>();
         final Readings readings = new Readings();
@@ -41,7 +41,7 @@ public final class History {
         }
     }
 
-    /// What was read of one strand.
+    /// The read state of one strand.
     private static final class Seen {
         final Strand strand;
         int last = -1;
@@ -64,21 +64,22 @@ public final class History {
         }
     }
 
-    /// A pass beside the writers. It may come too late for a tombstone whose older value it met.
+    /// Returns a pass that runs concurrently with the writers. It may see a key's old value and
+    /// miss the tombstone, which the cleaner has removed in the meantime.
     ///
-    /// @param strands all that were ever sent to the partitions
+    /// @param strands all strands that were ever sent to the partitions
     public static History alongside(Collection<Strand> strands) {
         return new History(strands, true);
     }
 
-    /// A pass over partitions to which nobody writes and in which nothing is cleaned any longer.
+    /// Returns a pass over partitions that are no longer written to or cleaned.
     ///
-    /// @param strands all that were ever sent to the partitions
+    /// @param strands all strands that were ever sent to the partitions
     public static History afterwards(Collection<Strand> strands) {
         return new History(strands, false);
     }
 
-    /// The next record of its partition.
+    /// Checks the next record of a partition.
     void read(ConsumerRecord<byte[], byte[]> record) {
         records++;
         Passed passed = passed(new TopicPartition(record.topic(), record.partition()));
@@ -110,7 +111,7 @@ public final class History {
         seen.lastOfKey[Numbered.key(strand, name.number())] = name.number();
     }
 
-    /// The log starts at `start`; what is below and was not read is gone for good.
+    /// Notes the log start offset. Unread records below `start` have been deleted.
     void startsAt(TopicPartition partition, long start) {
         Passed passed = passed(partition);
         if (passed.keeping() == Keeping.ALL && start != 0) {
@@ -119,13 +120,14 @@ public final class History {
         passed.excusedBelow = Math.max(passed.excusedBelow, start);
     }
 
-    /// The log ends at `end`, before what was to be read next.
+    /// Records a violation: the log ends at `end`, before the reader's position.
     void endsBefore(TopicPartition partition, long position, long end) {
         complain("%s ends at %d, was read up to %d", partition, end, position);
     }
 
-    /// Complains of what an earlier pass had read, in partitions that keep all, and this one did
-    /// not find where it was: a reader was shown what never came to be.
+    /// Records a violation if an earlier pass read a record that this pass did not find at the same
+    /// offset, which means that a reader saw an uncommitted record. Applies only to partitions that
+    /// keep all records.
     public void holdsWhatWasReadBy(History earlier) {
         earlier.partitions.forEach((partition, passed) ->
                 passed.readings
@@ -153,8 +155,9 @@ public final class History {
         }
     }
 
-    /// None of the records `from` until `to` was met where all are kept: none of them may be
-    /// acknowledged at `excusedBelow` or above.
+    /// Checks the records `from` (inclusive) to `to` (exclusive), which were not found in a
+    /// partition without compaction. None of them may have been acknowledged at or above
+    /// `excusedBelow`.
     private void missing(Seen seen, int from, int to, long excusedBelow) {
         for (int number = from; number < to; number++) {
             long offset = seen.strand.offset(number);
@@ -164,8 +167,8 @@ public final class History {
         }
     }
 
-    /// The acknowledged records from `from` on were not met, and nothing of their strand after
-    /// them.
+    /// Counts the acknowledged records from `from` on as lost at the end. Neither they nor any
+    /// later record of their strand was found.
     private void lostAtEnd(Seen seen, int from, long excusedBelow) {
         Strand strand = seen.strand;
         for (int number = from; number < strand.sent(); number++) {
@@ -176,7 +179,7 @@ public final class History {
         }
     }
 
-    /// Ends the pass, which has read everything from the logs' starts to their ends.
+    /// Ends the pass, after every log has been read from its start to its end.
     void end() {
         partitions.forEach((partition, passed) -> {
             acknowledgedOffsetsAreDistinctAndRise(partition, passed.writers.values());
@@ -253,23 +256,23 @@ public final class History {
         }
     }
 
-    /// What was found wrong, the first of it.
+    /// Returns the first violations that were found.
     public List<String> complaints() {
         return List.copyOf(complaints);
     }
 
-    /// How many records were read.
+    /// Returns the number of records read.
     public long records() {
         return records;
     }
 
-    /// How many acknowledged records are missing at the ends of what writers sent to partitions
-    /// that keep all.
+    /// Returns the number of acknowledged records that are missing from the ends of strands in
+    /// partitions without compaction.
     public long lostAtEnd() {
         return lostAtEnd;
     }
 
-    /// When the oldest of them was acknowledged.
+    /// Returns the nano time at which the oldest lost record was acknowledged.
     public long oldestLostNanos() {
         return oldestLostNanos;
     }

@@ -1,11 +1,12 @@
 package dev.odradek.compat.traffic;
 
-/// What a topic keeps of what was acknowledged.
+/// The acknowledged records that a topic must retain.
 public enum Keeping {
     /// Every record.
     ALL,
-    /// What lies at or above the log's start.
+    /// Every record at or above the log start offset.
     NEWEST,
-    /// The last record of each key at least; if that has no value, perhaps nothing of the key.
+    /// At least the last record of each key. If that record is a tombstone, the key may be gone
+    /// entirely.
     LAST_OF_KEY
 }

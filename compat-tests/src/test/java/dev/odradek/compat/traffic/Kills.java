@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/// `kill -9` of random nodes of a cluster under traffic, the kinds it is made of in turn.
+/// Kills random nodes of a cluster under traffic with `kill -9`, alternating between the
+/// implementations in the cluster.
 public final class Kills {
     private static final int MORE_MS_MAX = 1_000;
 
@@ -25,8 +26,7 @@ public final class Kills {
         this.random = random;
     }
 
-    /// Kills until each kind in the cluster was killed so often since the call, and the time is
-    /// over.
+    /// Kills nodes until each kind has been killed `ofEachKind` times and `atLeast` has elapsed.
     public void go(int ofEachKind, Duration atLeast) {
         long end = System.nanoTime() + atLeast.toNanos();
         for (int round = 0; round < ofEachKind || System.nanoTime() < end; round++) {
@@ -36,7 +36,8 @@ public final class Kills {
         }
     }
 
-    /// One node of that kind, if there is any; returns when it is back and all are in sync.
+    /// Kills one node of the kind, if there is any. Returns when it is back and all replicas are in
+    /// sync.
     private void once(Kind kind) {
         List<Member> those = new ArrayList<>(cluster.members());
         those.removeIf(member -> member.kind() != kind);
@@ -52,7 +53,7 @@ public final class Kills {
         traffic.check("after a kill of " + member);
     }
 
-    /// How many of each kind.
+    /// Returns the number of kills per kind.
     @Override
     public String toString() {
         return done.toString();

@@ -9,22 +9,22 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.internals.RecordHeader;
 
-/// The records that writers send: who wrote it and its number are in a header, since a tombstone
-/// has no value; key and value follow from them.
+/// The records that writers send. The writer ID and the record's number are in a header, because a
+/// tombstone has no value. The key and the value are derived from them.
 ///
 /// ```
 /// header "n"   writer (int32), number (int32)
-/// key          "<writer>-<key>", null where the topic keeps no keys
-/// value        bytes that do not compress; null for every eighth or so with a key
+/// key          "<writer>-<key>", null unless the topic is compacted
+/// value        incompressible bytes; null for about one in eight keyed records
 /// ```
 final class Numbered {
-    /// Keys that one writer uses in one partition.
+    /// The number of keys that one writer uses in one partition.
     static final int KEYS = 400;
 
     private static final String HEADER = "n";
     private static final int TOMBSTONES_ONE_IN = 8;
 
-    // Drawing each value anew would cost more than sending it.
+    // Generating each value separately would cost more than sending it.
     private static final byte[] NOISE = new byte[1 << 20];
 
     static {
@@ -33,7 +33,7 @@ final class Numbered {
 
     private Numbered() {}
 
-    /// Whose record it is.
+    /// Identifies a record by its writer and number.
     record Name(int writer, int number) {
         static Name of(ConsumerRecord<byte[], byte[]> record) {
             ByteBuffer header = ByteBuffer.wrap(record.headers().lastHeader(HEADER).value());
@@ -41,10 +41,10 @@ final class Numbered {
         }
     }
 
-    /// Record `number` of a strand.
+    /// Returns record `number` of a strand.
     ///
-    /// @param valueBytesMax values have half to all of that
-    @SuppressWarnings("NullAway") // the client takes null keys and values, and does not say so
+    /// @param valueBytesMax the maximum value size; values are at least half as large
+    @SuppressWarnings("NullAway") // the client accepts null keys and values but does not annotate them
     static ProducerRecord<byte[], byte[]> record(Strand strand, int number, int valueBytesMax) {
         byte[] name =
                 ByteBuffer.allocate(Long.BYTES).putInt(strand.writer()).putInt(number).array();
@@ -64,7 +64,7 @@ final class Numbered {
                 List.of(new RecordHeader(HEADER, name)));
     }
 
-    /// The key of record `number`, from 0 until [#KEYS].
+    /// Returns the key of record `number`, from 0 (inclusive) to [#KEYS] (exclusive).
     static int key(Strand strand, int number) {
         return (int) Long.remainderUnsigned(mix(strand, number), KEYS);
     }

@@ -12,8 +12,8 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
-/// A stock consumer that reads partitions from their starts, record by record into a [History], and
-/// follows them whatever becomes of the broker until it is told that nothing more comes.
+/// A stock consumer that reads partitions from their start into a [History], and keeps following
+/// them through broker failures until [#finish] is called.
 public final class Reader implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -31,24 +31,24 @@ public final class Reader implements AutoCloseable {
         this.thread = Thread.ofPlatform().daemon().name("reader").start(this::run);
     }
 
-    /// Starts to follow all partitions of `history`.
+    /// Starts following all partitions of `history`.
     public static Reader follow(String bootstrap, History history) {
         return new Reader(bootstrap, history);
     }
 
-    /// Reads all that is there once and ends the history.
+    /// Reads all partitions once and ends the history.
     public static void readAll(String bootstrap, History history) {
         try (var reader = new Reader(bootstrap, history)) {
             reader.finish();
         }
     }
 
-    /// Reads on to the logs' ends, and ends the history.
+    /// Reads to the end of every log and ends the history.
     public void finish() {
         finishing = true;
         try {
             if (!thread.join(PATIENCE)) {
-                throw new AssertionError("the reader does not come to the end");
+                throw new AssertionError("the reader did not reach the end offsets");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

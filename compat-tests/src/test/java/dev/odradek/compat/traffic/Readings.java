@@ -3,7 +3,7 @@ package dev.odradek.compat.traffic;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// What a reader found at the offsets of one partition, from 0 on.
+/// The records that a reader found in one partition, indexed by offset from 0.
 final class Readings {
     private static final long NOTHING = -1;
 
@@ -25,7 +25,7 @@ final class Readings {
         end = Math.max(end, at + 1);
     }
 
-    /// @return the first offset at which something was read here and not the same there
+    /// Describes the first offset at which `later` does not hold the record that was read here.
     Optional<String> firstDifference(Readings later) {
         for (int offset = 0; offset < end; offset++) {
             long there = offset < later.end ? later.names[offset] : NOTHING;

@@ -28,8 +28,8 @@ import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 
-/// A share group at work on a topic to which idempotent producers write, while a test hurts nodes
-/// and members. Each member is a process, so that it can die without a word.
+/// A share group that consumes a topic written by idempotent producers, while a test kills nodes
+/// and members. Each member is a process, so that it can die without leaving the group.
 public final class ShareTraffic implements AutoCloseable {
     private static final String GROUP = "workers";
     private static final int PARTITIONS = 4;
@@ -48,7 +48,7 @@ public final class ShareTraffic implements AutoCloseable {
     private final List<Worker> workers = new ArrayList<>();
     private int started;
 
-    /// A member and how much of its output was read.
+    /// A member process and the read position in its output.
     private static final class Worker {
         final Child process;
         final Path out;
@@ -59,7 +59,7 @@ public final class ShareTraffic implements AutoCloseable {
             this.out = out;
         }
 
-        /// The whole lines that are new.
+        /// Returns the complete lines printed since the last call.
         List<String> lines() {
             try (var channel = Files.newByteChannel(out)) {
                 byte[] bytes = new byte[Math.toIntExact(channel.size() - readBytes)];
@@ -95,10 +95,10 @@ public final class ShareTraffic implements AutoCloseable {
         }
     }
 
-    /// Makes the topic, starts the clients and waits until the group gets new records of each
-    /// partition.
+    /// Creates the topic, starts the clients, and waits until the group receives new records from
+    /// each partition.
     ///
-    /// @param deliveryLimit what the brokers are told
+    /// @param deliveryLimit the delivery count limit that is configured on the brokers
     public static ShareTraffic start(Cluster cluster, String topic, int deliveryLimit, long seed) {
         var traffic = new ShareTraffic(cluster, topic, deliveryLimit, seed);
         traffic.awaitFlow();
@@ -135,7 +135,8 @@ public final class ShareTraffic implements AutoCloseable {
                 Child.start(directory, name, Map.of(), command), directory.resolve(name + ".out"));
     }
 
-    /// `kill -9` of the oldest member; another takes its place once the others go on without it.
+    /// Kills the oldest member with `kill -9`, and starts a new one once the others continue
+    /// without it.
     public void replaceMember() {
         Worker oldest = workers.removeFirst();
         oldest.process.kill();
@@ -144,7 +145,8 @@ public final class ShareTraffic implements AutoCloseable {
         workers.add(launch());
     }
 
-    /// Waits until members have records of each partition that were not there at the call.
+    /// Waits until the members have received, from each partition, a record written after this
+    /// call.
     public void awaitFlow() {
         Map<Integer, Long> ends = new HashMap<>();
         long deadline = System.nanoTime() + PATIENCE.toNanos();
@@ -155,7 +157,7 @@ public final class ShareTraffic implements AutoCloseable {
                 .allMatch(end -> deliveries.reached(end.getKey(), end.getValue()))) {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError(
-                        "the group gets nothing new within " + PATIENCE + ": " + this);
+                        "the group received no new records within " + PATIENCE + ": " + this);
             }
             Writers.pauseMs(20);
             listen();
@@ -167,9 +169,9 @@ public final class ShareTraffic implements AutoCloseable {
         topics.awaitInSync(topic, PATIENCE);
     }
 
-    /// Fails when a client met what must not be.
+    /// Fails if a client has observed a violation.
     ///
-    /// @param when for the message
+    /// @param when the test phase, for the failure message
     public void check(String when) {
         listen();
         assertThat(deliveries.complaints()).as("delivered, %s", when).isEmpty();
@@ -180,18 +182,18 @@ public final class ShareTraffic implements AutoCloseable {
         for (Worker worker : workers) {
             worker.lines().forEach(deliveries::read);
             if (!worker.process.isAlive()) {
-                throw new AssertionError("a member ended\n" + worker.process.printed());
+                throw new AssertionError("a member exited\n" + worker.process.printed());
             }
         }
     }
 
-    /// What became of it all.
+    /// The results of a run.
     ///
-    /// @param records that were written
-    /// @param mostDeliveries of one record
-    /// @param deliveredAgain deliveries that were not a record's first
-    /// @param writing when producers had no acknowledgements
-    /// @param working when members neither got records nor had them accepted
+    /// @param records the number of records written
+    /// @param mostDeliveries the highest delivery count of a record
+    /// @param deliveredAgain the number of redeliveries
+    /// @param writing the intervals in which producers received no acknowledgments
+    /// @param working the intervals in which members neither received records nor had them accepted
     public record Outcome(
             long records,
             int mostDeliveries,
@@ -199,9 +201,9 @@ public final class ShareTraffic implements AutoCloseable {
             Silences writing,
             Silences working) {}
 
-    /// Lets the producers come to their end and the group finish all that is there.
+    /// Stops the producers and waits until the group has processed all records.
     ///
-    /// @throws AssertionError when a record was not processed, or anything else is wrong
+    /// @throws AssertionError if a record was not processed, or on any other violation
     public Outcome finish() {
         writers.forEach(Writer::finish);
         Map<TopicPartition, Long> ends =
@@ -221,8 +223,8 @@ public final class ShareTraffic implements AutoCloseable {
                 deliveries.silences());
     }
 
-    /// The group's start offset alone may stay behind the last records, since brokers write it
-    /// before they know that all up to it are done.
+    /// Waits on the lag, because the group's start offset may stay before the last records: brokers
+    /// write it before they know that all those records are complete.
     private void awaitNoLag() {
         var asked = Map.of(GROUP, new ListShareGroupOffsetsSpec().topicPartitions(partitions()));
         long deadline = System.nanoTime() + PATIENCE.toNanos();
@@ -230,7 +232,7 @@ public final class ShareTraffic implements AutoCloseable {
             Map<TopicPartition, SharePartitionOffsetInfo> offsets;
             do {
                 if (System.nanoTime() > deadline) {
-                    throw new AssertionError("the group does not come to the end: " + this);
+                    throw new AssertionError("the group did not reach the end offsets: " + this);
                 }
                 Writers.pauseMs(100);
                 listen();

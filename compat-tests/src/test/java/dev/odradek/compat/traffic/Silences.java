@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/// For how long partitions went without an acknowledgement.
+/// The intervals in which partitions received no acknowledgment.
 public final class Silences {
     private static final double NANOS_PER_MS = 1e6;
 
-    /// When each partition had acknowledgements, in order, nano time.
+    /// For each partition, the sorted nano times of its acknowledgments.
     private final List<long[]> partitions;
 
     private Silences(List<long[]> partitions) {
         this.partitions = partitions;
     }
 
-    /// Those of partitions to which nobody writes any longer.
+    /// Returns the intervals of partitions that are no longer written to.
     ///
-    /// @param strands all that were sent to them
+    /// @param strands all strands that were sent to the partitions
     static Silences of(Collection<Strand> strands) {
         return new Silences(
                 strands.stream().collect(Collectors.groupingBy(Strand::partition)).values().stream()
@@ -27,9 +27,9 @@ public final class Silences {
                         .toList());
     }
 
-    /// Those between other signs of progress.
+    /// Returns the intervals between other signs of progress.
     ///
-    /// @param partitions when each partition had some, in order, nano time
+    /// @param partitions for each partition, the sorted nano times at which it made progress
     static Silences between(List<long[]> partitions) {
         return new Silences(partitions);
     }
@@ -41,13 +41,13 @@ public final class Silences {
                 .toArray();
     }
 
-    /// The longest time, in ms, that passed between two acknowledgements of one partition, the
-    /// second of them at or after `from` and the first before `until`; all nano time.
+    /// Returns the longest interval in ms between two acknowledgments of any one partition, among
+    /// the intervals that end at or after `from` and start before `until` (both in nano time).
     public double longestOfOneMs(long from, long until) {
         return partitions.stream().mapToDouble(one -> longestMs(one, from, until)).max().orElse(0);
     }
 
-    /// The same for all partitions together: nobody had an acknowledgement.
+    /// Like [#longestOfOneMs], for intervals in which no partition received an acknowledgment.
     public double longestOfAllMs(long from, long until) {
         long[] all = partitions.stream().flatMapToLong(LongStream::of).sorted().toArray();
         return longestMs(all, from, until);

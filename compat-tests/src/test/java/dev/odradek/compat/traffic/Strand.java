@@ -3,11 +3,12 @@ package dev.odradek.compat.traffic;
 import java.util.Arrays;
 import org.apache.kafka.common.TopicPartition;
 
-/// What one writer sends to one partition, numbered from 0, and what became of each record.
+/// The sequence of records that one writer sends to one partition, numbered from 0, with the
+/// outcome of each.
 ///
-/// Threads: written by the writer's, its producer's and a reader's; guarded by its own lock.
+/// Threads: shared by the writer, its producer and a reader; guarded by its own lock.
 public final class Strand {
-    /// No offset, no time: it did not happen.
+    /// The offset and time of a record that has not been acknowledged.
     static final long NEVER = -1;
 
     private final int writer;
@@ -36,7 +37,7 @@ public final class Strand {
         return keeping;
     }
 
-    /// Takes the next number.
+    /// Allocates the next record number.
     synchronized int next() {
         if (sent == offsets.length) {
             offsets = Arrays.copyOf(offsets, 2 * sent);
@@ -47,19 +48,19 @@ public final class Strand {
         return sent++;
     }
 
-    /// The broker said that record `number` is there.
+    /// Records the broker's acknowledgment of record `number`.
     synchronized void acknowledge(int number, long offset, long nanoTime) {
         offsets[number] = offset;
         nanos[number] = nanoTime;
         acknowledged++;
     }
 
-    /// How many were sent: the number of the last, and one.
+    /// Returns the number of records sent, which is also the next record number.
     public synchronized int sent() {
         return sent;
     }
 
-    /// How many of them were acknowledged.
+    /// Returns the number of acknowledged records.
     public synchronized int acknowledged() {
         return acknowledged;
     }
@@ -73,12 +74,12 @@ public final class Strand {
         return number < sent && offsets[number] != NEVER;
     }
 
-    /// When the acknowledged records were acknowledged, in the order of their numbers.
+    /// Returns the nano times of all acknowledgments, ordered by record number.
     synchronized long[] acknowledgements() {
         return Arrays.stream(nanos, 0, sent).filter(at -> at != NEVER).toArray();
     }
 
-    /// When record `number` was acknowledged, or [#NEVER].
+    /// Returns the nano time at which record `number` was acknowledged, or [#NEVER].
     synchronized long acknowledgedNanos(int number) {
         return nanos[number];
     }

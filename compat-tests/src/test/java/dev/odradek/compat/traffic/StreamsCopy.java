@@ -15,16 +15,16 @@ import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.Stores;
 
-/// A process of Kafka Streams, `<bootstrap> <from> <to> <partitions> <folder for state> <group
-/// protocol>`: it copies the records of [Produce] exactly once. What the copy of a record says
-/// comes from a store that counts them, so that a copy is wrong, too, when the store forgot a
-/// record or counted one twice.
+/// A Kafka Streams application that copies the records of [Produce] exactly once. Its arguments are
+/// `<bootstrap> <from> <to> <partitions> <state directory> <group protocol>`. Each copied value is
+/// computed from a counter in a state store, so the copy is also wrong if the store loses a record
+/// or counts one twice.
 public final class StreamsCopy {
     private static final String STORE = "next";
 
     private StreamsCopy() {}
 
-    /// Runs until the process is ended.
+    /// Runs until the process is terminated.
     public static void main(String[] arguments) {
         int partitions = Integer.parseInt(arguments[3]);
         var settings = new Properties();

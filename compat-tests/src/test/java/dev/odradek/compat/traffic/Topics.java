@@ -25,20 +25,21 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
 
-/// Makes topics and asks about them.
+/// Creates and queries topics with a stock admin client.
 ///
 /// @param bootstrap the brokers' addresses
 public record Topics(String bootstrap) {
     private static final int NODE = 1;
     private static final Duration WAIT = Duration.ofSeconds(60);
 
-    /// What is asked of a cluster.
+    /// A call of the admin client.
     private interface Question<T> {
         Future<T> ask(Admin admin);
     }
 
-    /// Makes a topic, and waits until its partitions are led. A producer that is there before loses
-    /// its order at once: the first batch that a leader takes of it need not be its first.
+    /// Creates a topic and waits until all its partitions have a leader. A producer that starts
+    /// earlier can lose ordering, because the first batch that the leader accepts need not be the
+    /// first one sent.
     public void create(String topic, int partitions, Map<String, String> configs) {
         var made = new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(configs);
         answer(admin -> admin.createTopics(List.of(made)).all());
@@ -46,13 +47,13 @@ public record Topics(String bootstrap) {
         for (int partition = 0; partition < partitions; partition++) {
             while (!isLed(topic, partition)) {
                 if (System.nanoTime() > deadline) {
-                    throw new AssertionError(topic + " is not led within " + WAIT);
+                    throw new AssertionError(topic + " has a partition without a leader after " + WAIT);
                 }
             }
         }
     }
 
-    /// Not yet, while the broker does not know of what the controller has made.
+    /// Returns false while the broker has not yet learned of the new topic.
     private boolean isLed(String topic, int partition) {
         try {
             return end(topic, partition) >= 0;
@@ -69,18 +70,18 @@ public record Topics(String bootstrap) {
         answer(admin -> admin.deleteTopics(List.of(topic)).all());
     }
 
-    /// The names of all topics, the internal ones too.
+    /// Returns the names of all topics, including internal ones.
     public Set<String> names() {
         var options = new ListTopicsOptions().listInternal(true);
         return answer(admin -> admin.listTopics(options).names());
     }
 
-    /// Sets one setting of a topic.
+    /// Sets one topic config.
     public void set(String topic, String name, String value) {
         set(new ConfigResource(ConfigResource.Type.TOPIC, topic), name, value);
     }
 
-    /// Has a share group begin at the start of partitions that it does not know yet.
+    /// Configures a share group to start at the earliest offset of partitions that are new to it.
     public void readFromStart(String shareGroup) {
         var group = new ConfigResource(ConfigResource.Type.GROUP, shareGroup);
         set(group, "share.auto.offset.reset", "earliest");
@@ -106,17 +107,17 @@ public record Topics(String bootstrap) {
         }
     }
 
-    /// Has the first replica of each partition of the topic lead it again.
+    /// Elects the preferred leader of each partition of the topic.
     public void leadByPreference(String topic) {
         var partitions =
                 partitions(topic).stream()
                         .map(one -> new TopicPartition(topic, one.partition()))
                         .collect(Collectors.toSet());
-        // What is led so already is an error of its partition, and fine.
+        // A partition that already has its preferred leader returns an error, which is ignored.
         answer(admin -> admin.electLeaders(ElectionType.PREFERRED, partitions).partitions());
     }
 
-    /// The ids of the brokers that lead a partition of the topic.
+    /// Returns the IDs of the brokers that lead a partition of the topic.
     public Set<Integer> leaders(String topic) {
         return partitions(topic).stream().map(one -> one.leader().id()).collect(Collectors.toSet());
     }
@@ -126,19 +127,19 @@ public record Topics(String bootstrap) {
         return Objects.requireNonNull(described.get(topic), topic).partitions();
     }
 
-    /// The id of the active controller.
+    /// Returns the ID of the active controller.
     public int activeController() {
         return answer(admin -> admin.describeMetadataQuorum().quorumInfo()).leaderId();
     }
 
-    /// The ids of the controllers that vote.
+    /// Returns the IDs of the voters.
     public Set<Integer> voters() {
         return answer(admin -> admin.describeMetadataQuorum().quorumInfo()).voters().stream()
                 .map(QuorumInfo.ReplicaState::replicaId)
                 .collect(Collectors.toSet());
     }
 
-    /// Whether a node follows the metadata quorum without being a voter, and has all of its log.
+    /// Whether a node is an observer of the metadata quorum and has caught up.
     public boolean isObserver(int nodeId) {
         return answer(admin -> admin.describeMetadataQuorum().quorumInfo()).observers().stream()
                 .anyMatch(observer ->
@@ -146,7 +147,7 @@ public record Topics(String bootstrap) {
                                 && observer.lastCaughtUpTimestamp().isPresent());
     }
 
-    /// Bytes of all its logs on node 1.
+    /// Returns the total size of the topic's logs on node 1.
     public long sizeBytes(String topic) {
         return answer(admin -> admin.describeLogDirs(List.of(NODE)).allDescriptions())
                 .values()
@@ -159,12 +160,12 @@ public record Topics(String bootstrap) {
                 .sum();
     }
 
-    /// Where the log of a partition starts.
+    /// Returns the earliest offset of a partition.
     public long start(String topic, int partition) {
         return offset(topic, partition, OffsetSpec.earliest());
     }
 
-    /// Where the log of a partition ends.
+    /// Returns the latest offset of a partition.
     public long end(String topic, int partition) {
         return offset(topic, partition, OffsetSpec.latest());
     }

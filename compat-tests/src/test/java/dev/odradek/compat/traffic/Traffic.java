@@ -13,16 +13,16 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
-/// Stock clients at work on a topic of a cluster while a test hurts it: idempotent producers with
-/// acks=all, a reader that follows them, and a consumer group of each protocol. All of them live
-/// from the beginning to the end.
+/// Stock clients that use a topic while a test injects faults into the cluster: idempotent
+/// producers with acks=all, a reader that follows them, and one consumer group of each protocol.
+/// All of them run throughout the test.
 public final class Traffic implements AutoCloseable {
-    /// Fewer acknowledgements than that in a second, and a run has shown nothing.
+    /// The minimum number of acknowledgments per second for a run to be meaningful.
     private static final double RATE_MIN = 200;
 
     private static final Duration RECOVERY = Duration.ofSeconds(120);
     private static final int GROUP_MEMBERS = 2;
-    // A stopped broker answers nothing: what waits for it is sent again elsewhere after that.
+    // A paused broker does not respond, so requests must time out to be retried on another broker.
     private static final Map<String, Object> IMPATIENT = Map.of("request.timeout.ms", 3_000);
 
     private final Cluster cluster;
@@ -34,18 +34,18 @@ public final class Traffic implements AutoCloseable {
     private final Map<String, GroupReader> groups = new TreeMap<>();
     private final long beginning = System.nanoTime();
 
-    /// How much there is of it.
+    /// The size of the workload.
     ///
-    /// @param topic its name
-    /// @param partitions of the topic
-    /// @param writers how many write to all partitions
+    /// @param topic the topic name
+    /// @param partitions the topic's partition count
+    /// @param writers the number of producers, each of which writes to all partitions
     public record Plan(String topic, int partitions, int writers, Writer.Load load) {
-        /// About 1,200 small records a second over six partitions.
+        /// Returns a plan of about 1,200 small records per second over six partitions.
         public static Plan usual(String topic) {
             return new Plan(topic, 6, 4, new Writer.Load(300, 400));
         }
 
-        /// The same with so many records a second of each writer.
+        /// Returns this plan with the given rate for each writer.
         public Plan at(int recordsPerSecond) {
             return new Plan(
                     topic,
@@ -78,7 +78,7 @@ public final class Traffic implements AutoCloseable {
         }
     }
 
-    /// Makes the topic, starts the clients and waits until each partition had acknowledgements.
+    /// Creates the topic, starts the clients, and waits for acknowledgments in every partition.
     public static Traffic start(Cluster cluster, Plan plan, long seed) {
         var traffic = new Traffic(cluster, plan, seed, List.of("classic", "consumer"));
         traffic.awaitFlow();
@@ -92,7 +92,7 @@ public final class Traffic implements AutoCloseable {
         return traffic;
     }
 
-    /// Waits until what is sent from now on is acknowledged in every partition.
+    /// Waits until a record sent after this call is acknowledged in every partition.
     public void awaitFlow() {
         Map<Strand, Integer> next = new HashMap<>();
         strands().forEach(strand -> next.put(strand, strand.sent()));
@@ -113,13 +113,13 @@ public final class Traffic implements AutoCloseable {
         topics.awaitInSync(topic, RECOVERY);
     }
 
-    /// Has the first replica of each partition lead it, and waits until all go on.
+    /// Elects the preferred leaders and waits until traffic resumes.
     public void leadByPreference() {
         topics.leadByPreference(topic);
         awaitFlow();
     }
 
-    /// A member of the group of the new protocol dies, and another comes.
+    /// Replaces a member of the `consumer` protocol group without letting it leave the group.
     public void replaceMember() {
         Objects.requireNonNull(groups.get("consumer")).replaceMember();
     }
@@ -129,43 +129,45 @@ public final class Traffic implements AutoCloseable {
         Writers.pauseMs(ms);
     }
 
-    /// Fails when the reader or the group met what must not be.
+    /// Fails if the reader or a group has observed a violation.
     ///
-    /// @param when for the message
+    /// @param when the test phase, for the failure message
     public void check(String when) {
         writers.forEach(Writer::check);
-        assertThat(along.complaints()).as("read along, %s", when).isEmpty();
+        assertThat(along.complaints()).as("violations seen by the concurrent reader, %s", when).isEmpty();
         groups.forEach((protocol, group) ->
                 assertThat(group.complaints())
-                        .as("read by a %s group, %s", protocol, when)
+                        .as("violations seen by the %s group, %s", protocol, when)
                         .isEmpty());
     }
 
-    /// What became of it all.
+    /// The results of a run.
     ///
-    /// @param acknowledged how many records
-    /// @param perSecond of them, from the first client's start to the last acknowledgement
-    /// @param silences when there were no acknowledgements
+    /// @param acknowledged the number of acknowledged records
+    /// @param perSecond the acknowledgment rate, from the first client's start to the last
+    ///   acknowledgment
+    /// @param silences the intervals without acknowledgments
     public record Outcome(long acknowledged, double perSecond, long read, Silences silences) {
-        /// Fails when there were fewer acknowledgements in a second: the run has shown nothing.
+        /// Fails if the acknowledgment rate was below `required`, which makes the run meaningless.
         public void atLeast(double required) {
             assertThat(perSecond)
-                    .as("acknowledged a second; with fewer the run is void")
+                    .as("acknowledgments per second; a slower run is not meaningful")
                     .isGreaterThanOrEqualTo(required);
         }
 
-        /// Adds it to figures.
+        /// Adds these results to `figures`.
         public Figures addTo(Figures figures) {
             return figures.row("acknowledged", acknowledged)
-                    .row("acknowledged a second", perSecond)
+                    .row("acknowledged per second", perSecond)
                     .row("read at the end", read)
-                    .row("lost, twice, out of order, elsewhere, aborted, skipped", 0);
+                    .row("lost, duplicated, reordered, misplaced, aborted or skipped", 0);
         }
     }
 
-    /// Lets the producers come to their end, reads everything again, and holds all against all.
+    /// Stops the producers, reads everything again, and cross-checks the acknowledgments and all
+    /// reads.
     ///
-    /// @throws AssertionError when anything is wrong, or the run was too slow to mean anything
+    /// @throws AssertionError on any violation, or if the run was too slow to be meaningful
     public Outcome finish() {
         writers.forEach(Writer::finish);
         double seconds = (System.nanoTime() - beginning) / 1e9;
@@ -175,9 +177,9 @@ public final class Traffic implements AutoCloseable {
         Reader.readAll(cluster.bootstrap(), afterwards);
         afterwards.holdsWhatWasReadBy(along);
         check("at the end");
-        assertThat(along.lostAtEnd()).as("lost, read along").isZero();
-        assertThat(afterwards.complaints()).as("read at the end").isEmpty();
-        assertThat(afterwards.lostAtEnd()).as("lost, read at the end").isZero();
+        assertThat(along.lostAtEnd()).as("records lost, concurrent reader").isZero();
+        assertThat(afterwards.complaints()).as("violations seen by the final read").isEmpty();
+        assertThat(afterwards.lostAtEnd()).as("records lost, final read").isZero();
         long acknowledged = Writers.acknowledged(writers);
         var outcome =
                 new Outcome(
@@ -189,19 +191,19 @@ public final class Traffic implements AutoCloseable {
         return outcome;
     }
 
-    /// Ends the producers; what is not acknowledged by now never will be.
+    /// Stops the producers without waiting for the records in flight.
     public void abandon() {
         writers.forEach(Writer::abandonLater);
     }
 
-    /// How many records were acknowledged so far.
+    /// Returns the number of records acknowledged so far.
     public long acknowledged() {
         return Writers.acknowledged(writers);
     }
 
-    /// Reads all that is there after [#abandon].
+    /// Reads all records after [#abandon].
     ///
-    /// @return how many acknowledged records are missing at the ends of what was sent
+    /// @return the number of acknowledged records that are missing from the ends of the strands
     public long lost() {
         writers.forEach(Writer::abandon);
         var afterwards = History.afterwards(strands());

@@ -126,7 +126,7 @@ public final class Transactor implements AutoCloseable {
             // The outcome of the commit is unknown.
             throw e;
         } catch (KafkaException e) {
-            // Abortable, or else the abort throws too.
+            // The error is abortable; if it is not, the abort throws as well.
             System.out.println("aborting a transaction after " + e);
         }
         producer.abortTransaction();

@@ -14,12 +14,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
-/// A stock idempotent producer (acks=all) that sends numbered records to some partitions, at a
-/// steady rate, and lives on whatever becomes of the broker. It sends no record twice by itself: if
-/// one is there twice, its producer's retry was not recognised.
+/// A stock idempotent producer (acks=all) that sends numbered records to a set of partitions at a
+/// steady rate, and keeps running through broker failures. It never sends a record twice itself, so
+/// a duplicate means that the broker did not recognize a producer retry.
 public final class Writer implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(30);
-    // On a machine that is too slow for the rate, records must not grow old while they wait.
+    // Bounds the backlog on a machine that is too slow for the rate, so that records do not wait
+    // long.
     private static final int OUTSTANDING_MAX = 3_000;
 
     private final List<Strand> strands = new ArrayList<>();
@@ -31,10 +32,10 @@ public final class Writer implements AutoCloseable {
     private volatile boolean stopping;
     private volatile boolean abandoned;
 
-    /// How much.
+    /// The load of one writer.
     ///
-    /// @param recordsPerSecond of one writer; 0 for as many as it can
-    /// @param valueBytesMax values have half to all of that
+    /// @param recordsPerSecond the rate, or 0 for unlimited
+    /// @param valueBytesMax the maximum value size; values are at least half as large
     public record Load(int recordsPerSecond, int valueBytesMax) {}
 
     private Writer(
@@ -65,9 +66,10 @@ public final class Writer implements AutoCloseable {
 
     /// Starts a writer.
     ///
-    /// @param id from 0, one each
-    /// @param partitions those it writes to, in turn at random, and what their topics keep
-    /// @param overrides of the producer's settings
+    /// @param id a unique writer ID, counted from 0
+    /// @param partitions the partitions to choose from at random, and the records that each must
+    ///   retain
+    /// @param overrides producer settings that override the defaults
     public static Writer start(
             int id,
             String bootstrap,
@@ -84,33 +86,33 @@ public final class Writer implements AutoCloseable {
         return strands;
     }
 
-    /// How many records were acknowledged so far.
+    /// Returns the number of records acknowledged so far.
     public long acknowledged() {
         return strands.stream().mapToLong(Strand::acknowledged).sum();
     }
 
-    /// Fails when a record was refused for good.
+    /// Fails if a send has failed permanently.
     public void check() {
         Exception failed = failure.get();
         if (failed != null) {
-            throw new AssertionError(thread.getName() + " was refused", failed);
+            throw new AssertionError(thread.getName() + " failed to send a record", failed);
         }
     }
 
-    /// Sends no more, and waits until all is acknowledged.
+    /// Stops sending and waits until all records are acknowledged.
     public void finish() {
         stopping = true;
         awaitEnd();
         check();
     }
 
-    /// Ends it at once; what is not acknowledged never will be.
+    /// Stops the writer immediately, without waiting for the records in flight.
     public void abandon() {
         abandonLater();
         awaitEnd();
     }
 
-    /// Sends no more from now on; refusals do not matter any longer.
+    /// Signals the writer to stop and returns immediately. Later send failures are ignored.
     public void abandonLater() {
         abandoned = true;
         stopping = true;
@@ -127,7 +129,7 @@ public final class Writer implements AutoCloseable {
     private void awaitEnd() {
         try {
             if (!thread.join(PATIENCE)) {
-                throw new AssertionError(thread.getName() + " does not end");
+                throw new AssertionError(thread.getName() + " did not stop");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -149,7 +151,7 @@ public final class Writer implements AutoCloseable {
                 failure.compareAndSet(null, e);
             }
         } finally {
-            // The interrupt that ended the sending must not end the closing.
+            // Clear the interrupt that stopped the sending, so that it does not abort the close.
             Thread.interrupted();
             producer.close(Duration.ZERO);
         }

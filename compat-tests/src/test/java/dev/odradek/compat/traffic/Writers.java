@@ -8,42 +8,42 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/// What the writers of a test have done together.
+/// Operations on all writers of a test.
 public final class Writers {
     private static final Duration PROGRESS = Duration.ofSeconds(90);
 
     private Writers() {}
 
-    /// How many records were acknowledged so far.
+    /// Returns the number of records acknowledged so far.
     public static long acknowledged(List<Writer> writers) {
         return writers.stream().mapToLong(Writer::acknowledged).sum();
     }
 
-    /// Waits until `more` records were acknowledged than at the call; fails when a record is
-    /// refused for good, or the node, whose output is then shown, takes too long.
+    /// Waits until `more` additional records are acknowledged. Fails if a send fails permanently,
+    /// or with the node's output if the wait times out.
     ///
-    /// @return how many had been acknowledged at the call
+    /// @return the number of acknowledged records at the time of the call
     public static long awaitMore(List<Writer> writers, int more, Node node) {
         return awaitMore(writers, more, () -> node.process().printed());
     }
 
-    /// The same.
+    /// Waits until `more` additional records are acknowledged.
     ///
-    /// @param printed what to show when it fails
+    /// @param printed supplies the output to show on failure
     static long awaitMore(List<Writer> writers, int more, Supplier<String> printed) {
         long before = acknowledged(writers);
         long deadline = System.nanoTime() + PROGRESS.toNanos();
         while (acknowledged(writers) < before + more) {
             writers.forEach(Writer::check);
             assertThat(System.nanoTime())
-                    .withFailMessage(() -> "not enough acknowledged in time\n" + printed.get())
+                    .withFailMessage(() -> "timed out waiting for acknowledgments\n" + printed.get())
                     .isLessThan(deadline);
             pauseMs(5);
         }
         return before;
     }
 
-    /// A moment of the load, not a wait for anything.
+    /// Lets the load run for a while. Not meant for awaiting a condition.
     public static void pauseMs(long ms) {
         LockSupport.parkNanos(Duration.ofMillis(ms).toNanos());
     }
