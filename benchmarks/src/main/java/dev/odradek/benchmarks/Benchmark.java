@@ -28,9 +28,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Runs all pieces of work on all peers, round by round, the order of the peers turned around each
-/// time, and writes what it found. Ends with status 1 when something was refused, 2 when it was
-/// asked for something that there is not.
+/// Runs every workload on every peer, reversing the order of the peers in each round, and writes
+/// the report. Exits with status 1 if a measurement was rejected, or 2 if the arguments are
+/// invalid.
 public final class Benchmark {
     private static final Path TARGET = Home.checkout().resolve("benchmarks/target");
 
@@ -63,7 +63,7 @@ public final class Benchmark {
             PageCacheFiller.forget(Home.work());
         }
         System.out.println(Report.text(results));
-        System.out.println("report.md and results.json are in " + TARGET);
+        System.out.println("Wrote report.md and results.json to " + TARGET);
         System.exit(results.findings().refusals().isEmpty() ? 0 : 1);
     }
 
@@ -92,7 +92,7 @@ public final class Benchmark {
                     run(stage, peer, round, options.pace(), findings);
                 }
             }
-            // After each round, so that what ends the run before its time does not take it all.
+            // Write the report after each round, so that an aborted run keeps its results.
             Report.write(results(arguments, started, round, facts), TARGET);
         }
         progress.done();
@@ -109,7 +109,7 @@ public final class Benchmark {
                 Host.facts(Home.work(), RealtimeThread.isAllowed()),
                 facts,
                 findings,
-                // What is measured in small says nothing about them.
+                // Goals do not apply to a scaled-down run.
                 options.pace().scale() < 1 ? List.of() : BenchmarkPlan.goals());
     }
 
@@ -146,7 +146,7 @@ public final class Benchmark {
         return chosen;
     }
 
-    /// @param name of a stage or of a piece of work
+    /// @param name the name of a stage or workload
     private boolean asked(Peer peer, String name) {
         return options.only().isEmpty()
                 ? !peer.isTuned() || BenchmarkPlan.OF_TUNED.contains(name)

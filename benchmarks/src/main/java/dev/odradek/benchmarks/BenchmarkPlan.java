@@ -49,12 +49,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// All pieces of work, and the goals.
+/// The stages, workloads and goals of the benchmark.
 final class BenchmarkPlan {
     private static final int KIB = 1024;
     private static final long GB = 1_000_000_000;
 
-    /// What stock consumers say.
+    /// The Java consumer's default `fetch.max.bytes`.
     private static final int FETCH_BYTES_MAX = 50 * KIB * KIB;
 
     private static final RecordShape ONE_KIB = RecordShape.plain(KIB, 63);
@@ -64,7 +64,8 @@ final class BenchmarkPlan {
     private static final Duration SLOW_FLUSH = Duration.ofMillis(20);
     private static final List<Integer> HEAPS_GIB = List.of(1, 6);
 
-    /// What tuning alone gives is shown on these; 10,000 partitions do not fit into its small heap.
+    /// The workloads that the tuned peer runs by default, to show the effect of tuning alone. Its
+    /// small heap cannot hold 10,000 partitions.
     static final Set<String> OF_TUNED =
             Set.of(
                     "idle",
@@ -103,11 +104,11 @@ final class BenchmarkPlan {
                 slowSynchronousFlushes(),
                 new Alone("light-partitions", List.of(lightPartitions())),
                 new LargeState("large-state", 20_000, 5, 1_000_000, HEAPS_GIB),
-                // Kafka keeps each segment open, and many machines allow 20,000 open files.
+                // Kafka keeps every segment open, and many machines limit open files to 20,000.
                 new LargeState("medium-state", 3_600, 5, 1_000_000, HEAPS_GIB));
     }
 
-    /// Ten rolls a second, in bursts, because the partitions fill at the same rate.
+    /// Rolls ten segments per second, in bursts, because all partitions fill at the same rate.
     private static Stage slowRolls() {
         var producers = new Producers(RecordShape.plain(KIB, 15), 20, Producers.ALL);
         return new SlowFlushes(
@@ -124,13 +125,13 @@ final class BenchmarkPlan {
                 Map.of("log.flush.interval.messages", "1"));
     }
 
-    /// One request of 300 bytes per partition and second.
+    /// Sends one 300-byte request per partition per second.
     private static Work lightPartitions() {
         var producers = new Producers(RecordShape.plain(230, 1), 10, Producers.ALL);
         return new LightPartitions("light-partitions", producers, 1000, new Rate.Megabytes(0.3));
     }
 
-    /// What stages and works are called.
+    /// Returns the names of all stages and workloads.
     static Set<String> names() {
         Set<String> names = new LinkedHashSet<>();
         works().forEach(work -> names.add(work.name()));
@@ -138,7 +139,7 @@ final class BenchmarkPlan {
         return names;
     }
 
-    /// What the benchmark's own clients warm up on.
+    /// Returns the stage that warms up the benchmark's own clients.
     static Stage warmUp() {
         return new Serving(
                 List.of(bulk("bulk-1k", ONE_KIB, 4, 40), oneRecord("one-record", 1), hotFetch()));
@@ -183,7 +184,7 @@ final class BenchmarkPlan {
         return works;
     }
 
-    /// Each node leads some partitions, and has connections of its own.
+    /// Each node leads some of the partitions and has its own client connections.
     private static List<Work> replicated() {
         var producers = new Producers(ONE_KIB, 6, Producers.ALL);
         return List.of(
@@ -205,8 +206,8 @@ final class BenchmarkPlan {
                 new TransactionalCopy("replicated-transactional-copy", 100));
     }
 
-    /// Kafka's broker looks at all batches that would fit into an answer, so members of the last
-    /// group ask for little more than their records.
+    /// Kafka's broker scans all batches that would fit in a response, so the members of the last
+    /// group request only slightly more bytes than their records need.
     private static List<ShareConsumers> shareConsumers() {
         return List.of(
                 new ShareConsumers("share-groups-1", 1, FETCH_BYTES_MAX),
@@ -246,7 +247,8 @@ final class BenchmarkPlan {
         return new HotFetch("hot-fetch", BULK, 4, 3 * GB / 2);
     }
 
-    /// @param times longer than other loads: of few requests a second a p99.9 takes some time
+    /// @param times multiplier of the measurement time; at a low request rate, p99.9 needs a longer
+    ///   run
     private static FixedRate oneRecord(String name, int times) {
         return new FixedRate(
                 name,
@@ -274,17 +276,17 @@ final class BenchmarkPlan {
     private static List<Goal> diskGoals() {
         return List.of(
                 Goal.atMost(
-                        "one of two disks stalls: p99 on the other, times its normal value",
+                        "one of two disks stalls: p99 on the other disk, relative to normal",
                         "stalled-disk/p99-factor",
                         2),
-                Goal.atMost("the same, times that the broker is fenced", "stalled-disk/fenced", 0),
+                Goal.atMost("one of two disks stalls: times the broker is fenced", "stalled-disk/fenced", 0),
                 new Goal("20 ms per flush, rolling segments: p99", "slow-flush-rolls/p99", 0.5),
-                new Goal("20 ms per flush, flush.messages=1: requests", "slow-flush-each/rate", 2),
+                new Goal("20 ms per flush, flush.messages=1: request rate", "slow-flush-each/rate", 2),
                 new Goal(
-                        "1,000 lightly loaded partitions: bytes to disk",
+                        "1,000 lightly loaded partitions: bytes written to disk",
                         "light-partitions/bytes",
                         3),
-                new Goal("the same, writes to disk", "light-partitions/writes", 3));
+                new Goal("1,000 lightly loaded partitions: disk writes", "light-partitions/writes", 3));
     }
 
     private static List<Goal> stateGoals(String stage) {
@@ -292,8 +294,8 @@ final class BenchmarkPlan {
         for (int heapGib : HEAPS_GIB) {
             String part = LargeState.part(stage, heapGib);
             goals.add(new Goal(stage + ", " + heapGib + " GiB: live heap", part + "/heap", 0.5));
-            goals.add(new Goal("the same, start", part + "/start", 0.5));
-            goals.add(new Goal("the same, longest pause", part + "/pause", 0.5));
+            goals.add(new Goal(stage + ", " + heapGib + " GiB: startup time", part + "/start", 0.5));
+            goals.add(new Goal(stage + ", " + heapGib + " GiB: longest GC pause", part + "/pause", 0.5));
         }
         return goals;
     }
@@ -321,48 +323,48 @@ final class BenchmarkPlan {
                 new Goal("one-record requests: p99", "one-record/p99", 0.5),
                 new Goal("one-record requests: p99.9", "one-record/p999", 0.33),
                 new Goal("hot fetch, broker CPU per GB", "hot-fetch/cpu", 0.35),
-                new Goal("produce p99 while another client reads cold", "cold-reader/p99", 0.1),
+                new Goal("produce p99 while another client reads cold data", "cold-reader/p99", 0.1),
                 new Goal("bulk throughput, same clients", "bulk-1k-max/rate", 1.3),
-                new Goal("cold start to first acknowledged record, wall", "cold-start/wall", 0.15),
+                new Goal("cold start to first acknowledged record, elapsed time", "cold-start/wall", 0.15),
                 new Goal("cold start to first acknowledged record, CPU", "cold-start/cpu", 0.15),
-                new Goal("resident set idle", "idle/rss", 0.25),
+                new Goal("resident set when idle", "idle/rss", 0.25),
                 new Goal("resident set after 6 GB of load", "backlog/rss", 0.3),
                 new Goal("idle CPU", "idle/cpu", 0.1),
                 new Goal(
-                        "10,000 idle partitions: resident set added",
+                        "10,000 idle partitions: resident set increase",
                         "idle-partitions/rss-10000",
                         0.2),
-                new Goal("10,000 idle partitions: start", "idle-partitions/start", 0.1),
-                new Goal("10,000 idle partitions: stop", "idle-partitions/stop", 0.2),
+                new Goal("10,000 idle partitions: startup time", "idle-partitions/start", 0.1),
+                new Goal("10,000 idle partitions: shutdown time", "idle-partitions/stop", 0.2),
                 new Goal("restart after kill -9, 6 GB written", "backlog/restart", 0.1),
                 new Goal(
-                        "a scrape of 10,000 partitions and 1,000 groups",
+                        "scrape time with 10,000 partitions and 1,000 groups",
                         "scrape/time-10000",
                         1,
                         50),
                 new Goal("creating 1,000 partitions", "idle-partitions/create", 0.5),
-                new Goal("one producer, one record in each transaction", "transactions/rate", 8),
-                new Goal("the same, p99", "transactions/p99", 0.2),
-                new Goal("50 such producers", "transactions-50/rate", 3),
-                new Goal("the same, p99", "transactions-50/p99", 0.2),
-                new Goal("transactions of 1,000 records", "transactions-1000-records/rate", 5),
-                new Goal("the same, p99", "transactions-1000-records/p99", 0.2),
-                new Goal("over TLS, broker CPU per GB", "tls-clients/cpu", 0.5),
-                new Goal("a new TLS connection: CPU", "tls-connections/cpu", 0.33),
-                new Goal("a SCRAM login: CPU", "scram-logins/cpu", 0.33),
-                new Goal("a share consumer alone, records", "share-groups-1/rate", 2),
-                new Goal("the same, broker CPU per record", "share-groups-1/cpu", 0.5),
-                new Goal("10 share consumers, records", "share-groups-10/rate", 2),
-                new Goal("the same, broker CPU per record", "share-groups-10/cpu", 0.5),
-                new Goal("50 share consumers, records", "share-groups-50/rate", 2),
-                new Goal("the same, broker CPU per record", "share-groups-50/cpu", 0.5),
+                new Goal("1 producer, 1 record per transaction: throughput", "transactions/rate", 8),
+                new Goal("1 producer, 1 record per transaction: p99", "transactions/p99", 0.2),
+                new Goal("50 producers, 1 record per transaction: throughput", "transactions-50/rate", 3),
+                new Goal("50 producers, 1 record per transaction: p99", "transactions-50/p99", 0.2),
+                new Goal("1,000 records per transaction: throughput", "transactions-1000-records/rate", 5),
+                new Goal("1,000 records per transaction: p99", "transactions-1000-records/p99", 0.2),
+                new Goal("TLS clients: broker CPU per GB", "tls-clients/cpu", 0.5),
+                new Goal("CPU per new TLS connection", "tls-connections/cpu", 0.33),
+                new Goal("CPU per SCRAM authentication", "scram-logins/cpu", 0.33),
+                new Goal("1 share consumer: throughput", "share-groups-1/rate", 2),
+                new Goal("1 share consumer: broker CPU per record", "share-groups-1/cpu", 0.5),
+                new Goal("10 share consumers: throughput", "share-groups-10/rate", 2),
+                new Goal("10 share consumers: broker CPU per record", "share-groups-10/cpu", 0.5),
+                new Goal("50 share consumers: throughput", "share-groups-50/rate", 2),
+                new Goal("50 share consumers: broker CPU per record", "share-groups-50/cpu", 0.5),
                 new Goal(
-                        "group of 1,000 members over 10,000 partitions: CPU of a heartbeat",
+                        "group of 1,000 members over 10,000 partitions: CPU per heartbeat",
                         "large-group/cpu",
                         0.25),
-                new Goal("the same, 10 members leave", "large-group/settle", 0.5),
+                new Goal("group of 1,000 members: rebalance after 10 members leave", "large-group/settle", 0.5),
                 new Goal(
-                        "one connection, 1 ms between the replicas: requests",
+                        "one connection, 1 ms between replicas: request rate",
                         "replicated-slow-link/rate",
                         4));
     }

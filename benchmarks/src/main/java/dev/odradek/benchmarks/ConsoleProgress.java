@@ -3,8 +3,7 @@ package dev.odradek.benchmarks;
 import java.io.PrintStream;
 import java.time.Duration;
 
-/// Tells people what is being done: on a terminal one line that changes, elsewhere one line for
-/// each peer and round.
+/// Prints progress: a single updating line on a terminal, otherwise one line per peer and round.
 final class ConsoleProgress {
     private final PrintStream out;
     private final boolean terminal = System.console() != null && System.console().isTerminal();
@@ -21,7 +20,7 @@ final class ConsoleProgress {
         turns = (rounds + 1) * peers;
     }
 
-    /// @param round 0 for what comes before the first
+    /// @param round the round number, or 0 for the warm-up
     void turn(int round, String peer) {
         turn++;
         now = round == 0 ? "warming up on " + peer : "round " + round + ", " + peer;

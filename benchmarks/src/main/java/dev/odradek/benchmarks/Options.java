@@ -12,33 +12,34 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// What was asked for on the command line.
+/// The command-line options.
 ///
-/// @param rounds of each piece of work with each peer
-/// @param only names of pieces of work or stages; all when empty
-/// @param peers their keys
-/// @param baseline the home of another build of Odradek, which is then among the peers
+/// @param rounds how many times each workload runs on each peer
+/// @param only the names of the workloads or stages to run; all if empty
+/// @param peers the keys of the peers to measure
+/// @param baseline the home directory of another Odradek build, which is added to the peers
 record Options(
         int rounds, Pace pace, Set<String> only, List<String> peers, Optional<Path> baseline) {
     static final String USAGE =
             """
             usage: odradek-benchmark.sh [--rounds N] [--quick] [--seconds N] [--only NAME,...] [--peers NAME,...]
                                         [--baseline DIR] [--short-warm-up]
-              --rounds  of each piece of work, 5 unless said
-              --quick   short and small: shows that everything works, its figures mean little
-              --seconds that each load is measured; long ones leave time for a profiler
-              --only    pieces of work, such as bulk-1k,one-record,backlog; all unless said
-              --peers   of odradek, kafka, kafka-tuned; all unless said; without --only the tuned one does
-                        what the goals speak of
+              --rounds         how many times to run each workload (default: 5)
+              --quick          short, scaled-down run; checks the setup, but its figures mean little
+              --seconds        measurement time of each workload; increase it to attach a profiler
+              --only           workloads to run, such as bulk-1k,one-record,backlog (default: all)
+              --peers          any of odradek, kafka, kafka-tuned (default: all); without --only,
+                               kafka-tuned runs a subset of the workloads
               --baseline       also measures the Odradek build in DIR, as the peer "baseline"
               --short-warm-up  warms up the benchmark's own clients on one peer only, and touches
-                               3 GiB of memory before a load instead of all that is free
+                               3 GiB of memory before a workload instead of all free memory
             """;
     private static final int ROUNDS = 5;
     private static final List<String> ALL =
             List.of(PeerFacts.KAFKA, PeerFacts.KAFKA_TUNED, PeerFacts.ODRADEK);
 
-    /// @throws IllegalArgumentException with a sentence for people
+    /// @throws IllegalArgumentException if the arguments are invalid; the message is shown to the
+    ///   user
     static Options parse(List<String> arguments) {
         int rounds = ROUNDS;
         boolean quick = false;
@@ -62,13 +63,12 @@ record Options(
         for (String name : only) {
             if (!BenchmarkPlan.names().contains(name)) {
                 throw new IllegalArgumentException(
-                        "no such piece of work: %s; there are %s"
-                                .formatted(name, String.join(", ", BenchmarkPlan.names())));
+                        "unknown workload %s; valid names are %s".formatted(name, String.join(", ", BenchmarkPlan.names())));
             }
         }
         for (String peer : peers) {
             if (!ALL.contains(peer)) {
-                throw new IllegalArgumentException("no such peer: " + peer);
+                throw new IllegalArgumentException("unknown peer " + peer);
             }
         }
         if (baseline.isPresent()) {
@@ -94,7 +94,7 @@ record Options(
 
     private static String value(List<String> arguments, int at) {
         if (at == arguments.size()) {
-            throw new IllegalArgumentException(arguments.get(at - 1) + " needs a value");
+            throw new IllegalArgumentException(arguments.get(at - 1) + " requires a value");
         }
         return arguments.get(at);
     }

@@ -1,7 +1,7 @@
-/// The benchmark that anyone can run: the same work on Odradek and on Apache Kafka, in alternating
-/// rounds of one run, by `bin/odradek-benchmark.sh`. Never shipped.
+/// Runs the same workloads on Odradek and Apache Kafka in alternating rounds. Started by
+/// `bin/odradek-benchmark.sh`, and not part of the distribution.
 ///
-/// Threads: the main one; what a load needs besides is in `benchmarks.load`.
+/// Threads: the main thread, plus the load generator's threads in `benchmarks.load`.
 @NullMarked
 package dev.odradek.benchmarks;
 

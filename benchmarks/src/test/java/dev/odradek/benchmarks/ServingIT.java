@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The load generator against a real node, so that it cannot rot; what it costs is not asserted.
+/// Runs the load generator against a real node to keep it working. Performance is not asserted.
 class ServingIT {
     /// The rate is low enough to saturate neither the client nor a node that has just started.
     @Test

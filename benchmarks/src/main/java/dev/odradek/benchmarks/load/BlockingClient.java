@@ -10,19 +10,19 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
-/// Asks a node one thing after another, over a connection of its own, and waits for each answer.
+/// A synchronous client that sends one request at a time over its own connection.
 public final class BlockingClient implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final Socket socket;
     private final DataInputStream in;
 
-    /// @param port on the loopback address
+    /// @param port a port on the loopback address
     public BlockingClient(int port) throws IOException {
         this(new Socket(InetAddress.getLoopbackAddress(), port));
     }
 
-    /// @param socket connected; closed with this client
+    /// @param socket a connected socket, which is closed with this client
     public BlockingClient(Socket socket) throws IOException {
         this.socket = socket;
         socket.setTcpNoDelay(true);
@@ -30,9 +30,9 @@ public final class BlockingClient implements AutoCloseable {
         in = new DataInputStream(socket.getInputStream());
     }
 
-    /// Sends a request at the newest final version, and gives its answer.
+    /// Sends a request at the latest stable version and returns the response.
     ///
-    /// @throws IOException when the connection ends before, or takes too long
+    /// @throws IOException if the connection closes or times out before the response arrives
     public <Q extends Message, R extends Message> R ask(Api<Q, R> api, Q request)
             throws IOException {
         ByteBuffer frame = Frames.request(api, request);

@@ -3,10 +3,10 @@ package dev.odradek.benchmarks.load;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
-/// Which records of a partition a share group was given. Added by the loop that reads the answers,
-/// read by all.
+/// Tracks the records of a partition that were delivered to a share group. Updated by the thread
+/// that reads responses, and read by any thread.
 public final class Deliveries {
-    // Guarded by the monitor.
+    // Guarded by `this`.
     private final BitSet delivered = new BitSet();
     private long twice;
 
@@ -20,13 +20,12 @@ public final class Deliveries {
         delivered.set(from, to);
     }
 
-    /// What went wrong, if every record up to the last one ought to have come once; null when that
-    /// is so.
+    /// Describes missing and duplicate deliveries, or returns null if every record up to the last
+    /// one was delivered exactly once.
     public synchronized @Nullable String faults() {
         int missing = delivered.length() - delivered.cardinality();
         return missing == 0 && twice == 0
                 ? null
-                : "%d of the first %d records were not delivered, %d stretches twice"
-                        .formatted(missing, delivered.length(), twice);
+                : ("%d of the first %d records were not delivered, and %d ranges were" + " delivered twice").formatted(missing, delivered.length(), twice);
     }
 }

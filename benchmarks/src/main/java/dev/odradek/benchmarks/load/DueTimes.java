@@ -1,7 +1,6 @@
 package dev.odradek.benchmarks.load;
 
-/// When the requests on their way were due, in the order in which they were sent. Guarded by its
-/// owner.
+/// The due times of the requests in flight, in send order. Guarded by its owner.
 final class DueTimes {
     private static final int CAPACITY_MIN = 16;
 
@@ -22,12 +21,12 @@ final class DueTimes {
         size++;
     }
 
-    /// The oldest, which is taken out.
+    /// Removes and returns the oldest due time.
     ///
-    /// @throws IllegalStateException when there is none: an answer to nothing
+    /// @throws IllegalStateException if no request is in flight
     long remove() {
         if (size == 0) {
-            throw new IllegalStateException("an answer that nothing asked for");
+            throw new IllegalStateException("received a response with no request in flight");
         }
         long due = ring[first];
         first = (first + 1) & (ring.length - 1);

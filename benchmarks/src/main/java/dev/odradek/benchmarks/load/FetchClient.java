@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A consumer without a group, as a stock one asks: one request on its way at a time, in a fetch
-/// session (KIP-227), with the stock limits. It reads from the start of each partition and checks
-/// that no offset is left out or comes twice.
+/// A consumer without a group that fetches like the Java consumer: one request in flight, a fetch
+/// session (KIP-227) and the default limits. It reads each partition from the beginning and checks
+/// that no offset is skipped or repeated.
 public final class FetchClient extends LoadClient {
     private static final int WAIT_MS = 500;
     private static final int ANSWER_BYTES_MAX = 50 * 1024 * 1024;
@@ -29,20 +29,19 @@ public final class FetchClient extends LoadClient {
     private final int minBytes;
     private final Delivery delivery;
     private final SortedMap<Integer, Long> offsets = new TreeMap<>();
-    // What the session does not know yet.
+    // Fetch offsets that have changed since the last request of the session.
     private final SortedMap<Integer, Long> moved = new TreeMap<>();
     private int sessionId;
     private int sessionEpoch;
 
-    /// Hears of each batch that arrives; on the loop.
+    /// Notified of each received batch, on the [LoadLoop] thread.
     @FunctionalInterface
     public interface Delivery {
-        /// @param baseOffset of the batch
         void onBatch(int partition, long baseOffset, long nanos);
     }
 
-    /// @param partitions to be read, all led by one broker
-    /// @param minBytes `fetch.min.bytes`
+    /// @param partitions the partitions to read, all led by the same broker
+    /// @param minBytes the value of `fetch.min.bytes`
     public FetchClient(
             LoadLoop loop,
             Tally tally,
@@ -113,10 +112,10 @@ public final class FetchClient extends LoadClient {
         tally().onAnswered(bytes, records);
     }
 
-    /// What arrived in whole batches; what is cut off comes again.
+    /// The total size of the complete batches in a response. A truncated batch is fetched again.
     private record Whole(int bytes, long records) {}
 
-    /// Goes from batch to batch, by their headers.
+    /// Iterates over the batches, reading only their headers.
     private Whole read(int partition, ByteBuf batches, long nanos) {
         long before = offsets.getOrDefault(partition, 0L);
         long next = before;
@@ -130,8 +129,7 @@ public final class FetchClient extends LoadClient {
             long last = base + batches.getInt(at + BatchLayout.LAST_OFFSET_DELTA_AT);
             if (base > next || last < next) {
                 tally().onError(
-                                "offsets %d to %d came where %d was due"
-                                        .formatted(base, last, next));
+                                "received offsets %d to %d, but expected offset %d".formatted(base, last, next));
             }
             next = last + 1;
             delivery.onBatch(partition, base, nanos);

@@ -15,13 +15,13 @@ import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// Requests as bytes, and answers as messages, at the newest final version of each API.
+/// Encodes requests and decodes responses at the latest stable version of each API.
 final class Frames {
     private static final int ACK_WITHIN_MS = 30_000;
 
     private Frames() {}
 
-    /// A Produce request for one partition.
+    /// Encodes a Produce request for one partition.
     static ByteBuffer produce(Topic topic, int partition, short acks, ByteBuf batch) {
         var data =
                 new ProduceRequest.PartitionProduceData()
@@ -39,8 +39,8 @@ final class Frames {
                                                 .partitionData(List.of(data)))));
     }
 
-    /// Any request, in a direct buffer that is ready to be written. All have the correlation id 0:
-    /// answers come in the order of the requests.
+    /// Encodes a request into a direct buffer that is ready to be written. The correlation ID is
+    /// always 0, because responses arrive in request order.
     static <Q extends Message> ByteBuffer request(Api<Q, ?> api, Q request) {
         var header =
                 new RequestHeader()
@@ -53,7 +53,7 @@ final class Frames {
             if (part instanceof FramePart.Bytes(ByteBuf each)) {
                 bytes.writeBytes(each);
             } else {
-                throw new IllegalArgumentException("a request with a stretch of a file");
+                throw new IllegalArgumentException("a request must not contain a file region");
             }
         }
         return ByteBuffer.allocateDirect(bytes.readableBytes())
@@ -62,7 +62,7 @@ final class Frames {
                 .asReadOnlyBuffer();
     }
 
-    /// Reads an answer, without its length; what it holds of records stays in the buffer.
+    /// Decodes a response without its size prefix. Records are not copied out of the buffer.
     static <R extends Message> R answer(Api<?, R> api, ByteBuf answer) {
         short version = api.highestStableVersion();
         var reader = new MessageReader(answer);

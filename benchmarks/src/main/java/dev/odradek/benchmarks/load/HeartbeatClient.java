@@ -15,14 +15,15 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Members of consumer groups that share a connection. Each joins, takes what it is assigned, tells
-/// so at once as a consumer does, and then only says that it is there. Source: KIP-848.
+/// Simulates consumer group members that share a connection. Each member joins, acknowledges its
+/// assignment immediately as a consumer does, and then sends only plain heartbeats. Source:
+/// KIP-848.
 public final class HeartbeatClient extends LoadClient {
     private static final int JOINING = 0;
     private static final int LEAVING = -1;
     private static final int REBALANCE_TIMEOUT_MS = 300_000;
 
-    /// What a coordinator says that has not read its log yet.
+    /// Errors from a coordinator that has not loaded its log yet.
     private static final Set<Short> NOT_YET =
             Set.of(
                     ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code(),
@@ -31,14 +32,14 @@ public final class HeartbeatClient extends LoadClient {
 
     private final List<String> topics;
 
-    // Guarded by the monitor. A member is in one of these.
+    // Guarded by `this`. Each member is in exactly one of these queues.
     private final Queue<Member> withNews = new ArrayDeque<>();
     private final Queue<Member> atRest = new ArrayDeque<>();
     private final Queue<Member> asking = new ArrayDeque<>();
 
-    /// @param port of the broker
-    /// @param groups one for each member
-    /// @param topics that all members read
+    /// @param port the broker's port
+    /// @param groups the group ID of each member
+    /// @param topics the topics that all members subscribe to
     public HeartbeatClient(
             LoadLoop loop, int port, Tally tally, List<String> groups, List<String> topics) {
         super(loop, port, tally);
@@ -51,7 +52,7 @@ public final class HeartbeatClient extends LoadClient {
         private final String id;
         private int epoch = JOINING;
         private List<ConsumerGroupHeartbeatResponse.TopicPartitions> assigned = List.of();
-        // What it says next; after that, only that it is there.
+        // The member's next request. It becomes a plain heartbeat once there is nothing to report.
         private ByteBuffer frame;
         private boolean hasNews = true;
 
@@ -102,7 +103,7 @@ public final class HeartbeatClient extends LoadClient {
             frame = present();
         }
 
-        /// @return whether it has something to say at once
+        /// @return whether the member must send another heartbeat immediately
         boolean take(ConsumerGroupHeartbeatResponse response) {
             boolean isNewEpoch = response.memberEpoch() != epoch;
             epoch = response.memberEpoch();
@@ -123,7 +124,7 @@ public final class HeartbeatClient extends LoadClient {
         }
     }
 
-    /// How many partitions each of the members has.
+    /// Returns the number of partitions assigned to each member.
     public synchronized List<Integer> partitions() {
         List<Integer> partitions = new ArrayList<>();
         for (Queue<Member> some : List.of(withNews, atRest, asking)) {
@@ -134,9 +135,9 @@ public final class HeartbeatClient extends LoadClient {
         return partitions;
     }
 
-    /// One member leaves its group.
+    /// Makes one member leave its group.
     ///
-    /// @param dueNanos when it ought to
+    /// @param dueNanos the time at which the request is due
     public synchronized void leave(long dueNanos) {
         Member member = atRest.remove();
         member.leave();
@@ -150,7 +151,7 @@ public final class HeartbeatClient extends LoadClient {
     ByteBuffer next() throws IOException {
         Member member = withNews.isEmpty() ? atRest.poll() : withNews.poll();
         if (member == null) {
-            throw new IOException("all members of a connection wait for an answer");
+            throw new IOException("all members on the connection already have a heartbeat in flight");
         }
         asking.add(member);
         return member.frame;
@@ -167,7 +168,7 @@ public final class HeartbeatClient extends LoadClient {
         tally().onAnswered(bytes, 0);
     }
 
-    /// @return whether a member has something to say at once
+    /// @return whether the member must send another heartbeat immediately
     private synchronized boolean take(ConsumerGroupHeartbeatResponse response) {
         Member member = asking.remove();
         boolean isLate = member.epoch == JOINING && NOT_YET.contains(response.errorCode());

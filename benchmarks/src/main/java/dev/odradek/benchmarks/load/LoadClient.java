@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// One connection of a load, with requests of one kind.
+/// A load generator connection that sends one type of request.
 public abstract sealed class LoadClient implements LoadConnection.Answers
         permits ProduceClient, FetchClient, OffsetCommitClient, ShareClient, HeartbeatClient {
     private final Tally tally;
@@ -12,39 +12,39 @@ public abstract sealed class LoadClient implements LoadConnection.Answers
     private final DueTimes due = new DueTimes();
     private volatile boolean repeats;
 
-    /// @param port of the broker
+    /// @param port the broker's port
     LoadClient(LoadLoop loop, int port, Tally tally) {
         this.tally = tally;
         this.connection = loop.connect(port, this);
     }
 
-    /// The next request. Called under the monitor, so in the order in which they are sent.
+    /// Returns the next request. Called with the monitor held, so calls are in send order.
     ///
-    /// @throws IOException when there is none, which ends the load
+    /// @throws IOException if no request is available, which stops the load
     abstract ByteBuffer next() throws IOException;
 
-    /// Looks at an answer.
+    /// Handles a response.
     ///
-    /// @throws RuntimeException when it is malformed
+    /// @throws RuntimeException if the response is malformed
     abstract void onAnswer(ByteBuf answer, long dueNanos, long nanos);
 
     final Tally tally() {
         return tally;
     }
 
-    /// Has every answer followed by another request from now on, or not any more.
+    /// Sets whether each response triggers another request (a closed loop).
     public final void repeat(boolean repeats) {
         this.repeats = repeats;
     }
 
-    /// Whether every answer is followed by another request anyway.
+    /// Returns whether each response triggers another request.
     final boolean repeats() {
         return repeats;
     }
 
     /// Sends one request.
     ///
-    /// @param dueNanos when it ought to be sent
+    /// @param dueNanos the time at which the request is due
     public final synchronized void send(long dueNanos) {
         due.add(dueNanos);
         tally.onSent();

@@ -14,28 +14,28 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
-/// One connection to a broker on the loopback address. Frames are sent by any thread, answers come
-/// on the loop's.
+/// A connection to a broker on the loopback address. Any thread may send frames; responses are
+/// delivered on the [LoadLoop] thread.
 final class LoadConnection implements AutoCloseable {
     private static final int IN_BYTES = 64 * 1024;
 
     private final SocketChannel channel;
     private final Answers answers;
     private final SelectionKey key;
-    // Guarded by the monitor.
+    // Guarded by `this`.
     private final Queue<ByteBuffer> unsent = new ArrayDeque<>();
-    // The loop's.
+    // Accessed only by the loop thread.
     private ByteBuffer in = ByteBuffer.allocateDirect(IN_BYTES);
 
-    /// Takes the answers of a connection.
+    /// Receives the responses of a connection.
     interface Answers {
-        /// One answer came.
+        /// Called for each response.
         ///
-        /// @param answer without its length; valid during the call
-        /// @param nanos [System#nanoTime] when its last byte was read
+        /// @param answer the response without its size prefix; valid only during the call
+        /// @param nanos the [System#nanoTime] at which its last byte was read
         void onAnswer(ByteBuf answer, long nanos);
 
-        /// The connection is over, or what came over it makes no sense.
+        /// Called when the connection closes or a response is malformed.
         void onFailure(Exception failure);
     }
 
@@ -48,9 +48,9 @@ final class LoadConnection implements AutoCloseable {
         key.interestOps(SelectionKey.OP_READ);
     }
 
-    /// Sends a frame behind those sent before.
+    /// Sends a frame after all earlier frames.
     ///
-    /// @param frame neither its position nor its bytes change
+    /// @param frame the frame; its position and content are not modified
     void send(ByteBuffer frame) throws IOException {
         synchronized (this) {
             ByteBuffer rest = frame.duplicate();
@@ -66,7 +66,7 @@ final class LoadConnection implements AutoCloseable {
         key.selector().wakeup();
     }
 
-    /// What the selector found; on the loop.
+    /// Handles the ready operations of the selection key. Called on the loop thread.
     void ready() {
         try {
             if (key.isWritable()) {

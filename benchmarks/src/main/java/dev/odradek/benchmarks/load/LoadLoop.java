@@ -8,7 +8,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.time.Duration;
 
-/// The thread that reads all answers of a load.
+/// The thread that reads all responses of a workload.
 public final class LoadLoop implements AutoCloseable {
     private static final Duration END = Duration.ofSeconds(10);
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -28,18 +28,18 @@ public final class LoadLoop implements AutoCloseable {
         thread = Thread.ofPlatform().daemon().name("load-loop").start(this::run);
     }
 
-    /// For small answers whose latencies count.
+    /// Creates a loop with real-time priority, for small responses whose latency is measured.
     public static LoadLoop realtime() {
         return new LoadLoop(true);
     }
 
-    /// For answers that take the processor some time: a thread that runs before all others would
-    /// keep it from the broker.
+    /// Creates a loop with normal priority, for responses that are expensive to process. A
+    /// real-time thread would take CPU time from the broker.
     public static LoadLoop ordinary() {
         return new LoadLoop(false);
     }
 
-    /// @param port of the broker
+    /// @param port the broker's port
     LoadConnection connect(int port, LoadConnection.Answers answers) {
         try {
             var connection = new LoadConnection(selector, port, answers);
@@ -50,7 +50,7 @@ public final class LoadLoop implements AutoCloseable {
         }
     }
 
-    /// Nanoseconds of processor time that the thread has used.
+    /// Returns the CPU time used by the loop thread, in nanoseconds.
     public long cpuNanos() {
         return THREADS.getThreadCpuTime(thread.threadId());
     }
@@ -79,7 +79,7 @@ public final class LoadLoop implements AutoCloseable {
         selector.wakeup();
         try {
             if (!thread.join(END)) {
-                throw new IllegalStateException("the load loop does not end");
+                throw new IllegalStateException("timed out waiting for the load loop to stop");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -9,8 +9,8 @@ import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// Commits offsets of one partition for a group without members, as a consumer with partitions of
-/// its own choice does.
+/// Commits offsets of one partition for a group without members, like a consumer with manually
+/// assigned partitions.
 public final class OffsetCommitClient extends LoadClient {
     private static final int NO_GENERATION = -1;
 

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
-/// Sends requests at a fixed rate, over its clients in turn, whatever becomes of them.
+/// Sends requests at a fixed rate, round-robin over its clients, without waiting for responses.
 public final class OpenLoop implements AutoCloseable {
     private static final int DIGITS = 3;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -16,13 +16,13 @@ public final class OpenLoop implements AutoCloseable {
     private final long startNanos;
     private final double periodNanos;
     private final Thread thread;
-    // Guarded by its monitor.
+    // Guarded by its own monitor.
     private final Histogram lateNanos = new Histogram(DIGITS);
     private volatile boolean stopping;
 
-    /// Starts at once.
+    /// Starts sending immediately.
     ///
-    /// @param perSecond of all clients together
+    /// @param perSecond the total request rate of all clients
     public OpenLoop(List<? extends LoadClient> clients, double perSecond) {
         this.clients = List.copyOf(clients);
         this.periodNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
@@ -30,30 +30,30 @@ public final class OpenLoop implements AutoCloseable {
         this.thread = Thread.ofPlatform().daemon().name("open-loop").start(this::run);
     }
 
-    /// When the `turn`-th request of the client was or will be due.
+    /// Returns the due time of a client's request.
     ///
-    /// @param client its place in the list
-    /// @param turn from 0 on
+    /// @param client the client's index in the list
+    /// @param turn the zero-based number of the client's request
     public long dueNanos(int client, long turn) {
         return startNanos + (long) ((turn * clients.size() + client) * periodNanos);
     }
 
-    /// Forgets how late requests were so far.
+    /// Resets the histogram of send delays.
     public void forgetLateness() {
         synchronized (lateNanos) {
             lateNanos.reset();
         }
     }
 
-    /// How late requests were sent, in nanoseconds: what of their latencies is the machine's or the
-    /// client's own.
+    /// Returns how late requests were sent, in nanoseconds. This part of the latency is caused by
+    /// the machine or the client, not by the broker.
     public Histogram lateness() {
         synchronized (lateNanos) {
             return lateNanos.copy();
         }
     }
 
-    /// Nanoseconds of processor time that the schedule has used.
+    /// Returns the CPU time used by the sending thread, in nanoseconds.
     public long cpuNanos() {
         return THREADS.getThreadCpuTime(thread.threadId());
     }
@@ -83,7 +83,7 @@ public final class OpenLoop implements AutoCloseable {
         }
     }
 
-    /// Sends no more.
+    /// Stops sending.
     @Override
     public void close() {
         stopping = true;

@@ -9,8 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Sends batches to some partitions in turn, over one connection, and checks that each is answered
-/// without an error and with an offset behind the one before.
+/// Produces batches round-robin to several partitions over one connection, and checks that each
+/// response has no error and a higher offset than the previous one.
 public final class ProduceClient extends LoadClient {
     private final List<Batch> batches;
     private final Map<Integer, Long> offsets = new HashMap<>();
@@ -18,11 +18,11 @@ public final class ProduceClient extends LoadClient {
 
     /// A Produce request for one partition.
     ///
-    /// @param port of the partition's leader
-    /// @param batchBytes of the record batch in it
+    /// @param port the port of the partition leader
+    /// @param batchBytes the size of the record batch in the request
     public record Batch(int port, ByteBuffer frame, int batchBytes, int records) {
         /// @param acks 0, 1 or -1
-        /// @param seed of the values
+        /// @param seed the random seed for the record values
         public static Batch of(
                 Topic topic, int partition, short acks, RecordShape shape, long seed) {
             ByteBuf batch = shape.batch(seed);
@@ -35,7 +35,8 @@ public final class ProduceClient extends LoadClient {
         }
     }
 
-    /// @param batches sent in turn; all of the same size, and for partitions that one broker leads
+    /// @param batches the batches to send round-robin; all must have the same size and the same
+    ///   leader
     public ProduceClient(LoadLoop loop, Tally tally, List<Batch> batches) {
         super(loop, batches.getFirst().port(), tally);
         this.batches = List.copyOf(batches);
@@ -59,7 +60,7 @@ public final class ProduceClient extends LoadClient {
         }
         Long before = offsets.put(partition.index(), partition.baseOffset());
         if (before != null && partition.baseOffset() <= before) {
-            tally().onError("offset " + partition.baseOffset() + " came after " + before);
+            tally().onError("received offset " + partition.baseOffset() + " after offset " + before);
         }
         Batch batch = batches.getFirst();
         tally().onAnswered(batch.batchBytes(), batch.records());

@@ -8,9 +8,9 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Threads that run as soon as they have something to do. On a machine whose cores are busy a
-/// load's thread otherwise waits for milliseconds until a broker's thread has had its share, and
-/// that lateness is all that a p99.9 shows. Source: sched(7).
+/// Gives threads real-time scheduling priority. Otherwise, when all cores are busy, a load
+/// generator thread waits milliseconds for a broker thread's time slice to end, and that delay
+/// dominates p99.9. Source: sched(7).
 public final class RealtimeThread {
     private static final int CALLING_THREAD = 0;
     private static final int SCHED_FIFO = 1;
@@ -26,10 +26,10 @@ public final class RealtimeThread {
 
     private RealtimeThread() {}
 
-    /// Whether the user may make threads so: root, as a rule.
+    /// Returns whether this process may use real-time scheduling, which usually requires root.
     public static boolean isAllowed() {
         var allowed = new AtomicBoolean();
-        // On a thread of its own, since there is no way back.
+        // Probe on a separate thread, because the change is never undone.
         Thread probe = Thread.ofPlatform().start(() -> allowed.set(becomeIfAllowed()));
         try {
             probe.join();
@@ -39,9 +39,9 @@ public final class RealtimeThread {
         return allowed.get();
     }
 
-    /// Makes the calling thread one of them.
+    /// Switches the calling thread to real-time scheduling.
     ///
-    /// @return whether that is allowed; otherwise it goes on as it is
+    /// @return whether the switch was permitted; if not, the thread is unchanged
     static boolean becomeIfAllowed() {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment priority = arena.allocateFrom(ValueLayout.JAVA_INT, LOWEST_PRIORITY);

@@ -8,37 +8,38 @@ import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 
-/// What the batches of a load look like.
+/// The record batch layout of a workload.
 ///
-/// @param valueBytes of each record
+/// @param valueBytes the size of each record value
 /// @param recordsPerBatch at least 1
-/// @param values what the values are made of
+/// @param values the kind of content in the values
 public record RecordShape(
         int valueBytes, int recordsPerBatch, Compression compression, Values values) {
     private static final String[] CITIES = {"Prague", "Vienna", "Berlin", "Zurich", "Merano"};
     private static final String[] STATES = {"created", "paid", "shipped", "delivered", "returned"};
 
-    /// What values are made of.
+    /// The kind of content in record values.
     public enum Values {
-        /// Bytes that no codec makes smaller.
+        /// Incompressible bytes.
         RANDOM,
-        /// JSON objects as a web shop's events are: names that repeat, numbers that do not.
+        /// JSON objects like the events of an online shop, with repeating field names and random
+        /// numbers.
         JSON
     }
 
-    /// Records of random bytes, without a codec.
+    /// Returns a shape for uncompressed records with random values.
     public static RecordShape plain(int valueBytes, int recordsPerBatch) {
         return new RecordShape(valueBytes, recordsPerBatch, Compression.NONE, Values.RANDOM);
     }
 
-    /// A batch as a producer would send it now, without a producer id.
+    /// Builds a batch with the current timestamp and no producer ID.
     ///
-    /// @param seed the same one gives the same values
+    /// @param seed the random seed; equal seeds give equal values
     ByteBuf batch(long seed) {
         return batch(seed, System.currentTimeMillis());
     }
 
-    /// The same with another timestamp.
+    /// Like [#batch(long)], with the given timestamp.
     ByteBuf batch(long seed, long timestampMs) {
         var random = new Random(seed);
         ByteBuf target = Unpooled.buffer();

@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/// A member of a share group, as a stock one asks for one partition: one request on its way at a
-/// time, for 500 records, and each one accepts all that the last one brought.
+/// A share group member that fetches one partition like the Java share consumer. It has one request
+/// in flight, for up to 500 records, and each request accepts all records of the previous response.
 public final class ShareClient extends LoadClient {
     private static final int PARTITION = 0;
     private static final int WAIT_MS = 500;
@@ -26,12 +26,12 @@ public final class ShareClient extends LoadClient {
     private final int answerBytesMax;
     private final String member = UUID.randomUUID().toString();
     private final Deliveries deliveries;
-    // What the last answer brought.
+    // The records acquired by the last response.
     private List<AcquiredRecords> acquired = List.of();
     private int sessionEpoch;
 
-    /// @param answerBytesMax `fetch.max.bytes`
-    /// @param deliveries of the whole group
+    /// @param answerBytesMax the value of `fetch.max.bytes`
+    /// @param deliveries the delivery tracker shared by the whole group
     public ShareClient(
             LoadLoop loop,
             Tally tally,
@@ -89,10 +89,7 @@ public final class ShareClient extends LoadClient {
             for (var partition : each.partitions()) {
                 if (partition.errorCode() != 0 || partition.acknowledgeErrorCode() != 0) {
                     tally().onError(
-                                    "ShareFetch: error code %d, of the acknowledgements %d"
-                                            .formatted(
-                                                    partition.errorCode(),
-                                                    partition.acknowledgeErrorCode()));
+                                    "ShareFetch: error code %d, acknowledgement error code %d".formatted(partition.errorCode(), partition.acknowledgeErrorCode()));
                     return;
                 }
                 acquired = partition.acquiredRecords();

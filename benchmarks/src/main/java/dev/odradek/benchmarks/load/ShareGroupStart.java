@@ -15,7 +15,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// Has a share group begin at the first record of a topic.
+/// Initializes a share group to read a topic from the earliest offset.
 public final class ShareGroupStart {
     private static final byte GROUP_KEY = 0;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -23,10 +23,11 @@ public final class ShareGroupStart {
 
     private ShareGroupStart() {}
 
-    /// Returns once the group may read: a member has joined, and the share coordinator keeps state
-    /// for what it is assigned. It sends nothing afterwards; leaders do not ask who is a member.
+    /// Blocks until the group can fetch: a member has joined, and the share coordinator has state
+    /// for its assignment. The member sends no further heartbeats, because partition leaders do not
+    /// check membership.
     ///
-    /// @throws IOException when the connection fails, or that takes longer than a minute
+    /// @throws IOException if the connection fails, or the group is not ready within a minute
     public static void start(Admin admin, Topic topic, String group) throws IOException {
         beginAtFirstRecord(admin, group);
         long deadline = System.nanoTime() + PATIENCE.toNanos();
@@ -38,7 +39,7 @@ public final class ShareGroupStart {
                             .getFirst()
                             .errorCode()
                     != 0) {
-                pause(deadline, "there is no coordinator for group " + group);
+                pause(deadline, "timed out finding the coordinator of group " + group);
             }
             var member =
                     new ShareGroupHeartbeatRequest()
@@ -56,8 +57,7 @@ public final class ShareGroupStart {
                 }
                 pause(
                         deadline,
-                        "the member of group %s has no partition, the last error code is %d"
-                                .formatted(group, answer.errorCode()));
+                        ("timed out waiting for an assignment in group %s; the last error code" + " was %d").formatted(group, answer.errorCode()));
             }
         }
     }

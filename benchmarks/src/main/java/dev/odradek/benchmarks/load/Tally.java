@@ -6,7 +6,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/// What became of the requests of a load. Counted by the loop that reads the answers, read by all.
+/// The request counts, errors and latencies of a workload. Updated by the load generator's threads,
+/// and read by any thread.
 public final class Tally {
     private static final int DIGITS = 3;
 
@@ -22,9 +23,9 @@ public final class Tally {
     private volatile long from;
     private volatile long to;
 
-    /// Numbers at one moment.
+    /// A snapshot of the counters.
     ///
-    /// @param bytes of the requests or answers that count
+    /// @param bytes the measured payload of the requests or responses
     public record Counts(long sent, long answered, long bytes, long records) {
         public Counts minus(Counts earlier) {
             return new Counts(
@@ -45,9 +46,9 @@ public final class Tally {
         records.add(requestRecords);
     }
 
-    /// A request was answered, or what it carried has reached a reader.
+    /// Records the latency of a response, or of the delivery of a request's records to a consumer.
     ///
-    /// @param dueNanos when it ought to have been sent
+    /// @param dueNanos the time at which the request was due
     public void onLatency(long dueNanos, long nowNanos) {
         if (counting && dueNanos - from >= 0 && dueNanos - to < 0) {
             synchronized (nanos) {
@@ -61,14 +62,14 @@ public final class Tally {
         errors.incrementAndGet();
     }
 
-    /// From now on latencies of requests that become due count.
+    /// Opens the measurement window: latencies are recorded for requests that are due from now on.
     public void open(long nowNanos) {
         from = nowNanos;
         to = nowNanos + Long.MAX_VALUE / 2;
         counting = true;
     }
 
-    /// Those that become due from now on do not.
+    /// Closes the measurement window: requests that are due from now on are not recorded.
     public void shut(long nowNanos) {
         to = nowNanos;
     }
@@ -77,13 +78,13 @@ public final class Tally {
         return new Counts(sent.sum(), answered.sum(), bytes.sum(), records.sum());
     }
 
-    /// How many errors there were, and the first one; null when there was none.
+    /// Describes the number of errors and the first error, or returns null if there were none.
     public @Nullable String errors() {
         String first = firstError.get();
-        return first == null ? null : errors.get() + " errors, the first: " + first;
+        return first == null ? null : errors.get() + " errors, first error: " + first;
     }
 
-    /// A copy of the latencies so far, in nanoseconds.
+    /// Returns a copy of the latency histogram, in nanoseconds.
     public Histogram latencies() {
         synchronized (nanos) {
             return nanos.copy();

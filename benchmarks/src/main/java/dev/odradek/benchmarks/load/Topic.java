@@ -3,9 +3,9 @@ package dev.odradek.benchmarks.load;
 import dev.odradek.wire.codec.Uuid;
 import java.util.List;
 
-/// A topic that a load writes or reads.
+/// A topic that a workload writes or reads.
 ///
-/// @param ports where the leader of each partition listens, on the loopback address
+/// @param ports the loopback port of each partition's leader
 public record Topic(String name, Uuid id, List<Integer> ports) {
     public Topic {
         ports = List.copyOf(ports);
@@ -15,12 +15,12 @@ public record Topic(String name, Uuid id, List<Integer> ports) {
         return ports.size();
     }
 
-    /// Where the leader of a partition listens.
+    /// Returns the port of the partition's leader.
     int port(int partition) {
         return ports.get(partition);
     }
 
-    /// The same topic for who knows of its first partitions only.
+    /// Returns a view of the first `count` partitions of this topic.
     public Topic first(int count) {
         return new Topic(name, id, ports.subList(0, count));
     }

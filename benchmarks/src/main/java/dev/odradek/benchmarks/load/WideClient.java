@@ -35,7 +35,7 @@ public final class WideClient implements AutoCloseable {
 
     private final BlockingClient client;
 
-    /// @param port on the loopback address
+    /// @param port a port on the loopback address
     public WideClient(int port) throws IOException {
         this.client = new BlockingClient(port);
     }

@@ -1,13 +1,13 @@
-/// The load generator: connections on raw sockets, frames encoded once and sent as they are, a
-/// fixed schedule. It costs little and the same against every broker, so that a machine with two
-/// cores shows what the broker costs and not what its client does.
+/// The load generator. It uses raw sockets, pre-encoded frames and a fixed schedule, so its own
+/// cost is low and the same against every broker. Even a two-core machine then measures the broker
+/// and not the client.
 ///
-/// An open loop sends when a request is due, whatever became of those before, and counts its
-/// latency from that moment: a broker that stalls is charged for all who would have come meanwhile.
-/// Source: Gil Tene, "How NOT to measure latency", on coordinated omission.
+/// An open loop sends each request when it is due, regardless of earlier requests, and measures
+/// latency from the due time. A broker stall therefore counts against every request that was due
+/// during it. Source: Gil Tene, "How NOT to measure latency", on coordinated omission.
 ///
-/// Threads: [LoadLoop] owns one that reads all answers, [OpenLoop] one that keeps the schedule. A
-/// [LoadConnection] and [LoadClient] are guarded by their own monitors.
+/// Threads: [LoadLoop] owns the thread that reads all responses, and [OpenLoop] the thread that
+/// sends on schedule. Each [LoadConnection] and [LoadClient] is guarded by its own monitor.
 @NullMarked
 package dev.odradek.benchmarks.load;
 

@@ -6,8 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The connections that a server has taken, from Linux's tables of sockets. One that waits in the
-/// backlog stands there too, but without an inode: it belongs to no process yet. Source: proc(5).
+/// Counts the connections that a server has accepted, using Linux's socket tables. A connection in
+/// the listen backlog is also listed, but has no inode because no process owns it yet. Source:
+/// proc(5).
 public final class AcceptedConnections {
     private static final List<Path> TABLES =
             List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
@@ -18,7 +19,7 @@ public final class AcceptedConnections {
 
     private AcceptedConnections() {}
 
-    /// How many there are to `port`.
+    /// Returns the number of accepted connections on `port`.
     public static int count(int port) throws IOException {
         int count = 0;
         for (Path table : TABLES) {

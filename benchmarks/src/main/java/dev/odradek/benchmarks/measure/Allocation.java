@@ -11,15 +11,15 @@ import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 
-/// What a JVM has allocated on its heap, asked of itself. The question costs the process memory and
-/// threads, so it is the last one.
+/// Reads a JVM's total heap allocation over JMX. Attaching adds memory and threads to the process,
+/// so this must be the last measurement.
 public final class Allocation implements AutoCloseable {
     private static final String THREADING = "java.lang:type=Threading";
 
     private final JMXConnector connector;
     private final MBeanServerConnection server;
 
-    @SuppressWarnings("BanJNDI") // the address is what the JVM itself just said, on this machine
+    @SuppressWarnings("BanJNDI") // the address comes from the local JVM that was just attached to
     public Allocation(long pid) {
         try {
             VirtualMachine machine = VirtualMachine.attach(Long.toString(pid));
@@ -30,11 +30,11 @@ public final class Allocation implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (AttachNotSupportedException e) {
-            throw new IllegalStateException("process " + pid + " is no JVM of this kind", e);
+            throw new IllegalStateException("cannot attach to process " + pid + ": not a compatible JVM", e);
         }
     }
 
-    /// Bytes allocated so far by all threads, ended ones among them.
+    /// Returns the bytes allocated so far by all threads, including terminated threads.
     public long bytes() {
         try {
             return (Long)

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// The block device below a directory. Its counters include the writes of all processes. Source:
-/// the kernel's `Documentation/block/stat.rst`.
+/// The block device that holds a directory. Its counters include the writes of all processes.
+/// Source: the kernel's `Documentation/block/stat.rst`.
 public final class BlockDevice {
     private static final int WRITES_FIELD = 4;
     private static final int SECTORS_WRITTEN_FIELD = 6;
@@ -25,7 +25,7 @@ public final class BlockDevice {
         }
     }
 
-    /// @param directory also receives the output of commands
+    /// @param directory a directory on the device, which also receives the output of commands
     /// @throws IllegalStateException if its file system is not on a block device
     public BlockDevice(Path directory) {
         this.directory = directory;
@@ -42,7 +42,7 @@ public final class BlockDevice {
         run("sync", "--file-system", ".");
     }
 
-    /// All writes since the machine started.
+    /// Returns the total writes since boot.
     public Writes writes() {
         try {
             String[] fields = Files.readString(counters).strip().split(" +", -1);

@@ -12,9 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// A broker's process, seen from outside through `/proc`. Source: proc(5).
+/// A broker process, observed through `/proc`. Source: proc(5).
 public final class BrokerProcess {
-    // What the kernel's tick is on every Linux that a JVM runs on: sysconf(_SC_CLK_TCK).
+    // The value of sysconf(_SC_CLK_TCK) on every Linux platform that runs a JVM.
     private static final double TICKS_PER_SECOND = 100;
     private static final double NANOS_PER_SECOND = 1e9;
     private static final int USER_TICKS = 11;
@@ -32,7 +32,7 @@ public final class BrokerProcess {
 
     private final long pid;
     private final Path proc;
-    // Seconds of each thread that was ever seen.
+    // CPU seconds of each thread seen so far, including terminated threads.
     private final Map<Path, Double> compilers = new HashMap<>();
     private final Map<Path, Double> collectors = new HashMap<>();
 
@@ -45,15 +45,15 @@ public final class BrokerProcess {
         return pid;
     }
 
-    /// Processor time so far, in seconds, with that of children which have ended: of a script that
-    /// started the broker, all that it called.
+    /// Returns the CPU time so far, in seconds, including terminated child processes. This covers
+    /// all commands that the broker's start script ran.
     public double withChildrenSeconds() {
         return ticks(USER_TICKS, KERNEL_TICKS, CHILDREN_USER_TICKS, CHILDREN_KERNEL_TICKS)
                 / TICKS_PER_SECOND;
     }
 
-    /// Processor time so far. Of threads that have ended what they had used when last looked at
-    /// counts as what it was, the rest as work.
+    /// Returns the CPU time so far. A terminated compiler or GC thread counts in its category up to
+    /// its last sample; the remainder counts as work.
     public ProcessorTime processor() {
         double total = ProcessClock.seconds(pid);
         for (Path task : list(proc.resolve("task"))) {
@@ -72,7 +72,7 @@ public final class BrokerProcess {
                 collectors.put(task, seconds(task));
             }
         } catch (IOException e) {
-            // Not when the thread ended a moment ago.
+            // Ignore the error if the thread has just terminated.
             if (Files.exists(task)) {
                 throw new UncheckedIOException(e);
             }
@@ -85,7 +85,7 @@ public final class BrokerProcess {
 
     private long ticks(int... fields) {
         String stat = read(proc.resolve("stat"));
-        // The name, in parentheses, may hold blanks.
+        // The command name, in parentheses, may contain spaces.
         String[] values = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         return Arrays.stream(fields).mapToLong(field -> Long.parseLong(values[field])).sum();
     }
@@ -95,12 +95,13 @@ public final class BrokerProcess {
         return Long.parseLong(ran.substring(0, ran.indexOf(' '))) / NANOS_PER_SECOND;
     }
 
-    /// Resident memory in MiB, of whatever kind.
+    /// Returns the resident set size (RSS) in MiB.
     public double residentMib() {
         return kib(RESIDENT) / KIB_PER_MIB;
     }
 
-    /// Resident memory in MiB, shared pages by the share.
+    /// Returns the proportional set size (PSS) in MiB, which divides shared pages among their
+    /// users.
     public double proportionalMib() {
         return kib(PROPORTIONAL) / KIB_PER_MIB;
     }
@@ -109,18 +110,18 @@ public final class BrokerProcess {
         return list(proc.resolve("task")).size();
     }
 
-    /// Open files, sockets among them.
+    /// Returns the number of open file descriptors, including sockets.
     public int files() {
         return list(proc.resolve("fd")).size();
     }
 
-    /// How many it may open.
+    /// Returns the limit on open file descriptors.
     public int filesMax() {
         Matcher found = FILES_MAX.matcher(read(proc.resolve("limits")));
         return found.find() ? Integer.parseInt(found.group(1)) : Integer.MAX_VALUE;
     }
 
-    /// Memory maps, of which the kernel allows `vm.max_map_count`.
+    /// Returns the number of memory mappings, which `vm.max_map_count` limits.
     public int maps() {
         return (int) read(proc.resolve("maps")).lines().count();
     }
@@ -128,7 +129,7 @@ public final class BrokerProcess {
     private double kib(Pattern pattern) {
         Matcher found = pattern.matcher(read(proc.resolve("smaps_rollup")));
         if (!found.find()) {
-            throw new IllegalStateException("no " + pattern + " of process " + pid);
+            throw new IllegalStateException("no match for " + pattern + " in smaps_rollup of process " + pid);
         }
         return Long.parseLong(found.group(1));
     }

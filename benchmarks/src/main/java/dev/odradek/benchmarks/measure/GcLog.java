@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// The pauses of a JVM's garbage collector, from its log.
+/// Reads garbage collection pauses from a JVM's GC log.
 public final class GcLog {
     private static final String FILE = "gc-pauses.log";
     private static final Pattern PAUSE = Pattern.compile("(?m) Pause .* (\\d+)[.,](\\d+)ms$");
@@ -17,7 +17,7 @@ public final class GcLog {
 
     private GcLog() {}
 
-    /// The length of each pause so far, in the order of the log.
+    /// Returns the duration of each pause so far, in log order.
     ///
     /// @param directory the JVM's working directory
     public static List<Double> pausesMs(Path directory) {

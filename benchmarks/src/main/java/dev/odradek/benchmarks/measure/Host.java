@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The machine. Source: proc(5).
+/// Describes the machine that runs the benchmark. Source: proc(5).
 public final class Host {
     private static final Pattern PROCESSOR = Pattern.compile("(?m)^model name\\s*: (.*)$");
     private static final Pattern MEMORY = Pattern.compile("(?m)^MemTotal:\\s+(\\d+) kB");
@@ -17,7 +17,7 @@ public final class Host {
 
     private Host() {}
 
-    /// @param data where brokers keep their logs
+    /// @param data the directory that holds the brokers' logs
     /// @param punctualClients see [HostFacts]
     public static HostFacts facts(Path data, boolean punctualClients) {
         try {

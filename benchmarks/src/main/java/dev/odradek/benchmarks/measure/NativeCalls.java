@@ -4,12 +4,12 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
 
-/// Functions of the C library that the JDK does not offer.
+/// Looks up C library functions that the JDK does not expose.
 public final class NativeCalls {
     private NativeCalls() {}
 
-    /// @throws java.util.NoSuchElementException where there is no such function
-    // Native calls are what this is for.
+    /// @throws java.util.NoSuchElementException if the function does not exist
+    // Native calls are the purpose of this class.
     @SuppressWarnings("restricted")
     public static MethodHandle find(String name, FunctionDescriptor type) {
         Linker linker = Linker.nativeLinker();

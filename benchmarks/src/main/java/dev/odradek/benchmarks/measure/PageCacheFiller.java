@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The machine's memory, filled with page cache, as it is on every machine that has been up for a
-/// while. Where it is free, a virtual machine may not have it yet: then the first touch of each
-/// page is a fault in the host, twice as dear as all that a broker does to write the page, and the
-/// same for every broker.
+/// Fills free memory with page cache, as on a machine that has been running for a while. In a
+/// virtual machine, free memory may not be backed by the host yet. The first access to each page
+/// then faults in the host, which costs twice as much as a broker's own work to write the page, and
+/// is the same for every broker.
 public final class PageCacheFiller {
     private static final Pattern FREE = Pattern.compile("(?m)^MemFree:\\s+(\\d+) kB");
     private static final Path CGROUP_MAX = Path.of("/sys/fs/cgroup/memory.max");
@@ -22,11 +22,11 @@ public final class PageCacheFiller {
 
     private PageCacheFiller() {}
 
-    /// Reads more holes than there is free memory, so that all of it is touched, and what the
-    /// kernel frees again to go on is memory that was. What it puts into the page cache is the
-    /// first to go when somebody needs memory.
+    /// Reads more of a sparse file than there is free memory, so that every page is touched and the
+    /// kernel reclaims only touched pages afterwards. These cached pages are evicted first when
+    /// memory is needed.
     ///
-    /// @param folder gets a file of no blocks, which grows by what is read of it
+    /// @param folder the directory for the sparse file, which grows as it is read
     public static void fill(Path folder) {
         if (isLimited()) {
             return;
@@ -38,8 +38,8 @@ public final class PageCacheFiller {
         }
     }
 
-    /// A quicker [#fill] for loads that write little: touches some memory and frees it again. The
-    /// kernel prefers recently freed pages.
+    /// A faster [#fill] for workloads that write little: touches some memory and frees it again.
+    /// The kernel prefers recently freed pages.
     public static void touch(Path folder, long bytes) {
         try {
             readHoles(folder, bytes);
@@ -61,8 +61,8 @@ public final class PageCacheFiller {
         }
     }
 
-    /// Whether this is a container that may not have all memory: then what the host has free is not
-    /// to be touched, and tells nothing.
+    /// Returns whether the process runs in a container with a memory limit. The host's free memory
+    /// is then irrelevant and must not be touched.
     private static boolean isLimited() {
         try {
             return Files.exists(CGROUP_MAX) && !Files.readString(CGROUP_MAX).strip().equals("max");
@@ -71,7 +71,7 @@ public final class PageCacheFiller {
         }
     }
 
-    /// Removes the file of holes.
+    /// Deletes the sparse file.
     public static void forget(Path folder) throws IOException {
         Files.deleteIfExists(folder.resolve(HOLES));
     }

@@ -8,9 +8,9 @@ import java.lang.foreign.StructLayout;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 
-/// Processor time of another process to the nanosecond, its ended threads included: `/proc` says it
-/// in ticks of ten milliseconds, of which a light load uses a few dozen while it is measured.
-/// Source: clock_getcpuclockid(3).
+/// Reads the CPU time of another process in nanoseconds, including terminated threads. `/proc`
+/// reports it in 10 ms ticks, and a light workload uses only a few dozen ticks during a
+/// measurement. Source: clock_getcpuclockid(3).
 final class ProcessClock {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final StructLayout TIMESPEC =
@@ -28,7 +28,7 @@ final class ProcessClock {
 
     private ProcessClock() {}
 
-    /// @throws IllegalStateException when there is no such process
+    /// @throws IllegalStateException if the process does not exist
     static double seconds(long pid) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment clock = arena.allocate(ValueLayout.JAVA_INT);
@@ -38,7 +38,7 @@ final class ProcessClock {
                 error = (int) GET_TIME.invokeExact(clock.get(ValueLayout.JAVA_INT, 0), time);
             }
             if (error != 0) {
-                throw new IllegalStateException("no processor time of process " + pid);
+                throw new IllegalStateException("failed to read the CPU time of process " + pid);
             }
             return time.getAtIndex(ValueLayout.JAVA_LONG, 0)
                     + time.getAtIndex(ValueLayout.JAVA_LONG, 1) / NANOS_PER_SECOND;

@@ -1,10 +1,10 @@
 package dev.odradek.benchmarks.measure;
 
-/// Processor time of a process, in seconds, by what it went into.
+/// The CPU time of a process by category, in seconds.
 ///
-/// @param work all but the compilers: the broker's own threads and the collector's
-/// @param collector of that, garbage collection
-/// @param compilers C1 and C2, which a warm broker does not run
+/// @param work everything except JIT compilation: the broker's own threads and garbage collection
+/// @param collector the part of `work` spent on garbage collection
+/// @param compilers the JIT compilers C1 and C2, which are idle in a warmed-up broker
 public record ProcessorTime(double work, double collector, double compilers) {
     public ProcessorTime minus(ProcessorTime earlier) {
         return new ProcessorTime(

@@ -11,8 +11,8 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Counts the system calls of a process while it serves, with `perf` where the kernel lets it, for
-/// that costs the process little; otherwise with `strace`.
+/// Counts the system calls of a running process. Uses `perf` if the kernel permits it, because its
+/// overhead is low, and `strace` otherwise.
 public final class SystemCalls {
     private static final Pattern PERF = Pattern.compile("(?m)^(\\d+),[^,]*,raw_syscalls:sys_enter");
     private static final Pattern STRACE =
@@ -21,10 +21,10 @@ public final class SystemCalls {
 
     private SystemCalls() {}
 
-    /// Counts for some seconds.
+    /// Counts system calls for the given number of seconds.
     ///
-    /// @param scratch where the tools' output goes
-    /// @return system calls a second; empty when neither tool works here
+    /// @param scratch the directory for the tools' output
+    /// @return system calls per second, or empty if neither tool works on this machine
     public static OptionalDouble perSecond(Path scratch, long pid, int seconds) {
         String perf =
                 run(
@@ -65,7 +65,7 @@ public final class SystemCalls {
                 : OptionalDouble.empty();
     }
 
-    /// What a tool printed; nothing when it is not installed.
+    /// Runs a tool and returns its output, or an empty string if the tool is not installed.
     private static String run(Path scratch, int seconds, List<String> command) {
         try (Child tool = Child.start(scratch, "system-calls", Map.of(), command)) {
             tool.awaitExit(GRACE.plusSeconds(seconds));

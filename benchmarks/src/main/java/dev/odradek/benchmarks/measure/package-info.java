@@ -1,7 +1,7 @@
-/// What a broker takes of the machine, asked of the operating system: processor time by kind of
-/// thread, memory, files, system calls; and what it allocates, asked of its JVM.
+/// Measures a broker's resource usage. CPU time by thread type, memory, files and system calls come
+/// from the operating system, and heap allocation from the broker's JVM.
 ///
-/// Threads: the one that runs the benchmark.
+/// Threads: the benchmark's main thread.
 @NullMarked
 package dev.odradek.benchmarks.measure;
 

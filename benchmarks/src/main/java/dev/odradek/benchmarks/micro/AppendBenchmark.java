@@ -38,11 +38,12 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.infra.Blackhole;
 
-/// One uncompressed batch into a log on disk, page cache included, flush not. Kafka's append
-/// validates, so ours is there with and without validation. Every 256 appends the logs are
-/// truncated, outside of the time that counts, so that the disk does not fill.
+/// Appends one uncompressed batch to a log on disk, including the page cache write but no flush.
+/// Kafka's append validates the batch, so Odradek's is measured with and without validation. The
+/// logs are truncated every 256 appends, outside the measured time, so that the disk does not fill
+/// up.
 @State(Scope.Thread)
-@SuppressWarnings("NullAway.Init") // prepare() sets what the rest needs
+@SuppressWarnings("NullAway.Init") // prepare() initializes the fields
 public class AppendBenchmark extends PartBenchmark {
     private static final int APPENDS = 256;
     private static final int BATCH_BYTES_MAX = 1024 * 1024 + 12;
@@ -87,9 +88,9 @@ public class AppendBenchmark extends PartBenchmark {
         kafkaLocal = RequestLocal.withThreadConfinedCaching();
         kafkaLog = new KafkaLog(directory.resolve("payments-0"));
 
-        check(appendOurs() instanceof AppendOutcome.Appended, "our log refuses the batch");
-        check(appendTheirs().lastOffset() + 1 == log.logEndOffset(), "the logs end elsewhere");
-        check(kafkaBatch.equals(batch.nioBuffer()), "the logs hold other bytes");
+        check(appendOurs() instanceof AppendOutcome.Appended, "Odradek's log rejected the batch");
+        check(appendTheirs().lastOffset() + 1 == log.logEndOffset(), "the log end offsets differ");
+        check(kafkaBatch.equals(batch.nioBuffer()), "the appended bytes differ");
         truncate();
     }
 
@@ -123,7 +124,7 @@ public class AppendBenchmark extends PartBenchmark {
         for (int i = 0; i < APPENDS; i++) {
             batch.setLong(BatchLayout.BASE_OFFSET_AT, 0);
             ValidationOutcome outcome = validator.validate(batch, rules, nowMs);
-            check(outcome instanceof ValidationOutcome.Accepted, "the batch is refused");
+            check(outcome instanceof ValidationOutcome.Accepted, "the batch was rejected");
             hole.consume(appendOurs());
         }
     }
@@ -152,7 +153,7 @@ public class AppendBenchmark extends PartBenchmark {
                         TransactionVersion.TV_UNKNOWN);
     }
 
-    /// Nothing is forced, and nothing deleted, while appends are measured.
+    /// Prevents flushes and deletions while appends are measured.
     private static final class NoScheduler implements LogScheduler {
         @Override
         public void run(Runnable task) {}

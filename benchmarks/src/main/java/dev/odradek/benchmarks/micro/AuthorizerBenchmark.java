@@ -37,10 +37,10 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/// Whether a user may write to a topic, as each produce request asks: there are as many access
-/// control entries as topics, one in ten for all topics of a prefix.
+/// Authorizes a write to a topic, as every Produce request does. There is one ACL per topic, and
+/// every tenth ACL has a prefixed pattern.
 @State(Scope.Thread)
-@SuppressWarnings("NullAway.Init") // prepare() sets what the rest needs
+@SuppressWarnings("NullAway.Init") // prepare() initializes the fields
 public class AuthorizerBenchmark extends PartBenchmark {
     private static final int USERS = 100;
     private static final int PREFIX_EVERY = 10;
@@ -62,7 +62,7 @@ public class AuthorizerBenchmark extends PartBenchmark {
             new ArrayList<>();
     private int next;
 
-    /// What Kafka's authorizer is told of a request.
+    /// The request context for Kafka's authorizer.
     private record Context(KafkaPrincipal principal) implements AuthorizableRequestContext {
         @Override
         public String listenerName() {
@@ -158,7 +158,7 @@ public class AuthorizerBenchmark extends PartBenchmark {
                                     true)));
         }
         for (int i = 0; i < 2 * ASKED; i++) {
-            check(i < ASKED ? odradek() : kafka(), "a user may not write to his own topic");
+            check(i < ASKED ? odradek() : kafka(), "a write that an ACL allows was denied");
         }
     }
 

@@ -13,10 +13,10 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/// The CRC32C of an uncompressed batch, checked: ours off the heap, Kafka's on it, as the two
-/// brokers have what they receive.
+/// Verifies the CRC32C of an uncompressed batch. The batch is off-heap for Odradek and on-heap for
+/// Kafka, as in the two brokers' receive buffers.
 @State(Scope.Thread)
-@SuppressWarnings("NullAway.Init") // prepare() sets what the rest needs
+@SuppressWarnings("NullAway.Init") // prepare() initializes the fields
 public class ChecksumBenchmark extends PartBenchmark {
     @Param({"100", "65536"})
     public int rawBytes;
@@ -32,11 +32,11 @@ public class ChecksumBenchmark extends PartBenchmark {
         batch = new RecordBatchView();
         MemoryRecords records = MemoryRecords.readableRecords(ByteBuffer.wrap(sample));
         kafkaBatch = (DefaultRecordBatch) records.firstBatch();
-        check(odradek() && kafka(), "the CRC differs");
+        check(odradek() && kafka(), "CRC mismatch in a valid batch");
         int last = sample.length - 1;
         sample[last] ^= 1;
         bytes.setByte(last, sample[last]);
-        check(!odradek() && !kafka(), "a flipped bit goes unnoticed");
+        check(!odradek() && !kafka(), "a flipped bit was not detected");
         sample[last] ^= 1;
         bytes.setByte(last, sample[last]);
     }

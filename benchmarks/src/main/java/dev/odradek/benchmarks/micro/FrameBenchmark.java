@@ -17,16 +17,16 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.infra.Blackhole;
 
-/// A MiB or so of requests cut into frames, from memory in place of a socket: the copy that the
-/// kernel would make is there, its calls are not. Kafka makes two of them per request and more,
-/// ours one for as many requests as have come.
+/// Splits about 1 MiB of requests into frames, reading from memory instead of a socket. This
+/// includes the copy that the kernel would make, but not the system calls. Kafka makes at least two
+/// calls per request; Odradek makes one for all requests that have arrived.
 @State(Scope.Thread)
-@SuppressWarnings("NullAway.Init") // prepare() sets what the rest needs
+@SuppressWarnings("NullAway.Init") // prepare() initializes the fields
 public class FrameBenchmark extends PartBenchmark {
     private static final int STREAM_BYTES = 1024 * 1024;
     private static final int FRAME_BYTES_MAX = 100 * 1024 * 1024;
 
-    /// Without the length before it.
+    /// Excludes the size prefix.
     @Param({"200", "16384", "1048576"})
     public int frameBytes;
 
@@ -50,9 +50,9 @@ public class FrameBenchmark extends PartBenchmark {
         stream = Unpooled.directBuffer(bytes.length).writeBytes(bytes);
         channel = new ArrayChannel(Unpooled.directBuffer(bytes.length).writeBytes(bytes));
         cutter = new FrameCutter(this::take);
-        check(odradek() == frames, "we cut other frames");
+        check(odradek() == frames, "Odradek decoded the wrong number of frames");
         check(cutBytes == (long) frames * frameBytes, "bytes are missing");
-        check(kafka() == frames, "Kafka cuts other frames");
+        check(kafka() == frames, "Kafka decoded the wrong number of frames");
     }
 
     @TearDown
@@ -95,7 +95,7 @@ public class FrameBenchmark extends PartBenchmark {
         hole.consume(frame);
     }
 
-    /// Gives what it is asked for, as a socket does that has received all.
+    /// Fills every read, like a socket that has already received all the data.
     private static final class ArrayChannel implements ScatteringByteChannel {
         private final ByteBuf bytes;
 

@@ -14,11 +14,11 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/// Where an offset lies in a segment of 1 GiB with an entry every 4 KiB: ours as it is while the
-/// segment is written to (in memory) and once it is sealed (in the file), Kafka's mapped one, which
-/// serves for both.
+/// Looks up an offset in a 1 GiB segment with an index entry every 4 KiB. Odradek's index is
+/// measured while active (in memory) and after sealing (in its file). Kafka uses a memory-mapped
+/// index for both.
 @State(Scope.Thread)
-@SuppressWarnings("NullAway.Init") // prepare() sets what the rest needs
+@SuppressWarnings("NullAway.Init") // prepare() initializes the fields
 public class IndexBenchmark extends PartBenchmark {
     private static final int ENTRIES = 256 * 1024;
     private static final int RECORDS_PER_ENTRY = 40;
@@ -26,7 +26,8 @@ public class IndexBenchmark extends PartBenchmark {
     private static final long BASE_OFFSET = 1_000_000;
     private static final int KAFKA_FILE_BYTES = 10 * 1024 * 1024;
 
-    /// What is asked for: the last hundredth, as consumers do who keep up; or anything.
+    /// The offsets to look up: the last 1% of the segment, as for caught-up consumers, or any
+    /// offset.
     public enum Reads {
         TAIL,
         ANYWHERE
@@ -67,8 +68,8 @@ public class IndexBenchmark extends PartBenchmark {
             asked[i] = BASE_OFFSET + random.nextLong(from, records);
             OffsetPosition expected = kafkaIndex.lookup(asked[i]);
             var theirs = new OffsetIndex.Entry(expected.offset(), expected.position());
-            check(active.floor(asked[i]).equals(theirs), "the active index differs");
-            check(sealed.floor(asked[i]).equals(theirs), "the index in its file differs");
+            check(active.floor(asked[i]).equals(theirs), "the active index differs from Kafka's");
+            check(sealed.floor(asked[i]).equals(theirs), "the sealed index differs from Kafka's");
         }
     }
 

@@ -34,8 +34,9 @@ import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
 import org.apache.kafka.timeline.SnapshotRegistry;
 import org.openjdk.jmh.infra.Blackhole;
 
-/// One shard of Kafka's group coordinator, driven as its CoordinatorRuntime drives it: decide,
-/// encode and replay the records, note them as written and, once they are replicated, as committed.
+/// One shard of Kafka's group coordinator, driven as CoordinatorRuntime drives it: run the
+/// operation, encode and replay its records, mark them as written and, once replicated, as
+/// committed.
 final class KafkaGroups implements AutoCloseable {
     private static final TopicPartition PARTITION = new TopicPartition("__consumer_offsets", 0);
 
@@ -82,7 +83,7 @@ final class KafkaGroups implements AutoCloseable {
                         false);
     }
 
-    /// Commits, and takes the records as written and replicated.
+    /// Commits offsets, and treats the records as written and replicated.
     OffsetCommitResponseData commit(OffsetCommitRequestData request, Blackhole hole) {
         var result = shard.commitOffset(context, request);
         for (CoordinatorRecord record : result.records()) {
@@ -104,7 +105,7 @@ final class KafkaGroups implements AutoCloseable {
         metrics.close();
     }
 
-    /// Timers do not run out in the time that is measured.
+    /// Timers never expire during the measurement.
     private static final class NoTimer implements CoordinatorTimer<CoordinatorRecord> {
         @Override
         public void schedule(
@@ -140,7 +141,7 @@ final class KafkaGroups implements AutoCloseable {
         }
     }
 
-    /// Commits have nothing done elsewhere.
+    /// Offset commits need no background tasks.
     private static final class NoExecutor implements CoordinatorExecutor<CoordinatorRecord> {
         @Override
         public <R> boolean schedule(

@@ -13,7 +13,7 @@ import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.apache.kafka.storage.log.metrics.BrokerTopicStats;
 
-/// A UnifiedLog with the defaults of a stock broker, and what it needs around it.
+/// A UnifiedLog with Kafka's default settings, and its dependencies.
 final class KafkaLog implements AutoCloseable {
     private static final int TRANSACTION_TIMEOUT_MAX_MS = 15 * 60 * 1000;
     private static final int PRODUCER_EXPIRY_MS = 24 * 60 * 60 * 1000;
@@ -23,7 +23,7 @@ final class KafkaLog implements AutoCloseable {
     private final BrokerTopicStats metrics = new BrokerTopicStats();
     private final UnifiedLog log;
 
-    /// @param partition the directory, named after the partition
+    /// @param partition the partition's directory
     KafkaLog(Path partition) throws IOException {
         scheduler.startup();
         log =

@@ -11,7 +11,8 @@ import org.apache.kafka.common.protocol.SendBuilder;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/// The same message by Apache Kafka's classes, made from the bytes that ours wrote.
+/// A sample message represented by Apache Kafka's classes, decoded from the bytes that Odradek
+/// wrote.
 final class KafkaMessage {
     private final ApiMessageType api;
     private final short version;
@@ -21,7 +22,8 @@ final class KafkaMessage {
     private final ResponseHeader responseHeader;
     private final ApiMessage message;
 
-    /// @param frame the whole frame, with its length; on the heap, as Kafka receives
+    /// @param frame the whole frame including its size prefix; on the heap, like Kafka's receive
+    ///   buffers
     KafkaMessage(SampleMessage sample, ByteBuffer frame) {
         this.api = ApiMessageType.fromApiKey(sample.api().key().id());
         this.version = sample.version();
@@ -41,22 +43,22 @@ final class KafkaMessage {
         this.message = decode();
     }
 
-    /// That Kafka's message has the same bytes as ours.
+    /// Checks that Kafka encodes the message to the same bytes as Odradek.
     void checkFrame() {
-        PartBenchmark.check(encode().size() == frame.remaining(), "Kafka's frame is longer");
+        PartBenchmark.check(encode().size() == frame.remaining(), "Kafka's frame has a different size");
         ByteBuffer body = MessageUtil.toByteBufferAccessor(message, version).buffer();
         ByteBuffer expected = frame.slice(frame.limit() - body.remaining(), body.remaining());
-        PartBenchmark.check(body.equals(expected), "Kafka writes the message otherwise");
+        PartBenchmark.check(body.equals(expected), "Kafka encodes the message differently");
     }
 
-    /// As SocketServer and NetworkClient make what they send.
+    /// Encodes the message as SocketServer and NetworkClient do.
     Send encode() {
         return isRequest
                 ? SendBuilder.buildRequestSend(requestHeader, message)
                 : SendBuilder.buildResponseSend(responseHeader, message, version);
     }
 
-    /// @return the body; the header is looked into
+    /// Parses the header and returns the decoded body.
     ApiMessage decode() {
         ByteBuffer bytes = frame.duplicate().position(Integer.BYTES);
         ApiMessage body;
@@ -68,7 +70,7 @@ final class KafkaMessage {
             var header = ResponseHeader.parse(bytes, api.responseHeaderVersion(version));
             PartBenchmark.check(
                     header.correlationId() == MessageBenchmark.CORRELATION_ID,
-                    "another correlation id");
+                    "unexpected correlation ID");
             body = api.newResponse();
             body.read(new ByteBufferAccessor(bytes), version);
         }

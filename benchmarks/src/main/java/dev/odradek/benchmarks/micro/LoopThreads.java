@@ -5,11 +5,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// The threads that JMH measures on: of the kind that event loops are, since netty keeps its caches
-/// of buffers for those alone. Made by JMH, by name: see [PartBenchmark].
+/// The executor for JMH's benchmark threads. They are of the same type as event loop threads,
+/// because Netty keeps buffer caches only for those. JMH instantiates this class by name; see
+/// [PartBenchmark].
 public final class LoopThreads extends ThreadPoolExecutor {
-    /// @param threads that JMH needs
-    /// @param prefix of their names
+    /// @param threads the number of threads that JMH needs
+    /// @param prefix the prefix of the thread names
     public LoopThreads(int threads, String prefix) {
         super(
                 threads,

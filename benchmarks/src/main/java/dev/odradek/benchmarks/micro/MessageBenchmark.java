@@ -25,11 +25,11 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.infra.Blackhole;
 
-/// A whole frame, header and body, from bytes to a message and back. On neither side records are
-/// copied: a message that was read holds a view of them, a frame that was written holds them as a
-/// part of its own, for the socket to take.
+/// Decodes and encodes a whole frame, header and body. Neither side copies records: a decoded
+/// message holds a view of them, and an encoded frame holds them as a separate part for the socket
+/// to write.
 @State(Scope.Thread)
-@SuppressWarnings("NullAway.Init") // prepare() sets what the rest needs
+@SuppressWarnings("NullAway.Init") // prepare() initializes the fields
 public class MessageBenchmark extends PartBenchmark {
     private static final int RECORD_BYTES = 4096;
     private static final int BUFFER_BYTES = 256;
@@ -43,7 +43,7 @@ public class MessageBenchmark extends PartBenchmark {
     private ByteBuf frame;
     private KafkaMessage kafka;
 
-    /// Records that are not in memory, or not for the writer to copy.
+    /// Records that the writer must not copy, such as records that are not in memory.
     private record Elsewhere(ByteBuf bytes) implements RecordBytes {
         @Override
         public int sizeBytes() {
@@ -68,7 +68,7 @@ public class MessageBenchmark extends PartBenchmark {
             frame.writeBytes(bytes);
             bytes.release();
         }
-        check(decode().equals(message), "our message is another when it comes back");
+        check(decode().equals(message), "the message changed in a round trip through Odradek's codec");
         frame.readerIndex(0);
         ByteBuffer kafkaFrame = ByteBuffer.allocate(frame.readableBytes());
         frame.getBytes(0, kafkaFrame);
@@ -107,7 +107,7 @@ public class MessageBenchmark extends PartBenchmark {
         return kafka.decode();
     }
 
-    /// As the broker does for its peers and for its clients.
+    /// Encodes the message as the broker encodes requests to other nodes and responses to clients.
     private List<FramePart> encode() {
         ByteBufAllocator allocator = PooledByteBufAllocator.DEFAULT;
         if (sample.isRequest()) {
@@ -128,7 +128,7 @@ public class MessageBenchmark extends PartBenchmark {
             return api.readRequest(reader, header.requestApiVersion());
         }
         ResponseHeader header = ResponseFrames.readHeader(reader, api, sample.version());
-        check(header.correlationId() == CORRELATION_ID, "another correlation id");
+        check(header.correlationId() == CORRELATION_ID, "unexpected correlation ID");
         return api.readResponse(reader, sample.version());
     }
 }

@@ -11,13 +11,14 @@ import org.openjdk.jmh.runner.options.CommandLineOptionException;
 import org.openjdk.jmh.runner.options.CommandLineOptions;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 
-/// Runs the benchmarks of the parts under JMH and its allocation profiler, then prints ours beside
-/// Kafka's. The arguments are JMH's; those about the list of benchmarks and about help only print.
+/// Runs the microbenchmarks under JMH with its allocation profiler, then prints Odradek's results
+/// next to Kafka's. Takes JMH's arguments; the list and help options print their output without
+/// running anything.
 public final class Microbenchmarks {
     private Microbenchmarks() {}
 
-    /// The system property `odradek.microbenchmarks.json` names the file for the results, unless
-    /// `-rff` does.
+    /// The system property `odradek.microbenchmarks.json` names the results file, unless `-rff` is
+    /// given.
     public static void main(String[] args)
             throws IOException, RunnerException, CommandLineOptionException {
         var commandLine = new CommandLineOptions(args);

@@ -42,11 +42,11 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.infra.Blackhole;
 
-/// One OffsetCommit of a consumer that assigns its partitions itself, one of a thousand groups:
-/// decided, its records encoded and replayed, written and committed at once, answered. The log
-/// itself is left out.
+/// One OffsetCommit from a consumer with manually assigned partitions, in one of about a thousand
+/// groups. Covers handling the request, encoding and replaying its records, and completing the
+/// response. The records count as written and committed immediately; the log itself is excluded.
 @State(Scope.Thread)
-@SuppressWarnings("NullAway.Init") // prepare() sets what the rest needs
+@SuppressWarnings("NullAway.Init") // prepare() initializes the fields
 public class OffsetCommitBenchmark extends PartBenchmark {
     private static final int GROUPS = 1024;
     private static final short VERSION = OffsetCommitRequest.HIGHEST_VERSION;
@@ -107,7 +107,7 @@ public class OffsetCommitBenchmark extends PartBenchmark {
             requests[i].write(writer, VERSION);
             var bytes = new ByteBufferAccessor(writer.buffer().nioBuffer());
             kafkaRequests[i] = new OffsetCommitRequestData(bytes, VERSION);
-            // Kafka's broker fills in the name of the topic, as ours does.
+            // Kafka's broker fills in the topic name, as Odradek does.
             kafkaRequests[i].topics().getFirst().setName("orders");
 
             long before = endOffset;
@@ -135,10 +135,10 @@ public class OffsetCommitBenchmark extends PartBenchmark {
 
     private void checkAnswers(OffsetCommitResponse ours, OffsetCommitResponseData theirs) {
         var given = ours.topics().getFirst().partitions();
-        check(given.size() == partitions, "answers are missing");
-        check(given.stream().allMatch(each -> each.errorCode() == 0), "our commit is refused");
+        check(given.size() == partitions, "partitions are missing from the response");
+        check(given.stream().allMatch(each -> each.errorCode() == 0), "Odradek rejected the commit");
         var kafka = theirs.topics().getFirst().partitions();
-        check(kafka.stream().allMatch(each -> each.errorCode() == 0), "Kafka's is refused");
+        check(kafka.stream().allMatch(each -> each.errorCode() == 0), "Kafka rejected the commit");
     }
 
     @TearDown
@@ -172,7 +172,7 @@ public class OffsetCommitBenchmark extends PartBenchmark {
         return reply.take();
     }
 
-    /// The answer, which has to be there when the records are committed, and who waits for it.
+    /// The client context and the response, which must be complete once the records are committed.
     private static final class Reply
             implements ClientContext, ResponseFuture<OffsetCommitResponse> {
         private @Nullable OffsetCommitResponse given;
@@ -184,7 +184,7 @@ public class OffsetCommitBenchmark extends PartBenchmark {
 
         @Override
         public void fail(ErrorCode error) {
-            throw new IllegalStateException("refused with " + error);
+            throw new IllegalStateException("the commit failed with " + error);
         }
 
         @Override
@@ -206,13 +206,13 @@ public class OffsetCommitBenchmark extends PartBenchmark {
             OffsetCommitResponse response = given;
             given = null;
             if (response == null) {
-                throw new IllegalStateException("no answer");
+                throw new IllegalStateException("the commit has no response");
             }
             return response;
         }
     }
 
-    /// Timers do not run out in the time that is measured.
+    /// Timers never expire during the measurement.
     private static final class NoTimers implements CoordinatorTimer {
         @Override
         public void schedule(TimerKey key, long delayMs) {}

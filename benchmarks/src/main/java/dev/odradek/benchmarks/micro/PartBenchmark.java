@@ -10,8 +10,8 @@ import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Warmup;
 
-/// What all benchmarks of parts have in common: how long they run, and the options that the broker
-/// ships with, for both sides.
+/// The base class of the microbenchmarks. Sets the run length and, for both sides, the JVM options
+/// that the broker ships with.
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 @Warmup(iterations = 4, time = 1)
@@ -29,17 +29,17 @@ import org.openjdk.jmh.annotations.Warmup;
             "--sun-misc-unsafe-memory-access=allow"
         })
 public abstract class PartBenchmark {
-    // Held here, since a logger that nobody holds forgets its level.
+    // Keeps a strong reference, because a garbage-collected logger loses its level.
     private static final Logger KAFKA_LOG = Logger.getLogger("org.apache.kafka");
 
     static {
         KAFKA_LOG.setLevel(Level.WARNING);
     }
 
-    /// For the subclasses alone.
+    /// For subclasses only.
     protected PartBenchmark() {}
 
-    /// Stops a benchmark whose part does not what it is measured for.
+    /// Fails the benchmark if the code under measurement gave a wrong result.
     static void check(boolean isRight, String what) {
         if (!isRight) {
             throw new IllegalStateException(what);

@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.results.Result;
 import org.openjdk.jmh.results.RunResult;
 
-/// The results with ours beside Kafka's: a row for each of our methods and each set of parameters.
-/// Kafka's method is the one of the same name after the prefix, or the only one of the part. The
-/// ratio is ours to Kafka's: below 1 ours takes less.
+/// Formats Odradek's results next to Kafka's, with one row per Odradek method and parameter set.
+/// The matching Kafka method has the same name after the prefix, or is the only one in its class.
+/// The ratio is Odradek to Kafka, so below 1 Odradek is faster.
 final class PartTable {
     private static final String OURS = "odradek";
     private static final String KAFKAS = "kafka";
     private static final String ALLOCATED = "gc.alloc.rate.norm";
 
-    /// @param method as in the class
-    /// @param allocatedBytes per operation; null without the profiler
+    /// @param method the name of the benchmark method
+    /// @param allocatedBytes bytes allocated per operation, or null without the profiler
     private record Figure(
             String method, double score, double error, @Nullable Double allocatedBytes) {}
 

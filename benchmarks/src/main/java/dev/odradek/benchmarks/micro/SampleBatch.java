@@ -9,18 +9,18 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/// Batches as a stock producer makes them, of records whose values look like events in JSON.
+/// Builds batches as the Java producer does, with record values that resemble JSON events.
 final class SampleBatch {
     private static final String[] ACTIONS = {"view", "add-to-cart", "checkout", "search", "refund"};
     private static final String[] COUNTRIES = {"DE", "US", "BR", "IN", "JP", "NG"};
 
     private SampleBatch() {}
 
-    /// One batch with base offset 0, without a producer id.
+    /// Builds one batch with base offset 0 and no producer ID.
     ///
-    /// @param compression a name as in `compression.type`
-    /// @param valueBytes size of each value; the keys have 16 bytes
-    /// @param rawBytes about what the records have in all before they are compressed, at least one
+    /// @param compression a codec name as in `compression.type`
+    /// @param valueBytes the size of each value; keys are 16 bytes
+    /// @param rawBytes the approximate total size before compression; the batch has at least one
     ///   record
     static byte[] of(String compression, int valueBytes, int rawBytes) {
         int count = Math.max(1, rawBytes / valueBytes);

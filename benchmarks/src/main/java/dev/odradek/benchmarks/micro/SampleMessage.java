@@ -12,7 +12,7 @@ import dev.odradek.wire.message.ProduceRequest;
 import dev.odradek.wire.message.ProduceResponse;
 import java.util.List;
 
-/// Messages of the sizes that brokers see all day.
+/// Messages of typical sizes.
 public enum SampleMessage {
     /// One batch for one partition.
     PRODUCE_REQUEST(Apis.PRODUCE, 13, true) {
@@ -81,7 +81,7 @@ public enum SampleMessage {
             return response;
         }
     },
-    /// 3 brokers, 100 topics of 3 partitions, all of them replicated to all.
+    /// 3 brokers and 100 topics of 3 partitions, with a replica on every broker.
     METADATA_RESPONSE(Apis.METADATA, 13, false) {
         @Override
         Message message(RecordBytes records) {
@@ -134,7 +134,7 @@ public enum SampleMessage {
         this.isRequest = isRequest;
     }
 
-    /// @param records of each partition, where the message has some
+    /// @param records the records of each partition, if the message type has any
     abstract Message message(RecordBytes records);
 
     Api<?, ?> api() {

@@ -16,10 +16,10 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/// The text of a scrape with twelve series for each partition, as a broker has them. The goal is
-/// 200 ms for 40,000 partitions.
+/// Renders a Prometheus scrape with twelve series per partition, as a broker has. The goal is 200
+/// ms for 40,000 partitions.
 @State(Scope.Thread)
-@SuppressWarnings("NullAway.Init") // prepare() sets what the rest needs
+@SuppressWarnings("NullAway.Init") // prepare() initializes the fields
 public class ScrapeBenchmark extends PartBenchmark {
     private static final int PARTITIONS_PER_TOPIC = 40;
     private static final int SERIES_PER_PARTITION = 12;

@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Directories that a benchmark keeps its files in while it runs.
+/// Temporary directories for the files of a running benchmark.
 final class Scratch {
     private Scratch() {}
 
-    /// @param part whose files these are
+    /// @param part the name of the microbenchmark
     static Path directory(String part) throws IOException {
         return Files.createTempDirectory("odradek-microbenchmark-" + part + "-");
     }

@@ -25,11 +25,11 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/// A batch of about 64 KiB before compression from the frame to where it may be appended. Kafka's
-/// side is its CRC check and its LogValidator, which is what UnifiedLog does to a batch; ours does
-/// both in one. The bytes lie where each broker has them: ours off the heap, Kafka's on it.
+/// Validates a received batch of about 64 KiB (before compression) for appending. Kafka runs its
+/// CRC check and LogValidator, as UnifiedLog does; Odradek does both in one step. As in the two
+/// brokers, the bytes are off-heap for Odradek and on-heap for Kafka.
 @State(Scope.Thread)
-@SuppressWarnings("NullAway.Init") // prepare() sets what the rest needs
+@SuppressWarnings("NullAway.Init") // prepare() initializes the fields
 public class ValidationBenchmark extends PartBenchmark {
     private static final int RAW_BYTES = 64 * 1024;
     private static final int BATCH_BYTES_MAX = 1024 * 1024 + 12;
@@ -66,10 +66,10 @@ public class ValidationBenchmark extends PartBenchmark {
         kafkaBuffers = BufferSupplier.create();
 
         int count = RAW_BYTES / valueBytes;
-        check(isAccepted(odradekStrict(), count), "the strict validator refuses the batch");
-        check(isAccepted(odradekHeaderOnly(), count), "the header alone is refused");
-        check(kafka().recordValidationStats() != null, "Kafka's validator says nothing");
-        check(kafkaBatch.equals(batch.nioBuffer()), "the validators leave other bytes");
+        check(isAccepted(odradekStrict(), count), "strict validation rejected the batch");
+        check(isAccepted(odradekHeaderOnly(), count), "header-only validation rejected the batch");
+        check(kafka().recordValidationStats() != null, "Kafka's validator returned no statistics");
+        check(kafkaBatch.equals(batch.nioBuffer()), "the validated bytes differ");
     }
 
     private static boolean isAccepted(ValidationOutcome outcome, int recordCount) {
@@ -116,7 +116,7 @@ public class ValidationBenchmark extends PartBenchmark {
                         PrimitiveRef.ofLong(0), NothingInvalid.INSTANCE, kafkaBuffers);
     }
 
-    /// Where Kafka counts what it refuses: here that is a mistake of the benchmark.
+    /// Kafka's metrics recorder for invalid records. Any call indicates a bug in the benchmark.
     private enum NothingInvalid implements LogValidator.MetricsRecorder {
         INSTANCE;
 
@@ -142,7 +142,7 @@ public class ValidationBenchmark extends PartBenchmark {
 
         @Override
         public void recordNoKeyCompactedTopic() {
-            check(false, "no key");
+            check(false, "missing key");
         }
     }
 }

@@ -1,13 +1,13 @@
-/// The parts under JMH: ours beside the class of Apache Kafka that does the same, in one JVM of the
-/// same options, on the same bytes. A benchmark class is a part; its methods begin with whose it
-/// is, `odradek` or `kafka`. What a state prepares it also checks: a method that answered wrongly
-/// would not be measured.
+/// JMH microbenchmarks that compare an Odradek component with the equivalent Apache Kafka class,
+/// using the same JVM options and the same input. Each class covers one component, and its method
+/// names begin with `odradek` or `kafka`. Setup methods verify the results, so that incorrect code
+/// is never measured.
 ///
-/// The compression libraries are those that we ship, for both.
+/// Both sides use the compression libraries that Odradek ships.
 ///
-/// Files: whatever a state keeps on disk is below the directory for temporary files, and removed.
+/// Files: a benchmark keeps its files in the temporary directory and deletes them afterwards.
 ///
-/// Threads: one per benchmark, JMH's; a state belongs to it.
+/// Threads: one JMH thread per benchmark, which owns the benchmark's state.
 @NullMarked
 package dev.odradek.benchmarks.micro;
 

@@ -16,8 +16,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// Lets Apache Kafka serve once, so that its JVM keeps what it loaded, linked and learned (JEP 514,
-/// JEP 515).
+/// Runs Apache Kafka once under load to create an AOT cache of loaded and linked classes and method
+/// profiles (JEP 514, JEP 515).
 public final class AotTraining {
     private static final String TOPIC = "training";
     private static final Duration POLL = Duration.ofSeconds(1);
@@ -27,8 +27,8 @@ public final class AotTraining {
 
     private AotTraining() {}
 
-    /// @return the cache, made now unless it is there
-    /// @throws IllegalStateException when the JVM writes none
+    /// @return the path of the cache, which is created if it does not exist
+    /// @throws IllegalStateException if the JVM does not write the cache
     public static Path kafka(String version) {
         int fits =
                 Objects.hash(
@@ -51,7 +51,7 @@ public final class AotTraining {
             node.stop();
         }
         if (!Files.exists(cache)) {
-            throw new IllegalStateException("Apache Kafka's JVM wrote no " + cache);
+            throw new IllegalStateException("Apache Kafka's JVM did not write " + cache);
         }
         return cache;
     }
@@ -71,7 +71,7 @@ public final class AotTraining {
                 read += consumer.poll(POLL).count();
                 if (System.nanoTime() > deadline) {
                     throw new IllegalStateException(
-                            "in training %d of %d records were consumed".formatted(read, RECORDS));
+                            "AOT training timed out after consuming %d of %d records".formatted(read, RECORDS));
                 }
             }
             consumer.commitSync();
@@ -93,7 +93,7 @@ public final class AotTraining {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
         } catch (ExecutionException e) {
-            throw new IllegalStateException("training failed", e);
+            throw new IllegalStateException("AOT training failed", e);
         }
     }
 }

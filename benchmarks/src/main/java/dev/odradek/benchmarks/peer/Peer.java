@@ -14,22 +14,23 @@ import java.util.Map;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 
-/// One of those that are compared.
+/// A broker implementation and configuration under comparison.
 ///
-/// @param key as in [PeerFacts]
-/// @param jvm flags of Apache Kafka's JVM; of Odradek's its script decides
-/// @param home of the Odradek build that runs the nodes, or only formats them for Apache Kafka
+/// @param key see [PeerFacts]
+/// @param jvm the JVM flags for Apache Kafka; Odradek's start script sets its own
+/// @param home the home directory of the Odradek build that runs the nodes, or only formats them
+///   for Apache Kafka
 public record Peer(String key, String title, Node.Kind kind, List<String> jvm, Path home) {
 
-    /// Odradek as it ships.
+    /// Odradek with its default settings.
     public static Peer odradek() {
         return new Peer(
                 PeerFacts.ODRADEK, "Odradek", Node.Kind.ODRADEK, List.of(), Home.checkout());
     }
 
-    /// Another build of Odradek, which is completed first, with its AOT cache.
+    /// Another build of Odradek. Builds it first, including its AOT cache.
     ///
-    /// @param home its checkout or installation
+    /// @param home its checkout or installation directory
     public static Peer baseline(Path home) {
         Child.Ended built =
                 Child.run(
@@ -47,7 +48,7 @@ public record Peer(String key, String title, Node.Kind kind, List<String> jvm, P
                 home);
     }
 
-    /// Apache Kafka with the flags of its own scripts.
+    /// Apache Kafka with the JVM flags of its own scripts.
     public static Peer kafka(String version) {
         return new Peer(
                 PeerFacts.KAFKA,
@@ -57,14 +58,14 @@ public record Peer(String key, String title, Node.Kind kind, List<String> jvm, P
                 Home.checkout());
     }
 
-    /// Apache Kafka with a small heap, the collector of fewest threads, and classes loaded and
-    /// profiled ahead of time.
+    /// Apache Kafka with a small heap, the serial collector, and classes loaded and profiled ahead
+    /// of time.
     ///
-    /// @param aotCache made by [AotTraining]
+    /// @param aotCache the cache created by [AotTraining]
     public static Peer tunedKafka(String version, Path aotCache) {
         List<String> jvm = new ArrayList<>(tunedJvm());
         jvm.add("-XX:AOTCache=" + aotCache);
-        // Does not start without it.
+        // Fail at startup if the cache cannot be used.
         jvm.add("-XX:AOTMode=on");
         return new Peer(
                 PeerFacts.KAFKA_TUNED,
@@ -88,24 +89,24 @@ public record Peer(String key, String title, Node.Kind kind, List<String> jvm, P
         return kind == Node.Kind.ODRADEK;
     }
 
-    /// Whether it is Apache Kafka with other flags than its own.
+    /// Returns whether this is Apache Kafka with tuned JVM flags.
     public boolean isTuned() {
         return key.equals(PeerFacts.KAFKA_TUNED);
     }
 
-    /// A formatted node of this peer on an empty directory.
+    /// Creates and formats a node of this peer in an empty directory.
     ///
-    /// @param name of the directory below the benchmark's work folder
+    /// @param name the name of the directory in the benchmark's work directory
     public Node node(String name, Map<String, String> settings) {
         Node node = Node.create(name, settings).kafkaJvm(jvm).odradekHome(home);
-        // The format is the same, and ours is the quicker tool.
+        // The storage format is the same, and Odradek's tool is faster.
         return node.format(Node.Kind.ODRADEK);
     }
 
-    /// As [#node], and Prometheus can ask it for metrics: Apache Kafka has the JMX exporter in its
-    /// process.
+    /// Like [#node], with a Prometheus endpoint. Apache Kafka runs the JMX exporter as a Java
+    /// agent.
     ///
-    /// @param port on the loopback address
+    /// @param port the endpoint's port on the loopback address
     public Node nodeWithMetrics(String name, int port) {
         if (isOdradek()) {
             return node(name, Map.of("odradek.http.port", Integer.toString(port)));
@@ -120,26 +121,26 @@ public record Peer(String key, String title, Node.Kind kind, List<String> jvm, P
         return node(name, Map.of()).kafkaJvm(flags);
     }
 
-    /// A formatted cluster of this peer on empty directories, each node with the memory that it
-    /// would have alone.
+    /// Creates and formats a cluster of this peer in empty directories. Each node gets as much
+    /// memory as a single node would.
     ///
-    /// @param name of the directory below the benchmark's work folder
-    /// @param door for a port on which a node listens, the one that the others are told to use
+    /// @param name the name of the directory in the benchmark's work directory
+    /// @param door maps a node's listener port to the port that it advertises
     public Cluster cluster(
             String name, Shape shape, Map<String, String> settings, IntUnaryOperator door) {
         Cluster cluster = Cluster.create(name, shape, _ -> settings, door);
         for (Member member : cluster.members()) {
-            // Empty: what the start script says.
+            // An empty value selects the start script's default.
             member.node().kafkaJvm(jvm).odradekHome(home).environment("KAFKA_HEAP_OPTS", "");
         }
         return cluster.of(Node.Kind.ODRADEK).format().of(kind);
     }
 
-    /// Gives a node of this peer a fixed heap and further JVM flags, as `KAFKA_HEAP_OPTS` and
-    /// `KAFKA_OPTS` do. The collector remains the one that the peer's scripts choose.
+    /// Sets a fixed heap size and additional JVM flags for a node, as `KAFKA_HEAP_OPTS` and
+    /// `KAFKA_OPTS` do. The peer's scripts still choose the garbage collector.
     public void configureJvm(Node node, int heapGib, List<String> flags) {
         List<String> heap = List.of("-Xms" + heapGib + "g", "-Xmx" + heapGib + "g");
-        // The last occurrence of a flag counts.
+        // The last occurrence of a flag takes effect.
         node.kafkaJvm(Stream.of(jvm, heap, flags).flatMap(List::stream).toList())
                 .odradekHome(home)
                 .environment("KAFKA_HEAP_OPTS", String.join(" ", heap))

@@ -18,7 +18,7 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// What a running node says of itself: flags of its JVM and the settings that hold.
+/// Reads the JVM flags and effective settings of a running node.
 public final class PeerFactsReader {
     private static final List<String> DURABILITY =
             List.of(
@@ -64,7 +64,7 @@ public final class PeerFactsReader {
         return flags;
     }
 
-    /// A flag whose value is a path, with the last name of that path only.
+    /// Shortens a path in a flag's value to its last component.
     private static String withoutPath(String flag) {
         int value = flag.indexOf("=/");
         return value < 0
@@ -86,7 +86,7 @@ public final class PeerFactsReader {
                 }
             }
             if (peer.isOdradek()) {
-                // Not told to clients, who would not know them.
+                // DescribeConfigs omits these settings, because clients do not know them.
                 for (Setting<?> own : OWN) {
                     found.put(own.name(), String.valueOf(own.defaultValue()));
                 }

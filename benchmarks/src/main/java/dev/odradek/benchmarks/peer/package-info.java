@@ -1,7 +1,7 @@
-/// Those that are compared, and how each is started: Odradek by its own script, Apache Kafka with
-/// the flags of its own scripts, and Apache Kafka with what its users can give it by flags alone.
+/// The brokers under comparison and how each is started: Odradek by its own script, Apache Kafka
+/// with the JVM flags of its scripts, and Apache Kafka tuned through JVM flags alone.
 ///
-/// Threads: the one that runs the benchmark.
+/// Threads: the benchmark's main thread.
 @NullMarked
 package dev.odradek.benchmarks.peer;
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What follows from a run's results: spreads, ratios and verdicts, for both reports.
+/// Computes the spreads, ratios and verdicts of a run, for both reports.
 final class Comparison {
     private final Results results;
     private final Findings findings;
@@ -31,19 +31,20 @@ final class Comparison {
         return results;
     }
 
-    /// Each piece of work that gave a figure, in the order of the run, with its figures.
+    /// Returns the figures of each workload that produced any, in run order.
     Map<String, List<Figure>> figuresByWork() {
         return figuresByWork;
     }
 
-    /// All that Odradek is held against, in the order of the columns.
+    /// Returns the peers that Odradek is compared with, in column order.
     List<PeerFacts> rivals() {
         return results.peers().stream()
                 .filter(peer -> !peer.key().equals(PeerFacts.ODRADEK))
                 .toList();
     }
 
-    /// Empty where the peer has nothing to show: not run, or refused.
+    /// Returns the peer's spread, or empty if the workload did not run or its measurement was
+    /// rejected.
     Optional<Spread> spread(Figure figure, String peer) {
         return findings.spread(figure, peer);
     }
@@ -53,15 +54,15 @@ final class Comparison {
                 .anyMatch(each -> each.work().equals(work) && each.peer().equals(peer));
     }
 
-    /// Every round of one peer, refused work included.
+    /// Returns all samples of one peer, including those of rejected measurements.
     List<Sample> samples(Figure figure, String peer) {
         return findings.samples().stream()
                 .filter(each -> each.figure().equals(figure) && each.peer().equals(peer))
                 .toList();
     }
 
-    /// Empty where one of both has nothing to show, and where what would be divided by is not above
-    /// 0.
+    /// Returns the ratio to a rival, or empty if the figure is not compared, either side has no
+    /// result, or the divisor is not positive.
     Optional<Share> share(Figure figure, String rival) {
         Optional<Spread> ours = spread(figure, PeerFacts.ODRADEK);
         Optional<Spread> theirs = spread(figure, rival);
@@ -74,7 +75,7 @@ final class Comparison {
         return below > 0 ? Optional.of(new Share(figure, rival, above / below)) : Optional.empty();
     }
 
-    /// All that there are of a rival, in the order of the figures.
+    /// Returns all ratios to a rival, in figure order.
     List<Share> shares(String rival) {
         return findings.figures().stream()
                 .flatMap(figure -> share(figure, rival).stream())
@@ -99,14 +100,14 @@ final class Comparison {
             return new Verdict.NotMeasured(goal, absence(figure.get(), PeerFacts.KAFKA));
         }
         if (goal.isRelative() && kafka.get().median() <= 0) {
-            return new Verdict.NotMeasured(goal, "the median of kafka is not above 0");
+            return new Verdict.NotMeasured(goal, "the median for kafka is not positive");
         }
         return new Verdict.Judged(goal, figure.get(), odradek.get().median(), kafka.get().median());
     }
 
     private String absence(Figure figure, String peer) {
         return isRefused(figure.work(), peer)
-                ? figure.work() + " was refused for " + peer
-                : "no figure of " + peer;
+                ? figure.work() + " was rejected for " + peer
+                : "no result for " + peer;
     }
 }

@@ -15,11 +15,11 @@ import dev.odradek.benchmarks.result.Spread;
 import java.io.IOException;
 import java.util.List;
 
-/// The whole run for programs, nothing rounded.
+/// The machine-readable report of a run, with unrounded values.
 ///
 /// ```
 /// format, command, revision, started, tookSeconds, rounds
-/// host     { cores, processor, memoryBytes, kernel, fileSystem, java }
+/// host     { cores, processor, memoryBytes, kernel, fileSystem, java, punctualClients }
 /// peers    [ { key, title, jvm [..], durability {..}, properties {..} } ]
 /// figures  [ { key, work, name, title, unit, moreIsBetter,
 ///              peers  { <peer>: { refused, median?, lowest?, highest?, rounds?,
@@ -30,8 +30,8 @@ import java.util.List;
 /// refusals [ { work, peer, round, reason } ]
 /// ```
 ///
-/// What has a question mark is left out where there is none. `shares` are as [Share] defines them,
-/// `reached` is Odradek divided by stock Apache Kafka.
+/// Fields with a question mark are omitted if they have no value. `shares` are ratios as defined by
+/// [Share], and `reached` is Odradek's median divided by stock Apache Kafka's.
 final class JsonReport {
     private static final int FORMAT = 1;
 
@@ -45,7 +45,7 @@ final class JsonReport {
         this.results = comparison.results();
     }
 
-    /// @throws IOException never, as nothing is written outside the memory
+    /// @throws IOException never, because the output is written to memory
     String text() throws IOException {
         ObjectNode root = mapper.createObjectNode();
         root.put("format", FORMAT)

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/// The run for people: Markdown with aligned tables, so that a terminal shows it well, too. Numbers
-/// have three digits.
+/// The human-readable report of a run. Its Markdown tables are aligned, so that it is also readable
+/// in a terminal. Numbers have three significant digits.
 final class MarkdownReport {
     private static final MathContext THREE_DIGITS = new MathContext(3);
     private static final Pattern NOT_PRINTED = Pattern.compile("[\\s\\p{Cntrl}]+");
@@ -45,7 +45,7 @@ final class MarkdownReport {
 
     private void run() {
         HostFacts host = results.host();
-        line("# Odradek %s beside Apache Kafka".formatted(results.revision()));
+        line("# Odradek %s compared with Apache Kafka".formatted(results.revision()));
         item("command: `%s`".formatted(results.command()));
         item(
                 "%s, rounds: %s, minutes: %s"
@@ -63,7 +63,7 @@ final class MarkdownReport {
                                 host.fileSystem(),
                                 host.java()));
         if (!host.punctualClients()) {
-            item("latencies contain the clients' own waits for a processor: run as root");
+            item("latencies include the clients' own scheduling delays; run as root to avoid" + " them");
         }
         results.peers().forEach(peer -> item(peer.key() + ": " + peer.title()));
     }
@@ -71,7 +71,7 @@ final class MarkdownReport {
     private void figures() {
         section("Figures");
         item("median of the rounds (lowest..highest)");
-        item("ratio: Odradek / Kafka, or Kafka / Odradek where more is better");
+        item("ratio: Odradek / Kafka, or Kafka / Odradek where higher is better");
         for (PeerFacts rival : comparison.rivals()) {
             List<String> behind =
                     comparison.shares(rival.key()).stream()
@@ -107,7 +107,7 @@ final class MarkdownReport {
         table(rows, 1);
     }
 
-    /// A row of the figures' table.
+    /// Builds a row of the figures table.
     private List<String> row(
             String first, Function<PeerFacts, String> ofPeer, Function<PeerFacts, String> ofRival) {
         List<String> row = new ArrayList<>(List.of(first));
@@ -131,7 +131,7 @@ final class MarkdownReport {
                         ? " (" + digits(spread.lowest()) + ".." + digits(spread.highest()) + ")"
                         : "";
         String rounds =
-                spread.rounds() < results.rounds() ? " of " + spread.rounds() + " rounds" : "";
+                spread.rounds() < results.rounds() ? " over " + spread.rounds() + " rounds" : "";
         return digits(spread.median()) + range + rounds;
     }
 
@@ -141,7 +141,7 @@ final class MarkdownReport {
             return;
         }
         section("Goals");
-        item("bound and reached: Odradek / Kafka, whichever way is better");
+        item("bound and reached: Odradek / Kafka, whether higher or lower is better");
         item(
                 "%s of %s goals met"
                         .formatted(
@@ -170,18 +170,18 @@ final class MarkdownReport {
 
     private static String bound(Goal goal) {
         if (!goal.isRelative()) {
-            return "itself " + digits(goal.absolute());
+            return "absolute " + digits(goal.absolute());
         }
         return Double.isFinite(goal.absolute())
-                ? digits(goal.ratio()) + ", and " + digits(goal.absolute())
+                ? digits(goal.ratio()) + ", absolute " + digits(goal.absolute())
                 : digits(goal.ratio());
     }
 
     private void refusals() {
-        section("Refused");
+        section("Rejected measurements");
         List<Refusal> refusals = results.findings().refusals();
         if (refusals.isEmpty()) {
-            item("nothing: no errors, no lost records, no saturated client");
+            item("none: no errors, no lost records, no saturated client");
         }
         for (Refusal refusal : refusals) {
             item(
@@ -202,8 +202,8 @@ final class MarkdownReport {
         }
     }
 
-    /// @param rows the first is the head
-    /// @param words how many columns are words; the others are numbers, and stand to the right
+    /// @param rows the rows, beginning with the header
+    /// @param words the number of leading text columns; the others are numeric and right-aligned
     private void table(List<List<String>> rows, int words) {
         int[] widths = new int[rows.getFirst().size()];
         for (List<String> row : rows) {
@@ -235,7 +235,8 @@ final class MarkdownReport {
         line("## " + title);
     }
 
-    /// An item of a list. An error's text must not move the terminal's cursor.
+    /// Appends a list item. Control characters are removed, so that an error message cannot move
+    /// the terminal's cursor.
     private void item(String words) {
         line("- " + NOT_PRINTED.matcher(words).replaceAll(" ").strip());
     }

@@ -5,22 +5,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// What a run found, for people and for programs.
+/// Produces the human-readable and machine-readable reports of a run.
 public final class Report {
     private static final String MARKDOWN = "report.md";
     private static final String JSON = "results.json";
 
     private Report() {}
 
-    /// The content of `report.md`.
+    /// Returns the content of `report.md`.
     public static String text(Results results) {
         return new MarkdownReport(new Comparison(results)).text();
     }
 
-    /// Writes `report.md` and `results.json`. What is there of that name is replaced.
+    /// Writes `report.md` and `results.json`, replacing existing files.
     ///
-    /// @param directory is made where it does not exist
-    /// @throws IOException when a file cannot be written
+    /// @param directory the output directory, which is created if necessary
+    /// @throws IOException if a file cannot be written
     public static void write(Results results, Path directory) throws IOException {
         Files.createDirectories(directory);
         Files.writeString(directory.resolve(MARKDOWN), text(results));

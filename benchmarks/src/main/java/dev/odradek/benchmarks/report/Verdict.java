@@ -3,28 +3,29 @@ package dev.odradek.benchmarks.report;
 import dev.odradek.benchmarks.result.Figure;
 import dev.odradek.benchmarks.result.Goal;
 
-/// What became of a goal.
+/// The outcome of a goal.
 sealed interface Verdict {
     Goal goal();
 
-    /// Whether it was reached; not when there is nothing to judge by.
+    /// Returns whether the goal was met; false if it was not measured.
     boolean met();
 
-    /// In a word or two.
+    /// Returns the outcome as it appears in the reports.
     String word();
 
-    /// Both medians are there.
+    /// A goal for which both medians are available.
     ///
     /// @param odradek the median of Odradek
-    /// @param kafka the median of stock Apache Kafka; above 0 if the goal is relative
+    /// @param kafka the median of stock Apache Kafka; positive if the goal is relative
     record Judged(Goal goal, Figure figure, double odradek, double kafka) implements Verdict {
         @Override
         public boolean met() {
             return goal.isMet(figure.unit(), odradek, kafka);
         }
 
-        /// Odradek divided by stock Apache Kafka, whichever way is better: as goals are stated.
-        /// Odradek's own figure if the goal is not relative.
+        /// Returns Odradek's median divided by stock Apache Kafka's, whether higher or lower is
+        /// better, because goals are stated that way. Returns Odradek's own median if the goal is
+        /// not relative.
         double reached() {
             return goal.isRelative() ? odradek / kafka : odradek;
         }
@@ -35,9 +36,9 @@ sealed interface Verdict {
         }
     }
 
-    /// There is nothing to judge by.
+    /// A goal that cannot be evaluated.
     ///
-    /// @param reason a few words for people
+    /// @param reason a short, human-readable explanation
     record NotMeasured(Goal goal, String reason) implements Verdict {
         @Override
         public boolean met() {

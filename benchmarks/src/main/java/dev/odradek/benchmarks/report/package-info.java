@@ -1,9 +1,9 @@
-/// What a run of the benchmark found: a Markdown report for people, JSON for programs. Both show
-/// one [Comparison], so that they cannot disagree about a ratio or a goal.
+/// Writes the results of a run as a Markdown report and as JSON. Both are derived from
+/// [Comparison], so they always agree on ratios and goals.
 ///
-/// Files: `report.md` and `results.json` in the directory that is named to [Report#write].
+/// Files: `report.md` and `results.json` in the directory passed to [Report#write].
 ///
-/// Threads: no shared state; any thread, once the findings are no longer filled.
+/// Threads: no shared state; any thread, provided that the findings are not being modified.
 @NullMarked
 package dev.odradek.benchmarks.report;
 

@@ -1,6 +1,6 @@
 package dev.odradek.benchmarks.result;
 
-/// What a figure counts in, and which way is better.
+/// The unit of a figure, and whether higher or lower is better.
 public enum FigureUnit {
     CPU_SECONDS("CPU s", false),
     CPU_SECONDS_PER_GB("CPU s/GB", false),
@@ -32,12 +32,12 @@ public enum FigureUnit {
         this.moreIsBetter = moreIsBetter;
     }
 
-    /// How it is written behind a number; empty for a bare count.
+    /// Returns the unit's symbol, which is empty for a plain count.
     public String symbol() {
         return symbol;
     }
 
-    /// Whether a larger value is the better one.
+    /// Returns whether higher values are better.
     public boolean moreIsBetter() {
         return moreIsBetter;
     }

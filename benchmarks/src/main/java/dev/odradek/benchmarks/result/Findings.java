@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// All that a run of the benchmark found so far. Figures keep the order in which they first came.
+/// Collects the samples and rejected measurements of a run. Figures are kept in insertion order.
 public final class Findings {
     private final Map<String, Figure> figures = new LinkedHashMap<>();
     private final List<Sample> samples = new ArrayList<>();
     private final List<Refusal> refusals = new ArrayList<>();
 
-    /// Takes a sample in.
+    /// Adds a sample.
     ///
-    /// @throws IllegalArgumentException when it is not a finite number
+    /// @throws IllegalArgumentException if its value is not finite
     public void add(Sample sample) {
         if (!Double.isFinite(sample.value())) {
-            throw new IllegalArgumentException("not a number: " + sample);
+            throw new IllegalArgumentException("the value is not finite: " + sample);
         }
         figures.putIfAbsent(sample.figure().key(), sample.figure());
         samples.add(sample);
@@ -40,7 +40,7 @@ public final class Findings {
         return samples;
     }
 
-    /// What one round of a work with a peer gave; nothing when it was refused.
+    /// Returns the samples that a workload recorded for one peer in one round.
     public List<Sample> samples(String work, String peer, int round) {
         return samples.stream()
                 .filter(each -> each.figure().work().equals(work))
@@ -52,8 +52,9 @@ public final class Findings {
         return refusals;
     }
 
-    /// What a peer's rounds gave of a figure; empty when there is nothing, or when one of its
-    /// rounds of that work was refused: a median of what happened to go well says nothing.
+    /// Returns the spread of a figure over a peer's rounds. Empty if there are no samples or any
+    /// round of the workload was rejected, because a median of only the successful rounds would be
+    /// biased.
     public Optional<Spread> spread(Figure figure, String peer) {
         if (refusals.stream()
                 .anyMatch(each -> each.work().equals(figure.work()) && each.peer().equals(peer))) {

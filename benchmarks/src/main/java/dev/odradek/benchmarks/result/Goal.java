@@ -1,13 +1,12 @@
 package dev.odradek.benchmarks.result;
 
-/// What Odradek means to reach: a bound on its figure divided by stock Apache Kafka's. Where more
-/// is better the ratio must be at least that, otherwise at most.
+/// A performance goal: a bound on Odradek's figure divided by stock Apache Kafka's. It is a lower
+/// bound where higher is better, and an upper bound otherwise.
 ///
-/// @param title for people
+/// @param title the label in the report
 /// @param figure the key of the figure
 /// @param ratio the bound; infinite if the goal does not depend on Apache Kafka's figure
-/// @param absolute what the figure itself may be at most as well; infinite where there is no such
-///   bound
+/// @param absolute an additional upper bound on the figure itself; infinite if there is none
 public record Goal(String title, String figure, double ratio, double absolute) {
     public Goal(String title, String figure, double ratio) {
         this(title, figure, ratio, Double.POSITIVE_INFINITY);
@@ -18,12 +17,12 @@ public record Goal(String title, String figure, double ratio, double absolute) {
         return new Goal(title, figure, Double.POSITIVE_INFINITY, absolute);
     }
 
-    /// Whether it is a bound on the ratio to Apache Kafka.
+    /// Returns whether the goal bounds the ratio to Apache Kafka.
     public boolean isRelative() {
         return Double.isFinite(ratio);
     }
 
-    /// Whether these two medians reach it.
+    /// Returns whether the two medians meet the goal.
     public boolean isMet(FigureUnit unit, double odradek, double kafka) {
         if (!isRelative()) {
             return odradek <= absolute;

@@ -1,9 +1,9 @@
 package dev.odradek.benchmarks.result;
 
-/// The machine.
+/// A description of the benchmark machine.
 ///
-/// @param fileSystem type and device of the file system with the data
-/// @param punctualClients whether the threads of a load run before all others when they are due
+/// @param fileSystem the type and device of the file system that holds the data
+/// @param punctualClients whether the load generator's threads have real-time priority
 public record HostFacts(
         int cores,
         String processor,

@@ -3,29 +3,29 @@ package dev.odradek.benchmarks.result;
 import java.util.List;
 import java.util.SortedMap;
 
-/// One of those that are compared.
+/// A description of a peer, for the reports.
 ///
-/// @param key short, such as `kafka`
-/// @param title for people, such as `Apache Kafka 4.3.1, stock`
-/// @param jvm the command line of its JVM up to the main class, without the class path
-/// @param durability the settings that say what an acknowledgement promises, with the values that
-///   hold, defaults among them
-/// @param properties its `server.properties`
+/// @param key a short identifier, such as `kafka`
+/// @param title the display name, such as `Apache Kafka 4.3.1, stock`
+/// @param jvm the JVM's command line up to the main class, without the class path
+/// @param durability the effective values, including defaults, of the settings that determine what
+///   an acknowledgement guarantees
+/// @param properties the peer's `server.properties`
 public record PeerFacts(
         String key,
         String title,
         List<String> jvm,
         SortedMap<String, String> durability,
         SortedMap<String, String> properties) {
-    /// The peer that this project builds.
+    /// The Odradek build of this checkout.
     public static final String ODRADEK = "odradek";
 
     /// Another build of Odradek, for comparisons before and after a change.
     public static final String BASELINE = "baseline";
 
-    /// The peer that it is held against.
+    /// Stock Apache Kafka, which the goals refer to.
     public static final String KAFKA = "kafka";
 
-    /// That one with what its users can give it by flags alone.
+    /// Apache Kafka tuned through JVM flags alone.
     public static final String KAFKA_TUNED = "kafka-tuned";
 }

@@ -1,8 +1,8 @@
 package dev.odradek.benchmarks.result;
 
-/// A piece of work that gave no figures, since they could not be compared: errors, lost records, a
-/// client that was saturated, an offered load that was not borne.
+/// A measurement that was rejected because its figures would not be comparable: there were errors,
+/// records were lost, a client was saturated, or the broker did not sustain the offered load.
 ///
-/// @param round from 1 on
-/// @param reason a sentence for people
+/// @param round the round number, starting at 1
+/// @param reason a human-readable explanation
 public record Refusal(String work, String peer, int round, String reason) {}

@@ -4,12 +4,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/// A whole run.
+/// The results of a whole run.
 ///
-/// @param command what was typed, without the machine's paths
-/// @param revision of Odradek: a commit's short name, with `+` where the checkout had changes
-/// @param rounds how many there were of each piece of work
-/// @param peers in the order of the columns
+/// @param command the command line, without machine-specific paths
+/// @param revision Odradek's abbreviated commit hash, with `+` if the checkout had uncommitted
+///   changes
+/// @param rounds the number of completed rounds
+/// @param peers the peers, in column order
 public record Results(
         String command,
         String revision,

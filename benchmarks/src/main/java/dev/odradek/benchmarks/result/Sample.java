@@ -1,7 +1,7 @@
 package dev.odradek.benchmarks.result;
 
-/// What one figure of one peer was in one round.
+/// The value of one figure for one peer in one round.
 ///
 /// @param peer the key of the peer
-/// @param round from 1 on
+/// @param round the round number, starting at 1
 public record Sample(Figure figure, String peer, int round, double value) {}

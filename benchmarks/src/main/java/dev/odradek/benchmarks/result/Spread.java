@@ -3,11 +3,11 @@ package dev.odradek.benchmarks.result;
 import java.util.Arrays;
 import java.util.Collection;
 
-/// What several rounds gave of one figure.
+/// The median and range of one figure over several rounds.
 ///
-/// @param rounds how many, at least 1
+/// @param rounds the number of values, at least 1
 public record Spread(double median, double lowest, double highest, int rounds) {
-    /// @throws IllegalArgumentException when there are no values
+    /// @throws IllegalArgumentException if there are no values
     public static Spread of(Collection<Double> values) {
         double[] sorted = values.stream().mapToDouble(Double::doubleValue).toArray();
         if (sorted.length == 0) {

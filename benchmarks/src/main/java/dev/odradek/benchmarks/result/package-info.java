@@ -1,8 +1,8 @@
-/// What the benchmark found: figures, their samples by peer and round, what was refused, and the
-/// goals they are held against. Values without behaviour towards the outside: they are written by
-/// `benchmarks.work`, read by `benchmarks.report`.
+/// The results of a run: figures, their samples by peer and round, rejected measurements, and
+/// goals. These are plain values without I/O, produced by `benchmarks.work` and read by
+/// `benchmarks.report`.
 ///
-/// Threads: everything here is immutable, except [Findings], which one thread fills.
+/// Threads: everything is immutable except [Findings], which one thread modifies.
 @NullMarked
 package dev.odradek.benchmarks.result;
 

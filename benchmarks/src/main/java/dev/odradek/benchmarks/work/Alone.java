@@ -6,7 +6,8 @@ import dev.odradek.compat.harness.Node;
 import java.util.List;
 import java.util.Map;
 
-/// Pieces of work that each get a node on a fresh directory, since they leave much behind.
+/// A stage that runs each workload on its own fresh node, because the workloads leave a lot of
+/// state behind.
 public record Alone(String name, List<Work> works) implements Stage {
     @Override
     public List<String> parts() {

@@ -16,12 +16,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// A log of many gigabytes: the memory that writing it takes, `kill -9` and the restart after it,
-/// and a consumer that reads it from the disk while producers go on.
+/// Measures a log of several gigabytes: memory usage while writing it, the restart after `kill -9`,
+/// and produce latency while a consumer reads it from disk.
 ///
-/// @param writers fill the log
-/// @param bytes of the log
-/// @param live the producers beside the cold reader
+/// @param writers the producers that fill the log
+/// @param bytes the size of the log
+/// @param live the produce workload that runs during the cold read
 public record Backlog(String name, Producers writers, int partitions, long bytes, FixedRate live)
         implements Stage {
     private static final Duration SETTLE = Duration.ofSeconds(3);
@@ -48,14 +48,14 @@ public record Backlog(String name, Producers writers, int partitions, long bytes
                 broker.found(
                         name,
                         "rss-load",
-                        "resident set under it",
+                        "resident set under load",
                         FigureUnit.MIB,
                         load.residentMib());
                 MeasuredBroker.pause(SETTLE);
                 broker.found(
                         name,
                         "rss",
-                        "resident set after it",
+                        "resident set after load",
                         FigureUnit.MIB,
                         broker.process().residentMib());
             }
@@ -66,13 +66,13 @@ public record Backlog(String name, Producers writers, int partitions, long bytes
                 broker.found(
                         name,
                         "restart",
-                        "kill -9, start to the log's next record",
+                        "restart after kill -9, to the first acknowledged record",
                         FigureUnit.SECONDS,
                         again.wallSeconds());
                 broker.found(
                         name,
                         "restart-cpu",
-                        "CPU until then",
+                        "CPU during the restart",
                         FigureUnit.CPU_SECONDS,
                         again.cpuSeconds());
                 progress.doing(COLD);
@@ -87,7 +87,8 @@ public record Backlog(String name, Producers writers, int partitions, long bytes
         }
     }
 
-    /// Producers at a fixed rate, first alone, then beside a consumer of the whole backlog.
+    /// Runs producers at a fixed rate, first alone and then while a consumer reads the whole
+    /// backlog.
     private void coldReader(MeasuredBroker broker, Topic backlog) throws RefusedException {
         Topic topic = broker.createForLoad(COLD, live.partitions());
         long written = broker.records(backlog);
@@ -116,7 +117,7 @@ public record Backlog(String name, Producers writers, int partitions, long bytes
                 beside = meter.measureNow(schedule, broker.pace().measured());
                 readBytes = read.counts().bytes();
                 if (broker.pace().scale() >= 1 && read.counts().records() >= written) {
-                    throw new RefusedException("the reader was through before the time was up");
+                    throw new RefusedException("the consumer reached the end of the backlog before the measurement" + " ended");
                 }
             }
             reader.repeat(false);
@@ -127,18 +128,18 @@ public record Backlog(String name, Producers writers, int partitions, long bytes
             throw new RefusedException(errors);
         }
         broker.checkRecords(topic, before + produced.counts().records());
-        CommonFigures.latencies(broker, COLD, "produce beside it", beside.latencies());
+        CommonFigures.latencies(broker, COLD, "produce during cold read", beside.latencies());
         CommonFigures.lateness(broker, COLD, beside.lateness());
         broker.found(
                 COLD,
                 "p99-alone",
-                "produce p99 before",
+                "produce p99 without cold read",
                 FigureUnit.MILLIS,
                 alone.latencies().getValueAtPercentile(99) / 1e6);
         broker.found(
                 COLD,
                 "read",
-                "read from the disk meanwhile",
+                "cold read throughput",
                 FigureUnit.MB_PER_SECOND,
                 readBytes / 1e6 / beside.seconds());
     }

@@ -13,8 +13,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
-/// A stock producer and a stock consumer of one broker, who work for a moment and rest while those
-/// of another broker work. So brokers are compared though the machine gets faster and slower.
+/// A Java producer and consumer for one broker. They run in short bursts, alternating with the
+/// clients of other brokers, so that changes in the machine's speed affect all brokers equally.
 final class ClientsInTurn implements AutoCloseable {
     private static final int PARTITIONS = 4;
     private static final String REQUEST_BYTES = Integer.toString(64 * 1024);
@@ -30,7 +30,7 @@ final class ClientsInTurn implements AutoCloseable {
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
     private long consumed;
 
-    /// @param name of the topic, which is made
+    /// @param name the name of the topic to create
     ClientsInTurn(MeasuredBroker broker, String name) {
         this.broker = broker;
         topic = broker.createForLoad(name, PARTITIONS);
@@ -60,7 +60,7 @@ final class ClientsInTurn implements AutoCloseable {
         consumer.seekToBeginning(partitions);
     }
 
-    /// Produces at a steady rate, and consumes all of it.
+    /// Produces at a steady rate, then consumes all produced records.
     void work(double megabytesPerSecond, Duration length) throws RefusedException {
         paced.send(megabytesPerSecond, length);
         producer.flush();
@@ -69,17 +69,16 @@ final class ClientsInTurn implements AutoCloseable {
             consumed += consumer.poll(POLL).count();
             if (System.nanoTime() > deadline) {
                 throw new RefusedException(
-                        "%d records were acknowledged, %d consumed"
-                                .formatted(acknowledged.get(), consumed));
+                        "%d records were acknowledged, but only %d were consumed".formatted(acknowledged.get(), consumed));
             }
         }
         Exception failed = failure.get();
         if (failed != null) {
-            throw new RefusedException("a stock client failed: " + failed);
+            throw new RefusedException("a Java client failed: " + failed);
         }
     }
 
-    /// Produced and consumed so far.
+    /// Returns the gigabytes produced and consumed so far.
     double gigabytes() {
         return consumed * PacedProducer.VALUE_BYTES / 1e9;
     }

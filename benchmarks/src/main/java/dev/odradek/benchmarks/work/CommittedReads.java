@@ -12,10 +12,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/// A stock consumer reads what is committed of a topic that was written in transactions, of which
-/// some were aborted; again and again.
+/// A `read_committed` Java consumer repeatedly reads a topic that was written in transactions, some
+/// of which were aborted.
 ///
-/// @param records of each transaction
+/// @param records the number of records per transaction
 public record CommittedReads(String name, int records) implements Work {
     private static final int TRANSACTIONS = 1000;
     private static final int ABORTED_EVERY = 10;
@@ -43,7 +43,7 @@ public record CommittedReads(String name, int records) implements Work {
         broker.delete(topic);
     }
 
-    /// @param polled records that a poll gives at most
+    /// @param polled the value of `max.poll.records`
     static KafkaConsumer<byte[], byte[]> consumer(MeasuredBroker broker, String group, int polled) {
         return new KafkaConsumer<>(
                 Map.of(
@@ -61,7 +61,8 @@ public record CommittedReads(String name, int records) implements Work {
                 new ByteArrayDeserializer());
     }
 
-    /// Fills a topic by transactions; each tenth is aborted when all of it has been written.
+    /// Fills a topic with transactions. Every tenth transaction is aborted after its records are
+    /// written.
     static void write(
             KafkaProducer<byte[], byte[]> producer,
             Topic topic,
@@ -83,7 +84,7 @@ public record CommittedReads(String name, int records) implements Work {
         }
     }
 
-    /// @return how many records came
+    /// @return the number of records consumed
     private static long read(
             KafkaConsumer<byte[], byte[]> consumer, TopicPartition partition, Duration length) {
         long end = System.nanoTime() + length.toNanos();

@@ -4,23 +4,24 @@ import dev.odradek.benchmarks.measure.ProcessorTime;
 import dev.odradek.benchmarks.result.FigureUnit;
 import org.HdrHistogram.Histogram;
 
-/// The figures that several pieces of work have in common.
+/// Records the figures that several workloads have in common.
 final class CommonFigures {
     private static final double NANOS_PER_MILLI = 1e6;
     private static final double MICROS_PER_SECOND = 1e6;
 
-    /// Fewer are one or two moments in which the machine was elsewhere: each delays all requests
-    /// that are under way, and the next ones.
+    /// The minimum number of samples above a reported percentile. Fewer could result from one or
+    /// two stalls of the machine, each of which delays all requests in flight and those that
+    /// follow.
     private static final double BEYOND_MIN = 20;
 
     private CommonFigures() {}
 
-    /// Processor time for each gigabyte, of the broker's work and, apart, of its compilers.
+    /// Records CPU time per gigabyte, separately for the broker's work and for JIT compilation.
     static void perGigabyte(MeasuredBroker broker, String work, LoadMeter.Reading reading) {
         perGigabyte(broker, work, "broker CPU", reading.processor(), reading.gigabytes());
     }
 
-    /// The same for what was measured otherwise.
+    /// Records CPU time per gigabyte for a measurement that did not use [LoadMeter].
     static void perGigabyte(
             MeasuredBroker broker,
             String work,
@@ -29,22 +30,22 @@ final class CommonFigures {
             double gigabytes) {
         FigureUnit unit = FigureUnit.CPU_SECONDS_PER_GB;
         broker.found(work, "cpu", title, unit, processor.work() / gigabytes);
-        broker.noted(work, "gc", "of it the collector", unit, processor.collector() / gigabytes);
-        broker.noted(work, "jit", "compilers", unit, processor.compilers() / gigabytes);
+        broker.noted(work, "gc", "of which GC", unit, processor.collector() / gigabytes);
+        broker.noted(work, "jit", "JIT compilation", unit, processor.compilers() / gigabytes);
     }
 
-    /// Processor time for each request, of the broker's work and, apart, of its compilers.
+    /// Records CPU time per request, separately for the broker's work and for JIT compilation.
     static void perRequest(MeasuredBroker broker, String work, LoadMeter.Reading reading) {
         double each = MICROS_PER_SECOND / reading.counts().answered();
         FigureUnit unit = FigureUnit.CPU_MICROS_PER_REQUEST;
         broker.found(work, "cpu", "broker CPU", unit, reading.processor().work() * each);
         broker.noted(
-                work, "gc", "of it the collector", unit, reading.processor().collector() * each);
-        broker.noted(work, "jit", "compilers", unit, reading.processor().compilers() * each);
+                work, "gc", "of which GC", unit, reading.processor().collector() * each);
+        broker.noted(work, "jit", "JIT compilation", unit, reading.processor().compilers() * each);
     }
 
-    /// What clients saw, from the moment at which each request was due. A percentile is told where
-    /// enough requests lie beyond it to say something; the longest one is shown, and not compared.
+    /// Records client latencies, measured from each request's due time. A percentile is reported
+    /// only if enough samples lie above it. The maximum is displayed but not compared.
     static void latencies(MeasuredBroker broker, String work, String what, Histogram nanos) {
         percentile(broker, work, "p50", what + " p50", nanos, 50);
         percentile(broker, work, "p99", what + " p99", nanos, 99);
@@ -57,12 +58,13 @@ final class CommonFigures {
                 nanos.getMaxValue() / NANOS_PER_MILLI);
     }
 
-    /// What of the latencies is the client's own, or the machine's: how late its requests left.
+    /// Records how late requests were sent, which is the part of the latency caused by the client
+    /// or the machine.
     static void lateness(MeasuredBroker broker, String work, Histogram nanos) {
         broker.noted(
                 work,
                 "late",
-                "the client sent late by p99.9",
+                "client send delay p99.9",
                 FigureUnit.MILLIS,
                 nanos.getValueAtPercentile(99.9) / NANOS_PER_MILLI);
     }

@@ -16,12 +16,11 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// Members of consumer groups of the new protocol: they join, say at a fixed rate that they are
-/// there, and some leave.
+/// Members of consumer groups (KIP-848) join and send heartbeats at a fixed rate, and some leave.
 ///
-/// @param members of each group
-/// @param partitions that each group reads, over topics of a thousand
-/// @param leaving how many members leave at once, several times; 0 for none
+/// @param members the number of members per group
+/// @param partitions the number of partitions that each group reads, in topics of up to 1,000
+/// @param leaving the number of members that leave together, several times; 0 for none
 public record ConsumerGroups(
         String name, int groups, int members, int partitions, int leaving, double perSecond)
         implements Work {
@@ -38,7 +37,7 @@ public record ConsumerGroups(
         scaled(broker.pace()).measure(broker);
     }
 
-    /// Less of what there is much of; a share of some partitions for each member stays.
+    /// Scales down the large counts, but keeps enough partitions for every member.
     private ConsumerGroups scaled(Pace pace) {
         return new ConsumerGroups(
                 name,
@@ -56,7 +55,7 @@ public record ConsumerGroups(
             topics.add(topic);
             var _ = broker.create(topic, Math.min(TOPIC_PARTITIONS, partitions - made));
         }
-        // Through a stock client first, which waits until there is a coordinator.
+        // Use the admin client first, because it waits until a coordinator is available.
         MeasuredBroker.get(
                 broker.admin()
                         .alterConsumerGroupOffsets(
@@ -77,27 +76,27 @@ public record ConsumerGroups(
             try (var schedule = new OpenLoop(clients, perSecond)) {
                 reading = meter.measure(schedule);
                 if (leaving > 0) {
-                    depart(broker, tally, clients, "settle", "heartbeats at that rate");
+                    depart(broker, tally, clients, "settle", "fixed-rate heartbeats");
                 }
             }
             meter.finish();
             if (leaving > 0) {
                 ask(clients);
-                depart(broker, tally, clients, "settle-busy", "heartbeats without a pause");
+                depart(broker, tally, clients, "settle-busy", "back-to-back heartbeats");
                 clients.forEach(client -> client.repeat(false));
                 meter.finish();
             }
             broker.found(
                     name,
                     "heap",
-                    "heap for each member",
+                    "heap per member",
                     FigureUnit.BYTES,
                     (double) (liveBytes(broker) - heapBefore) / (groups * members));
         }
         broker.found(
                 name,
                 "rss",
-                "resident set added",
+                "resident set increase",
                 FigureUnit.MIB,
                 Math.max(0, broker.process().residentMib() - residentBefore));
         CommonFigures.perRequest(broker, name, reading);
@@ -124,7 +123,7 @@ public record ConsumerGroups(
                 .toList();
     }
 
-    /// Has all members join as fast as the broker lets them, and goes on until it is warm.
+    /// Joins all members as fast as the broker allows, then keeps sending heartbeats to warm it up.
     private void join(
             MeasuredBroker broker, LoadMeter meter, Tally tally, List<HeartbeatClient> clients)
             throws RefusedException {
@@ -134,7 +133,7 @@ public record ConsumerGroups(
         broker.found(
                 name,
                 "join",
-                "until all members have joined and have their partitions",
+                "time until all members have their assignments",
                 FigureUnit.SECONDS,
                 (System.nanoTime() - start) / 1e9);
         MeasuredBroker.pause(broker.pace().warmUp());
@@ -142,7 +141,8 @@ public record ConsumerGroups(
         meter.finish();
     }
 
-    /// By default a second has to pass between two assignments, whatever the broker could do.
+    /// Removes the default minimum of one second between assignments, which would hide the broker's
+    /// speed.
     private void assignAtOnce(MeasuredBroker broker) {
         if (leaving > 0) {
             var group = new ConfigResource(ConfigResource.Type.GROUP, name + "-0");
@@ -181,14 +181,13 @@ public record ConsumerGroups(
             broker.found(
                     name,
                     figure,
-                    "%d members leave, until others have their partitions, %s"
-                            .formatted(leaving, load),
+                    "rebalance after %d members leave, %s".formatted(leaving, load),
                     FigureUnit.MILLIS,
                     (System.nanoTime() - start) / 1e6);
         }
     }
 
-    /// Waits until every partition has an owner, and every member its share.
+    /// Waits until every partition is assigned and the assignment is balanced.
     private void awaitSettled(Tally tally, List<HeartbeatClient> clients) throws RefusedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
@@ -204,8 +203,7 @@ public record ConsumerGroups(
             }
             if (System.nanoTime() > deadline) {
                 throw new RefusedException(
-                        "%d of %d partitions have an owner, and a member has %d"
-                                .formatted(owned, groups * partitions, least));
+                        ("rebalance timed out: %d of %d partitions are assigned, and the" + " smallest assignment has %d").formatted(owned, groups * partitions, least));
             }
             MeasuredBroker.pause(POLL);
         }

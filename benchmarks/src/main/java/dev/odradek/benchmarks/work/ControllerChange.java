@@ -13,18 +13,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Three controllers with many partitions in their image: how long from the signal that ends the
-/// active one to the first topic that its successor creates. The partitions are those of a
-/// [FakeBroker]: no log of them is on any disk.
+/// Measures controller failover with three controllers and a large metadata image: the time from
+/// signaling the active controller until its successor creates a topic. The partitions are assigned
+/// to a [FakeBroker], so they have no logs on disk.
 ///
-/// @param partitions before they are scaled
+/// @param partitions the number of partitions before scaling
 public record ControllerChange(String name, int partitions) implements Stage {
     private static final int CONTROLLERS = 3;
     private static final int TOPIC_PARTITIONS = 1000;
     private static final Duration SETTLE = Duration.ofSeconds(5);
     private static final Map<String, String> SETTINGS =
             Map.of(
-                    // The broker says once that it is there.
+                    // The fake broker sends only one heartbeat.
                     "broker.session.timeout.ms", "3600000",
                     "default.replication.factor", "1",
                     "min.insync.replicas", "1",
@@ -53,7 +53,7 @@ public record ControllerChange(String name, int partitions) implements Stage {
                     FirstDecision.await(List.of(first), "idle-" + made, TOPIC_PARTITIONS);
                 }
                 double stopped = change(members, first, Member::stop, "stopped");
-                findings.add(sample(peer, round, "stopped", "after a clean stop", stopped));
+                findings.add(sample(peer, round, "stopped", "after a clean shutdown", stopped));
                 first.start();
                 Member second = FirstDecision.await(members, "between", 1).by();
                 double killed = change(members, second, Member::kill, "killed");
@@ -66,15 +66,15 @@ public record ControllerChange(String name, int partitions) implements Stage {
 
     private Sample sample(Peer peer, int round, String figure, String title, double seconds) {
         return new Sample(
-                new Figure(name, figure, "first decision " + title, FigureUnit.SECONDS),
+                new Figure(name, figure, "controller failover " + title, FigureUnit.SECONDS),
                 peer.key(),
                 round,
                 seconds);
     }
 
-    /// Ends the active controller.
+    /// Stops the active controller.
     ///
-    /// @return seconds until another one has created a topic
+    /// @return the seconds until another controller has created a topic
     private static double change(
             List<Member> members, Member active, Consumer<Member> end, String topic)
             throws RefusedException {

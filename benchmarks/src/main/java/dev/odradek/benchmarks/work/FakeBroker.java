@@ -18,13 +18,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/// A broker that exists in the metadata alone: it registers, is unfenced, and has no partition that
-/// it is given. Its port accepts connections and says nothing.
+/// A broker that exists only in the metadata. It registers and is unfenced, but does not host the
+/// partitions assigned to it. Its port accepts connections and never responds.
 final class FakeBroker implements AutoCloseable {
     private static final int ID = 100;
 
     private final ServerSocket port;
-    // Its end would be the broker's.
+    // Kept open for the lifetime of the broker.
     private final BlockingClient client;
 
     private FakeBroker(ServerSocket port, BlockingClient client) {
@@ -34,7 +34,7 @@ final class FakeBroker implements AutoCloseable {
 
     /// Registers with the active controller.
     ///
-    /// @param controllerPort where that listens
+    /// @param controllerPort the active controller's port
     static FakeBroker register(int controllerPort) throws IOException, RefusedException {
         var port = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
         var client = new BlockingClient(controllerPort);
@@ -67,16 +67,17 @@ final class FakeBroker implements AutoCloseable {
                         new BrokerHeartbeatRequest()
                                 .brokerId(ID)
                                 .brokerEpoch(registered.brokerEpoch())
-                                // The offset of its registration, and so all that it must know.
+                                // The broker epoch is the registration's offset, which suffices for
+                                // unfencing.
                                 .currentMetadataOffset(registered.brokerEpoch())
                                 .wantFence(false));
         check("heartbeat", heartbeat.errorCode());
         if (heartbeat.isFenced()) {
-            throw new RefusedException("the controller leaves a broker fenced");
+            throw new RefusedException("the controller did not unfence the fake broker");
         }
     }
 
-    /// Whatever the controller has.
+    /// Returns the features that the controller supports.
     private List<Feature> features() throws IOException {
         var request =
                 new ApiVersionsRequest()
@@ -96,7 +97,7 @@ final class FakeBroker implements AutoCloseable {
 
     private static void check(String what, short error) throws RefusedException {
         if (error != 0) {
-            throw new RefusedException("a broker's %s: %s".formatted(what, ErrorCode.of(error)));
+            throw new RefusedException("the fake broker's %s failed: %s".formatted(what, ErrorCode.of(error)));
         }
     }
 

@@ -14,19 +14,19 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// The first answer with which one of several controllers shows that it decides.
+/// The first response that shows that one of several controllers is active.
 ///
-/// @param by the active one
-/// @param nanoTime [System#nanoTime] of the answer
+/// @param by the active controller
+/// @param nanoTime the [System#nanoTime] of the response
 record FirstDecision(Member by, long nanoTime) {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofMillis(2);
 
-    /// Has all of them asked to create a topic, each again and again, until one has done it.
+    /// Repeatedly sends CreateTopics to all controllers until one of them processes it.
     ///
-    /// @param partitions with one replica each; 0 asks for what a controller without brokers
-    ///   refuses, which is a decision, too
-    /// @throws RefusedException when none does for two minutes
+    /// @param partitions the number of partitions, with one replica each; 0 sends an invalid
+    ///   request, whose rejection identifies the active controller even without brokers
+    /// @throws RefusedException if no controller is active within two minutes
     static FirstDecision await(List<Member> controllers, String topic, int partitions)
             throws RefusedException {
         var first = new CompletableFuture<FirstDecision>();
@@ -42,7 +42,7 @@ record FirstDecision(Member by, long nanoTime) {
             Thread.currentThread().interrupt();
             throw new RefusedException("interrupted");
         } catch (ExecutionException | TimeoutException e) {
-            throw new RefusedException("no controller decides: " + e);
+            throw new RefusedException("no controller became active: " + e);
         } finally {
             first.cancel(false);
         }
@@ -62,7 +62,7 @@ record FirstDecision(Member by, long nanoTime) {
                     MeasuredBroker.pause(POLL);
                 }
             } catch (IOException e) {
-                // It has just ended, or is about to start.
+                // The controller has just stopped, or has not started yet.
                 MeasuredBroker.pause(POLL);
             }
         }
@@ -70,7 +70,7 @@ record FirstDecision(Member by, long nanoTime) {
 
     private static boolean decides(ErrorCode error, int partitions) {
         return switch (error) {
-            // Asked for again after its answer was lost.
+            // The topic already exists if an earlier response was lost.
             case NONE, TOPIC_ALREADY_EXISTS -> true;
             case INVALID_PARTITIONS -> partitions == 0;
             default -> false;

@@ -13,16 +13,16 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// What it takes from the start of a node's process to the first record that a stock producer gets
-/// acknowledged. The producer is there before the node, and asks again every five milliseconds.
+/// The time from launching a node's process until a Java producer's first record is acknowledged.
+/// The producer is created before the node starts, and retries every 5 ms.
 ///
-/// @param cpuSeconds used until then, by the start script too
+/// @param cpuSeconds the CPU time used until then, including the start script
 record FirstRecord(double wallSeconds, double cpuSeconds) {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
-    /// Starts the node, and leaves it running.
+    /// Starts the node and leaves it running.
     ///
-    /// @throws RefusedException when no record is acknowledged
+    /// @throws RefusedException if no record is acknowledged
     static FirstRecord of(Peer peer, Node node, String topic) throws RefusedException {
         try (var producer = producer(node.bootstrap())) {
             long start = System.nanoTime();
@@ -34,7 +34,7 @@ record FirstRecord(double wallSeconds, double cpuSeconds) {
                 Thread.currentThread().interrupt();
                 throw new RefusedException("interrupted");
             } catch (ExecutionException | TimeoutException e) {
-                throw new RefusedException("no acknowledgement: " + e + "\n" + process.printed());
+                throw new RefusedException("the first record was not acknowledged: " + e + "\n" + process.printed());
             }
             return new FirstRecord(
                     (System.nanoTime() - start) / 1e9,

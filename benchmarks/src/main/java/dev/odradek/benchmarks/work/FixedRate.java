@@ -7,9 +7,9 @@ import dev.odradek.benchmarks.load.Tally;
 import dev.odradek.benchmarks.load.Topic;
 import java.util.List;
 
-/// Producing at a fixed rate that every peer bears.
+/// Produces at a fixed rate that every peer can sustain.
 ///
-/// @param times how many times as long as other loads it is measured
+/// @param times multiplier of the standard measurement time
 public record FixedRate(String name, Producers producers, int partitions, Rate rate, int times)
         implements Work {
 
@@ -26,7 +26,7 @@ public record FixedRate(String name, Producers producers, int partitions, Rate r
         broker.delete(topic);
     }
 
-    /// Does the work on a topic, after what was done to it before.
+    /// Runs the workload on a topic that may already contain records.
     LoadMeter.Reading produce(MeasuredBroker broker, Topic topic) throws RefusedException {
         long before = broker.records(topic);
         double perSecond = perSecond(topic);

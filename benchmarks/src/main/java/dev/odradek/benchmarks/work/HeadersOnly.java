@@ -6,10 +6,10 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// Producing while Odradek judges batches by their headers, which is a setting of its own. Apache
-/// Kafka has none such: what it always does is measured, in the same round.
+/// Produces while Odradek validates only batch headers. Apache Kafka has no such setting, so its
+/// result for normal validation in the same round is used.
 ///
-/// @param strict the same load under the name that it bears elsewhere
+/// @param strict the same workload with full validation, under its own name
 public record HeadersOnly(FixedRate load, FixedRate strict) implements Work {
     private static final String SETTING = "odradek.produce.records.checked";
     private static final ConfigResource ALL_BROKERS =
@@ -30,7 +30,7 @@ public record HeadersOnly(FixedRate load, FixedRate strict) implements Work {
         }
         change(broker, new ConfigEntry(SETTING, "false"), AlterConfigOp.OpType.SET);
         try {
-            // It holds long before the load has warmed the broker up.
+            // The change takes effect long before the warm-up ends.
             load.run(broker);
         } finally {
             change(broker, new ConfigEntry(SETTING, null), AlterConfigOp.OpType.DELETE);

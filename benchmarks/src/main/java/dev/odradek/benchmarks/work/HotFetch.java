@@ -9,8 +9,8 @@ import dev.odradek.benchmarks.result.FigureUnit;
 import java.time.Duration;
 import java.util.List;
 
-/// Consumers that catch up with what is still in the page cache, again and again: as long as a
-/// load's warm-up takes to warm the broker up, and as long as a load is measured to count.
+/// Consumers repeatedly read a topic that is still in the page cache, first for the warm-up time
+/// and then for the measurement time.
 public record HotFetch(String name, Producers producers, int partitions, long bytes)
         implements Work {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -26,7 +26,7 @@ public record HotFetch(String name, Producers producers, int partitions, long by
         Pass pass = read(broker, topic, records, broker.pace().measured());
         LoadMeter.checkClient("reading", pass.clientNanos(), pass.nanos());
         CommonFigures.perGigabyte(broker, name, "broker CPU", pass.processor(), pass.bytes() / 1e9);
-        // Half of the machine is the client's.
+        // Not compared, because the client uses half of the machine.
         broker.noted(
                 name,
                 "rate",
@@ -36,7 +36,7 @@ public record HotFetch(String name, Producers producers, int partitions, long by
         broker.delete(topic);
     }
 
-    /// @param clientNanos of the busier one of the client's threads
+    /// @param clientNanos the CPU time of the busier client thread
     private record Pass(long bytes, long nanos, ProcessorTime processor, long clientNanos) {
         Pass plus(Pass other) {
             return new Pass(
@@ -47,7 +47,7 @@ public record HotFetch(String name, Producers producers, int partitions, long by
         }
     }
 
-    /// Passes over it all until so much time has gone by, one at least.
+    /// Reads the whole topic at least once, and repeats until `time` has elapsed.
     private static Pass read(MeasuredBroker broker, Topic topic, long records, Duration time)
             throws RefusedException {
         Pass all = read(broker, topic, records);
@@ -57,8 +57,8 @@ public record HotFetch(String name, Producers producers, int partitions, long by
         return all;
     }
 
-    /// One consumer for each partition reads it all, on two threads, since one has no more to give
-    /// than what a broker sends in its stead.
+    /// Reads the whole topic with one consumer per partition. Uses two threads, because a single
+    /// thread could not keep up with the broker.
     private static Pass read(MeasuredBroker broker, Topic topic, long records)
             throws RefusedException {
         var tally = new Tally();
@@ -102,8 +102,7 @@ public record HotFetch(String name, Producers producers, int partitions, long by
             }
             if (System.nanoTime() - startNanos > PATIENCE.toNanos()) {
                 throw new RefusedException(
-                        "%d of %d records were read within %s"
-                                .formatted(tally.counts().records(), records, PATIENCE));
+                        "only %d of %d records were read within %s".formatted(tally.counts().records(), records, PATIENCE));
             }
             MeasuredBroker.pause(POLL);
         }

@@ -4,9 +4,9 @@ import dev.odradek.benchmarks.measure.BrokerProcess;
 import dev.odradek.benchmarks.result.FigureUnit;
 import java.time.Duration;
 
-/// A node that nobody asks anything of.
+/// Measures a node that receives no requests.
 ///
-/// @param settle is waited for before
+/// @param settle the time to wait before measuring
 public record Idle(String name, Duration settle) implements Work {
 
     @Override
@@ -18,10 +18,10 @@ public record Idle(String name, Duration settle) implements Work {
         broker.found(name, "pss", "proportional set", FigureUnit.MIB, process.proportionalMib());
         broker.found(name, "threads", "threads", FigureUnit.COUNT, process.threads());
         broker.found(name, "files", "open files", FigureUnit.COUNT, process.files());
-        broker.found(name, "maps", "memory maps", FigureUnit.COUNT, process.maps());
+        broker.found(name, "maps", "memory mappings", FigureUnit.COUNT, process.maps());
     }
 
-    /// Percent of a core that the process takes, its compilers left out.
+    /// Returns the CPU usage of the process in percent of one core, excluding JIT compilation.
     static double share(MeasuredBroker broker, BrokerProcess process) {
         double before = process.processor().work();
         long start = System.nanoTime();

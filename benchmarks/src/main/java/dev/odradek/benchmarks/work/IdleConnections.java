@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Connections that say nothing.
+/// Measures the cost of open connections that send nothing.
 public record IdleConnections(String name, int connections) implements Work {
     private static final int WAVE = 40;
     private static final Duration SETTLE = Duration.ofSeconds(2);
@@ -27,9 +27,9 @@ public record IdleConnections(String name, int connections) implements Work {
         try {
             var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
             while (open.size() < count) {
-                // Without waiting for each: a blocking connect takes milliseconds on some kernels.
-                // Not all at once: what the broker's backlog has no place for is connected for its
-                // client alone.
+                // Connect without blocking, because a blocking connect takes milliseconds on some
+                // kernels. Connect in waves, because a connection that overflows the broker's
+                // listen backlog is established only on the client side.
                 int wave = Math.min(WAVE, count - open.size());
                 for (int i = 0; i < wave; i++) {
                     SocketChannel channel = SocketChannel.open();
@@ -38,17 +38,17 @@ public record IdleConnections(String name, int connections) implements Work {
                     channel.connect(address);
                 }
                 List<SocketChannel> begun = open.subList(open.size() - wave, open.size());
-                await("the connections were not all accepted", () -> areConnected(begun));
-                // The kernel completes connections that the broker has not taken yet.
+                await("timed out establishing the connections", () -> areConnected(begun));
+                // The kernel completes connections before the broker accepts them.
                 await(
-                        "the broker did not take the connections",
+                        "timed out waiting for the broker to accept the connections",
                         () -> AcceptedConnections.count(port) >= open.size());
             }
             MeasuredBroker.pause(SETTLE);
             broker.found(
                     name, "cpu", "CPU", FigureUnit.PERCENT_OF_A_CORE, Idle.share(broker, process));
             broker.found(
-                    name, "rss", "resident set with them", FigureUnit.MIB, process.residentMib());
+                    name, "rss", "resident set with the connections open", FigureUnit.MIB, process.residentMib());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {
@@ -69,7 +69,7 @@ public record IdleConnections(String name, int connections) implements Work {
         boolean holds() throws IOException;
     }
 
-    /// @param inVain why the work is refused when the claim does not hold in time
+    /// @param inVain the reason for rejecting the measurement if the wait times out
     private static void await(String inVain, Claim claim) throws IOException, RefusedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (!claim.holds()) {

@@ -9,9 +9,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// Partitions that nobody uses: what they cost to make, to have, to stop and to start.
+/// Measures the cost of idle partitions: creation, steady state, shutdown and startup.
 ///
-/// @param counts how many there are after each step, rising; the first step is timed as creation
+/// @param counts the increasing number of partitions after each step; creation is timed for the
+///   first step
 public record IdlePartitions(String name, List<Integer> counts) implements Stage {
     private static final Duration SETTLE = Duration.ofSeconds(5);
     private static final Duration STOP = Duration.ofMinutes(5);
@@ -47,17 +48,17 @@ public record IdlePartitions(String name, List<Integer> counts) implements Stage
             broker.found(
                     name,
                     "create",
-                    "to create the first " + to,
+                    "creating the first " + to + " partitions",
                     FigureUnit.SECONDS,
                     (System.nanoTime() - start) / 1e9);
         }
     }
 
-    /// @param count as the goals have it, and figures' names
-    /// @param made how many there are
+    /// @param count the unscaled number of partitions, as used in goals and figure names
+    /// @param made the actual number of partitions
     private void describe(MeasuredBroker broker, int count, int made, double residentBefore) {
         BrokerProcess process = broker.process();
-        String of = "with " + made + ": ";
+        String of = made + " partitions: ";
         String suffix = "-" + count;
         broker.found(
                 name,
@@ -68,11 +69,11 @@ public record IdlePartitions(String name, List<Integer> counts) implements Stage
         broker.found(
                 name,
                 "rss" + suffix,
-                of + "resident set added",
+                of + "resident set increase",
                 FigureUnit.MIB,
                 Math.max(0, process.residentMib() - residentBefore));
         broker.found(name, "files" + suffix, of + "open files", FigureUnit.COUNT, process.files());
-        broker.found(name, "maps" + suffix, of + "memory maps", FigureUnit.COUNT, process.maps());
+        broker.found(name, "maps" + suffix, of + "memory mappings", FigureUnit.COUNT, process.maps());
     }
 
     private void restart(Peer peer, int round, Pace pace, Findings findings, Node node)
@@ -82,18 +83,18 @@ public record IdlePartitions(String name, List<Integer> counts) implements Stage
         double stopped = (System.nanoTime() - stop) / 1e9;
         var again = FirstRecord.of(peer, node, "first");
         try (var broker = new MeasuredBroker(peer, round, pace, findings, node)) {
-            String of = "with " + pace.scaled(counts.getLast(), SCALED_MIN) + ": ";
-            broker.found(name, "stop", of + "clean stop", FigureUnit.SECONDS, stopped);
+            String of = pace.scaled(counts.getLast(), SCALED_MIN) + " partitions: ";
+            broker.found(name, "stop", of + "clean shutdown", FigureUnit.SECONDS, stopped);
             broker.found(
                     name,
                     "start",
-                    of + "start to the first record",
+                    of + "startup, to the first acknowledged record",
                     FigureUnit.SECONDS,
                     again.wallSeconds());
             broker.found(
                     name,
                     "start-cpu",
-                    of + "CPU until then",
+                    of + "CPU during startup",
                     FigureUnit.CPU_SECONDS,
                     again.cpuSeconds());
         }

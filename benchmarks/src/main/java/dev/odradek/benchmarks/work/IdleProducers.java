@@ -22,15 +22,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
-/// Producers that are idle: what the broker keeps of each on its heap.
+/// Measures the broker's heap usage per idle producer.
 ///
-/// @param producers with a transactional id, and as many without that have written one record
+/// @param producers the number of transactional IDs, and also of idempotent producers that have
+///   written one record each
 public record IdleProducers(String name, int producers) implements Work {
     private static final int PRODUCERS_MIN = 1000;
     private static final int TRANSACTION_TIMEOUT_MS = 60_000;
     private static final Duration BACK_OFF = Duration.ofMillis(20);
 
-    /// What a coordinator says that has not read its log yet.
+    /// Retriable errors, such as those from a coordinator that has not loaded its log yet.
     private static final Set<Short> NOT_YET =
             Set.of(
                     ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code(),
@@ -45,7 +46,7 @@ public record IdleProducers(String name, int producers) implements Work {
         int count = Math.toIntExact(broker.pace().scaled(producers, PRODUCERS_MIN));
         Topic topic = broker.create(name, 1);
         try (var client = new BlockingClient(broker.node().port())) {
-            // The first ones have the broker make what all share.
+            // The first producers make the broker create the state that all producers share.
             Transactions.producer(broker, name).close();
             write(client, topic, 0, 1);
             long before = liveBytes(broker);
@@ -66,7 +67,7 @@ public record IdleProducers(String name, int producers) implements Work {
         broker.found(
                 name,
                 what.replace(' ', '-'),
-                "heap for each " + what,
+                "heap per " + what,
                 FigureUnit.BYTES,
                 (double) bytes / count);
     }
@@ -93,7 +94,7 @@ public record IdleProducers(String name, int producers) implements Work {
         }
     }
 
-    /// @param from the first producer id
+    /// @param from the first producer ID
     private static void write(BlockingClient client, Topic topic, int from, int count)
             throws IOException, RefusedException {
         for (long producerId = from; producerId < from + count; producerId++) {

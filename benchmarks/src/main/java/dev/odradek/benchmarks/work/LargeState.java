@@ -18,11 +18,11 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 
-/// A node starts on a [StateDirectory] and serves a moderate load, once for each heap size.
-/// Measures the start, the collector's pauses and the live heap.
+/// Starts a node on a [StateDirectory] and runs a moderate load, once for each heap size. Measures
+/// startup time, GC pauses and the live heap.
 ///
-/// @param segments per partition
-/// @param offsets that groups have committed
+/// @param segments the number of segments per partition
+/// @param offsets the total number of committed offsets
 public record LargeState(
         String name, int partitions, int segments, int offsets, List<Integer> heapsGib)
         implements Stage {
@@ -36,7 +36,7 @@ public record LargeState(
     private static final int LOAD_TIMES_MEASURED = 3;
     private static final double MIB = 1 << 20;
 
-    /// The name of the figures for one heap size.
+    /// Returns the name under which the figures for one heap size are reported.
     public static String part(String stage, int heapGib) {
         return stage + "-" + heapGib + "g";
     }
@@ -68,7 +68,7 @@ public record LargeState(
                         broker.found(
                                 part,
                                 "start",
-                                "start until records and commits are accepted",
+                                "startup, until records and commits are accepted",
                                 FigureUnit.SECONDS,
                                 startSeconds);
                         measure(broker, part, state);
@@ -114,13 +114,13 @@ public record LargeState(
         Node node = broker.node();
         int pausesOfStart = GcLog.pausesMs(node.directory()).size();
         serve(broker, state);
-        // Before the live heap is measured, which takes a full collection.
+        // Read the pauses first, because measuring the live heap triggers a full GC.
         List<Double> pauses = GcLog.pausesMs(node.directory());
         broker.found(part, "pause", "longest GC pause", FigureUnit.MILLIS, longest(pauses));
         broker.noted(
                 part,
                 "pause-load",
-                "longest GC pause after the start",
+                "longest GC pause after startup",
                 FigureUnit.MILLIS,
                 longest(pauses.subList(pausesOfStart, pauses.size())));
         broker.noted(part, "pauses", "GC pauses", FigureUnit.COUNT, pauses.size());
@@ -137,7 +137,8 @@ public record LargeState(
         return pauses.stream().max(Double::compare).orElse(0.0);
     }
 
-    /// Small produce requests, beside requests for all metadata and commits for whole topics.
+    /// Sends small Produce requests, along with Metadata requests for all topics and offset commits
+    /// for whole topics.
     private static void serve(MeasuredBroker broker, StateDirectory state)
             throws RefusedException, IOException {
         long rounds =

@@ -8,10 +8,10 @@ import dev.odradek.benchmarks.measure.BlockDevice;
 import dev.odradek.benchmarks.result.FigureUnit;
 import java.time.Duration;
 
-/// A small load that is spread over many partitions. Measures the writes that reach the disk.
+/// A light load spread over many partitions. Measures the writes that reach the disk.
 ///
-/// A broker that never flushes leaves that to the kernel, which by default writes pages back after
-/// 30 seconds. The benchmark syncs the file system at this interval, so that the result does not
+/// A broker that never flushes relies on the kernel, which by default writes pages back after 30
+/// seconds. The benchmark syncs the file system at this interval, so that the result does not
 /// depend on the machine's `vm.dirty_expire_centisecs` or on the phase of the write-back.
 public record LightPartitions(String name, Producers producers, int partitions, Rate rate)
         implements Work {
@@ -55,13 +55,13 @@ public record LightPartitions(String name, Producers producers, int partitions, 
         broker.found(
                 name,
                 "bytes",
-                "written to the disk",
+                "written to disk",
                 FigureUnit.DISK_MB_PER_SECOND,
                 writes.bytes() / 1e6 / seconds);
         broker.found(
                 name,
                 "writes",
-                "write requests to the disk",
+                "disk write requests",
                 FigureUnit.DISK_WRITES_PER_SECOND,
                 writes.count() / seconds);
     }

@@ -11,14 +11,14 @@ import java.util.Locale;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/// Measures a broker while a load runs, and judges whether the figures may be compared.
+/// Measures a broker under load, and rejects measurements that are not comparable.
 final class LoadMeter {
     private static final double CLIENT_SHARE_MAX = 0.85;
     private static final double BORNE_SHARE_MIN = 0.97;
     private static final Duration LAST_ANSWERS = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(5);
     private static final Duration HEAT = Duration.ofSeconds(2);
-    // What the disk takes while the load that is measured has its own warm-up.
+    // Limited to what the disk can absorb during the measured load's own warm-up.
     private static final long HEAT_BYTES_MAX = 250_000_000;
 
     private final MeasuredBroker broker;
@@ -26,12 +26,12 @@ final class LoadMeter {
     private final Tally tally;
     private final List<Tally> readers;
 
-    /// @param loop reads the answers
+    /// @param loop the loop that reads the responses
     LoadMeter(MeasuredBroker broker, LoadLoop loop, Tally tally) {
         this(broker, loop, tally, List.of());
     }
 
-    /// @param readers what those have who read what is written
+    /// @param readers the tallies of the consumers that read the produced records
     LoadMeter(MeasuredBroker broker, LoadLoop loop, Tally tally, List<Tally> readers) {
         this.broker = broker;
         this.loop = loop;
@@ -39,12 +39,12 @@ final class LoadMeter {
         this.readers = readers;
     }
 
-    /// What was measured.
+    /// The result of one measurement window.
     ///
-    /// @param processor of the broker
-    /// @param counts of what was sent and answered meanwhile
-    /// @param deliveredBytes to readers meanwhile
-    /// @param lateness of the schedule, empty for a closed loop
+    /// @param processor the broker's CPU time
+    /// @param counts the requests sent and completed in the window
+    /// @param deliveredBytes the bytes delivered to consumers in the window
+    /// @param lateness the send delays of the schedule; empty for a closed loop
     record Reading(
             double seconds,
             ProcessorTime processor,
@@ -52,7 +52,8 @@ final class LoadMeter {
             long deliveredBytes,
             Tally tally,
             Histogram lateness) {
-        /// To be asked for after [#finish]: the slowest answers come last.
+        /// Returns the latencies. Call this after [#finish], because the slowest responses arrive
+        /// last.
         Histogram latencies() {
             return tally.latencies();
         }
@@ -62,21 +63,22 @@ final class LoadMeter {
         }
     }
 
-    /// Lets the load warm the broker up, then measures.
+    /// Waits for the warm-up time, then measures.
     ///
-    /// @param schedule of the load; null for a closed loop
-    /// @throws RefusedException when the client was saturated, or the offered load not borne
+    /// @param schedule the load's schedule, or null for a closed loop
+    /// @throws RefusedException if the client was saturated or the broker did not sustain the
+    ///   offered load
     Reading measure(@Nullable OpenLoop schedule) throws RefusedException {
         return measure(schedule, broker.pace().measured());
     }
 
-    /// The same for another length of time.
+    /// Waits for the warm-up time, then measures for the given duration.
     Reading measure(@Nullable OpenLoop schedule, Duration length) throws RefusedException {
         MeasuredBroker.pause(broker.pace().warmUp());
         return measureNow(schedule, length);
     }
 
-    /// The same of a load that has gone on for long enough.
+    /// Measures immediately, for a load that has already warmed up.
     Reading measureNow(@Nullable OpenLoop schedule, Duration length) throws RefusedException {
         Tally.Counts countsBefore = tally.counts();
         long deliveredBefore = readers.stream().mapToLong(each -> each.counts().bytes()).sum();
@@ -93,13 +95,12 @@ final class LoadMeter {
         tally.shut(start + nanos);
         ProcessorTime after = broker.processor();
         Tally.Counts counts = tally.counts().minus(countsBefore);
-        checkClient("reading answers", loop.cpuNanos() - loopBefore, nanos);
+        checkClient("reading responses", loop.cpuNanos() - loopBefore, nanos);
         if (schedule != null) {
             checkClient("sending", schedule.cpuNanos() - scheduleBefore, nanos);
             if (counts.answered() < BORNE_SHARE_MIN * counts.sent()) {
                 throw new RefusedException(
-                        "the offered load was not borne: %d requests sent, %d answered"
-                                .formatted(counts.sent(), counts.answered()));
+                        ("the broker did not sustain the offered load: %d requests sent, %d" + " completed").formatted(counts.sent(), counts.answered()));
             }
         }
         return new Reading(
@@ -111,10 +112,10 @@ final class LoadMeter {
                 schedule == null ? new Histogram(1) : schedule.lateness());
     }
 
-    /// Lets a load go as fast as the broker answers for a while, one request of each connection at
-    /// a time: at the rate that is measured a JVM would take a minute to compile what is hot.
+    /// Runs a closed loop for a short time, with one request in flight per connection. At the
+    /// measured rate, a JVM would need a minute to compile its hot code.
     ///
-    /// @param clients of the same load and tally
+    /// @param clients clients that use this meter's loop and tally
     void heat(List<? extends LoadClient> clients) throws RefusedException {
         long start = System.nanoTime();
         for (LoadClient client : clients) {
@@ -130,7 +131,7 @@ final class LoadMeter {
         finish();
     }
 
-    /// @throws RefusedException when the client had no more to give
+    /// @throws RefusedException if the client thread was saturated
     static void checkClient(String what, long cpuNanos, long nanos) throws RefusedException {
         double share = (double) cpuNanos / nanos;
         if (share > CLIENT_SHARE_MAX) {
@@ -143,9 +144,10 @@ final class LoadMeter {
         }
     }
 
-    /// Waits for the last answers of a load that sends no more, and until readers have it all.
+    /// Waits for the outstanding responses of a stopped load, and until all consumers have caught
+    /// up.
     ///
-    /// @throws RefusedException when there was an error, or an answer is missing
+    /// @throws RefusedException if there was an error or a response is missing
     void finish() throws RefusedException {
         long deadline = System.nanoTime() + LAST_ANSWERS.toNanos();
         while (true) {
@@ -161,10 +163,8 @@ final class LoadMeter {
             if (System.nanoTime() > deadline) {
                 throw new RefusedException(
                         answered
-                                ? "a reader lacks records"
-                                : "%d of %d requests were never answered"
-                                        .formatted(
-                                                counts.sent() - counts.answered(), counts.sent()));
+                                ? "a consumer did not receive all records"
+                                : "%d of %d requests received no response".formatted(counts.sent() - counts.answered(), counts.sent()));
             }
             MeasuredBroker.pause(POLL);
         }

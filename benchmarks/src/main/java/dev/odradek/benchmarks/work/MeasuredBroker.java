@@ -32,8 +32,8 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/// A peer's node, or its cluster of several, in one round: the processes, topics through a stock
-/// admin client, and where figures go.
+/// A peer's node or cluster during one round. Provides its processes, manages topics through the
+/// Java admin client, and records figures.
 public final class MeasuredBroker implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(20);
     private static final String ADMIN_TIMEOUT_MS = "180000";
@@ -48,12 +48,12 @@ public final class MeasuredBroker implements AutoCloseable {
     private final List<BrokerProcess> processes;
     private final Admin admin;
 
-    /// @param node runs
+    /// @param node a running node
     MeasuredBroker(Peer peer, int round, Pace pace, Findings findings, Node node) {
         this(peer, round, pace, findings, List.of(node));
     }
 
-    /// @param nodes run, and have the ids from 1 on
+    /// @param nodes running nodes with consecutive IDs starting at 1
     MeasuredBroker(Peer peer, int round, Pace pace, Findings findings, List<Node> nodes) {
         this.peer = peer;
         this.round = round;
@@ -78,17 +78,17 @@ public final class MeasuredBroker implements AutoCloseable {
         return pace;
     }
 
-    /// The node; of a cluster the first.
+    /// Returns the node, or the first node of a cluster.
     public Node node() {
         return nodes.getFirst();
     }
 
-    /// The process of [#node].
+    /// Returns the process of [#node].
     public BrokerProcess process() {
         return processes.getFirst();
     }
 
-    /// Processor time so far, of all nodes together.
+    /// Returns the total CPU time of all nodes so far.
     ProcessorTime processor() {
         return processes.stream()
                 .map(BrokerProcess::processor)
@@ -100,7 +100,7 @@ public final class MeasuredBroker implements AutoCloseable {
         return admin;
     }
 
-    /// Has a piece of work done, and takes it down as refused when it must not be compared.
+    /// Runs a workload, and records a rejected measurement if it fails.
     void undergo(Work work) {
         try {
             work.run(this);
@@ -109,20 +109,20 @@ public final class MeasuredBroker implements AutoCloseable {
         }
     }
 
-    /// Takes a figure down.
+    /// Records a figure that is compared between peers.
     public void found(String work, String name, String title, FigureUnit unit, double value) {
         findings.add(new Sample(new Figure(work, name, title, unit), peer.key(), round, value));
     }
 
-    /// Takes a figure down that is shown and not compared.
+    /// Records a figure that is displayed but not compared.
     public void noted(String work, String name, String title, FigureUnit unit, double value) {
         findings.add(
                 new Sample(new Figure(work, name, title, unit, false), peer.key(), round, value));
     }
 
-    /// Takes down what was found in this round once more, under another name.
+    /// Copies a workload's samples from this round to another workload name.
     ///
-    /// @return whether there was anything
+    /// @return whether there were any samples
     boolean foundBefore(String work, String again) {
         List<Sample> samples = findings.samples(work, peer.key(), round);
         for (Sample sample : samples) {
@@ -137,7 +137,7 @@ public final class MeasuredBroker implements AutoCloseable {
         return !samples.isEmpty();
     }
 
-    /// A new topic for much to be written to: see [PageCacheFiller].
+    /// Prepares the page cache (see [PageCacheFiller]) and creates a topic for a heavy write load.
     Topic createForLoad(String name, int partitions) {
         if (pace.shortWarmUp()) {
             PageCacheFiller.touch(Home.work(), pace.scaled(SHORT_WARM_UP_BYTES, 0));
@@ -147,8 +147,8 @@ public final class MeasuredBroker implements AutoCloseable {
         return create(name, partitions);
     }
 
-    /// A new topic with a replica on each node, whose partitions all have a leader that knows it;
-    /// the nodes lead them in turn.
+    /// Creates a topic with a replica on every node and leaders assigned round-robin, and waits
+    /// until all leaders are ready.
     public Topic create(String name, int partitions) {
         var result = admin.createTopics(List.of(new NewTopic(name, replicas(partitions))));
         var id = get(result.topicId(name));
@@ -158,15 +158,15 @@ public final class MeasuredBroker implements AutoCloseable {
                         name,
                         new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits()),
                         ports(partitions));
-        // The admin client asks again until every leader answers.
+        // The admin client retries until every leader responds.
         records(topic);
         return topic;
     }
 
-    /// Has partitions of topics that nobody uses.
+    /// Creates idle topics.
     ///
-    /// @param from how many there are
-    /// @param to how many there will be
+    /// @param from the current number of idle partitions
+    /// @param to the target number of idle partitions
     void createIdle(int from, int to) {
         for (int made = from; made < to; ) {
             int count = Math.min(IDLE_TOPIC_PARTITIONS, to - made);
@@ -210,7 +210,7 @@ public final class MeasuredBroker implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
         } catch (ExecutionException e) {
-            // The topic exists; the broker has not heard of it yet.
+            // The topic exists, but is not in the broker's metadata yet.
             if (e.getCause() instanceof UnknownTopicOrPartitionException) {
                 return false;
             }
@@ -218,7 +218,7 @@ public final class MeasuredBroker implements AutoCloseable {
         }
     }
 
-    /// Makes a user who logs in by SCRAM, and waits until the broker knows of him.
+    /// Creates a SCRAM user, and waits until the broker lists it.
     void addUser(UserScramCredentialUpsertion user) {
         get(admin.alterUserScramCredentials(List.of(user)).all());
         while (!get(admin.describeUserScramCredentials().users()).contains(user.user())) {
@@ -230,12 +230,12 @@ public final class MeasuredBroker implements AutoCloseable {
         get(admin.deleteTopics(List.of(topic.name())).all());
     }
 
-    /// How many records the partitions have.
+    /// Returns the total number of records in the topic.
     public long records(Topic topic) {
         return ends(topic).stream().mapToLong(ListOffsetsResultInfo::offset).sum();
     }
 
-    /// The highest leader epoch of the partitions.
+    /// Returns the highest leader epoch of the topic's partitions.
     int leaderEpoch(Topic topic) {
         return ends(topic).stream()
                 .mapToInt(end -> end.leaderEpoch().orElseThrow())
@@ -251,17 +251,16 @@ public final class MeasuredBroker implements AutoCloseable {
         return get(admin.listOffsets(latest).all()).values();
     }
 
-    /// @throws RefusedException when the log has other than these
+    /// @throws RefusedException if the number of records in the topic differs from `acknowledged`
     void checkRecords(Topic topic, long acknowledged) throws RefusedException {
         long found = records(topic);
         if (found != acknowledged) {
             throw new RefusedException(
-                    "%d records were acknowledged, the log of %s has %d"
-                            .formatted(acknowledged, topic.name(), found));
+                    "%d records were acknowledged, but topic %s has %d".formatted(acknowledged, topic.name(), found));
         }
     }
 
-    /// All partitions of a topic.
+    /// Returns the partition indexes of a topic.
     public static List<Integer> partitions(Topic topic) {
         List<Integer> all = new ArrayList<>();
         for (int partition = 0; partition < topic.partitions(); partition++) {
@@ -270,9 +269,9 @@ public final class MeasuredBroker implements AutoCloseable {
         return all;
     }
 
-    /// What an admin call gives.
+    /// Waits for the result of an admin call.
     ///
-    /// @throws IllegalStateException when it fails
+    /// @throws IllegalStateException if the call fails
     public static <T> T get(KafkaFuture<T> future) {
         try {
             return future.get();
@@ -284,7 +283,8 @@ public final class MeasuredBroker implements AutoCloseable {
         }
     }
 
-    /// Lets time pass: the benchmark watches a process, and has nothing else to wait for.
+    /// Sleeps for the given time. The benchmark observes a process over time, so there is no event
+    /// to wait for.
     public static void pause(Duration duration) {
         long end = System.nanoTime() + duration.toNanos();
         for (long left = duration.toNanos(); left > 0; left = end - System.nanoTime()) {

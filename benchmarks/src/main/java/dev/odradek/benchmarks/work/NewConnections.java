@@ -5,13 +5,13 @@ import dev.odradek.benchmarks.result.FigureUnit;
 import java.io.IOException;
 import java.time.Duration;
 
-/// Opens connections one after the other, and says what each costs the broker.
+/// Opens connections one at a time, and measures the broker's CPU time per connection.
 final class NewConnections {
     private static final double MICROS_PER_SECOND = 1e6;
 
     private NewConnections() {}
 
-    /// Opens a connection, is answered over it, and closes it.
+    /// Opens a connection, completes an exchange on it, and closes it.
     @FunctionalInterface
     interface Visit {
         void happen() throws IOException;
@@ -26,7 +26,7 @@ final class NewConnections {
             ProcessorTime used = broker.processor().minus(before);
             FigureUnit unit = FigureUnit.CPU_MICROS_PER_CONNECTION;
             broker.found(work, "cpu", "broker CPU", unit, used.work() * each);
-            broker.noted(work, "jit", "compilers", unit, used.compilers() * each);
+            broker.noted(work, "jit", "JIT compilation", unit, used.compilers() * each);
         } catch (IOException e) {
             throw new RefusedException("a connection failed: " + e);
         }

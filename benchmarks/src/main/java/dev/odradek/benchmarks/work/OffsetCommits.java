@@ -11,7 +11,7 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/// Commits of offsets at a fixed rate, each connection for a group of its own.
+/// Commits offsets at a fixed rate, with one connection per group.
 public record OffsetCommits(String name, int groups, double requestsPerSecond) implements Work {
 
     @Override
@@ -21,7 +21,7 @@ public record OffsetCommits(String name, int groups, double requestsPerSecond) i
         for (int group = 0; group < groups; group++) {
             String id = name + "-" + group;
             names.add(id);
-            // Through a stock client first, which waits until there is a coordinator.
+            // Use the admin client first, because it waits until a coordinator is available.
             MeasuredBroker.get(
                     broker.admin()
                             .alterConsumerGroupOffsets(

@@ -2,29 +2,29 @@ package dev.odradek.benchmarks.work;
 
 import java.time.Duration;
 
-/// How long things are measured, and how much is written.
+/// The durations and scale of a run.
 ///
-/// @param warmUp before what is measured
-/// @param measured of each load
-/// @param idle of what does nothing
-/// @param scale of amounts such as gigabytes and partitions: 1 is what the goals speak of
+/// @param warmUp the warm-up time before each measurement
+/// @param measured the measurement time of each workload
+/// @param idle the measurement time of an idle node
+/// @param scale the factor for amounts such as gigabytes and partitions; the goals assume 1
 /// @param shortWarmUp whether the benchmark's own clients warm up on only one peer, and only part
-///   of the free memory is touched before a load
+///   of the free memory is touched before a workload
 public record Pace(
         Duration warmUp, Duration measured, Duration idle, double scale, boolean shortWarmUp) {
-    /// What the goals are measured with.
+    /// The full-scale settings, to which the goals apply.
     public static Pace full() {
         return new Pace(
                 Duration.ofSeconds(3), Duration.ofSeconds(4), Duration.ofSeconds(5), 1, false);
     }
 
-    /// To see that everything works; its figures mean little.
+    /// Scaled-down settings for checking the setup. The resulting figures mean little.
     public static Pace quick() {
         return new Pace(
                 Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(2), 0.05, false);
     }
 
-    /// The same with another length of what is measured.
+    /// Returns a copy with a different measurement time.
     public Pace withMeasured(Duration length) {
         return new Pace(warmUp, length, idle, scale, shortWarmUp);
     }
@@ -33,14 +33,14 @@ public record Pace(
         return new Pace(warmUp, measured, idle, scale, isShort);
     }
 
-    /// An amount, made smaller where everything is.
+    /// Scales an amount.
     ///
-    /// @param least what is left of it at least
+    /// @param least the minimum result
     public long scaled(long amount, long least) {
         return Math.max(least, Math.round(amount * scale));
     }
 
-    /// A length of time, made shorter where everything is.
+    /// Scales a duration, to no less than `least`.
     public Duration scaled(Duration length, Duration least) {
         return Duration.ofMillis(scaled(length.toMillis(), least.toMillis()));
     }

@@ -9,7 +9,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
-/// A stock producer that sends at a steady rate, a millisecond's worth at a time.
+/// A Java producer that sends at a steady rate, in one burst per millisecond.
 record PacedProducer(
         KafkaProducer<byte[], byte[]> producer,
         Topic topic,

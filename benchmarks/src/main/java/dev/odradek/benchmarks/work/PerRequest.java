@@ -9,10 +9,10 @@ import dev.odradek.benchmarks.measure.SystemCalls;
 import dev.odradek.benchmarks.result.FigureUnit;
 import java.util.OptionalDouble;
 
-/// What each request of a load makes the broker ask of the kernel and of its heap. Counting costs
-/// the broker something, so it is done apart from all that is timed, and last.
+/// Measures the broker's system calls and heap allocation per request. Counting slows the broker
+/// down, so it runs separately from all timed workloads, and after them.
 ///
-/// @param load whose figures bear the name
+/// @param load the workload to run; its name is the prefix of this workload's name
 public record PerRequest(FixedRate load) implements Work {
 
     @Override

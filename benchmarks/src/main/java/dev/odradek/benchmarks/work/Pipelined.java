@@ -4,8 +4,8 @@ import dev.odradek.benchmarks.load.LoadLoop;
 import dev.odradek.benchmarks.load.Topic;
 import dev.odradek.benchmarks.result.FigureUnit;
 
-/// Requests with five of each connection on their way: how many a second, where each waits for
-/// something slower than the broker.
+/// Measures the request rate with five requests in flight per connection, when each request waits
+/// for something slower than the broker.
 public record Pipelined(String name, Producers producers, int partitions) implements Work {
 
     @Override
@@ -16,7 +16,7 @@ public record Pipelined(String name, Producers producers, int partitions) implem
         broker.found(
                 name,
                 "rate",
-                "answered",
+                "completed",
                 FigureUnit.REQUESTS_PER_SECOND,
                 reading.counts().answered() / reading.seconds());
         CommonFigures.perRequest(broker, name, reading);

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/// The connections of a produce load.
+/// The connections of a produce workload.
 ///
-/// @param connections partitions are dealt out to them in turn; where there are fewer partitions,
-///   several write to one
-/// @param acks as producers say it
+/// @param connections the number of connections; partitions are assigned round-robin, and are
+///   shared if there are fewer partitions than connections
+/// @param acks the producer's `acks` value
 public record Producers(RecordShape shape, int connections, short acks) {
     public static final short ALL = -1;
 
@@ -46,7 +46,7 @@ public record Producers(RecordShape shape, int connections, short acks) {
                 .toList();
     }
 
-    /// Bytes of record batches in each request.
+    /// Returns the size of the record batch in each request.
     int batchBytes(Topic topic) {
         return Batch.of(topic, 0, acks, shape, 0).batchBytes();
     }

@@ -2,12 +2,12 @@ package dev.odradek.benchmarks.work;
 
 import dev.odradek.benchmarks.load.Topic;
 
-/// How much a load offers each second, over all its connections.
+/// The offered load per second, over all connections.
 public sealed interface Rate {
-    /// @param producers of the load
+    /// @param producers the producers of the workload
     double requestsPerSecond(Producers producers, Topic topic);
 
-    /// @param perSecond of record batches as they go over the wire
+    /// @param perSecond megabytes of record batches per second, as sent on the wire
     record Megabytes(double perSecond) implements Rate {
         @Override
         public double requestsPerSecond(Producers producers, Topic topic) {

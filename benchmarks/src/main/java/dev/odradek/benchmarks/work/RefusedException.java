@@ -1,6 +1,6 @@
 package dev.odradek.benchmarks.work;
 
-/// What was measured must not be compared.
+/// Thrown when a measurement must be rejected because it is not comparable.
 public final class RefusedException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -8,7 +8,7 @@ public final class RefusedException extends Exception {
 
     private final String reason;
 
-    /// @param reason a sentence for people
+    /// @param reason a human-readable explanation
     public RefusedException(String reason) {
         super(reason);
         this.reason = reason;
@@ -18,7 +18,7 @@ public final class RefusedException extends Exception {
         return reason;
     }
 
-    /// What there is to say of any failure, in one line.
+    /// Returns a short description of any failure.
     public static String reasonOf(Throwable failure) {
         if (failure instanceof RefusedException refused) {
             return refused.reason();

@@ -11,11 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Three nodes, each broker and controller, that have a replica of everything and need two in sync.
-/// Processor time is that of all three.
+/// Runs workloads on three combined broker and controller nodes, with replication factor 3 and a
+/// minimum ISR of 2. CPU time is summed over all nodes.
 ///
-/// @param works in the order in which they are done
-/// @param delay that is added to each way between two nodes; with none they talk directly
+/// @param works the workloads, in run order
+/// @param delay the one-way delay added between nodes; zero connects them directly
 public record Replicated(String name, List<Work> works, Duration delay) implements Stage {
     private static final int NODES = 3;
 

@@ -19,16 +19,16 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 import org.jspecify.annotations.Nullable;
 
-/// New connections that log in by SCRAM with 4096 iterations, Kafka's default.
+/// Opens new connections that authenticate with SCRAM, using Kafka's default of 4096 iterations.
 ///
-/// @param port of the listener
+/// @param port the port of the SASL listener
 record ScramLogins(String name, int port) implements Work {
     private static final String MECHANISM = "SCRAM-SHA-256";
     private static final String USER = "benchmark";
     private static final String PASSWORD = "benchmark-secret";
     private static final int ITERATIONS = 4096;
 
-    /// What the node needs so that users log in at a listener.
+    /// Returns the node settings that enable SCRAM on a listener.
     static Map<String, String> listenerSettings(String listener) {
         return Map.of(
                 "sasl.enabled.mechanisms",
@@ -62,7 +62,7 @@ record ScramLogins(String name, int port) implements Work {
             byte[] challenge = new byte[0];
             while (!scram.isComplete()) {
                 byte[] next = scram.evaluateChallenge(challenge);
-                // The last answer has nothing to be said to.
+                // The server's final message needs no response.
                 if (next == null) {
                     return;
                 }
@@ -86,7 +86,7 @@ record ScramLogins(String name, int port) implements Work {
 
     private static void check(short errorCode, @Nullable String what) throws IOException {
         if (errorCode != 0) {
-            throw new IOException("the login was refused with error " + errorCode + ": " + what);
+            throw new IOException("authentication failed with error code " + errorCode + ": " + what);
         }
     }
 

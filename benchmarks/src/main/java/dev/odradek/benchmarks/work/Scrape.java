@@ -8,18 +8,18 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Reads a node's metrics as Prometheus does, and forgets them.
+/// The duration and size of one Prometheus scrape. The content is discarded.
 ///
-/// @param sizeBytes of the text
+/// @param sizeBytes the size of the response body
 record Scrape(double millis, long sizeBytes) {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-    /// Asks again and again, over one connection.
+    /// Scrapes repeatedly over one connection.
     static final class Client implements AutoCloseable {
         private final HttpClient http = HttpClient.newHttpClient();
         private final HttpRequest request;
 
-        /// @param port on the loopback address
+        /// @param port a port on the loopback address
         Client(int port) {
             request =
                     HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/metrics"))
@@ -27,7 +27,7 @@ record Scrape(double millis, long sizeBytes) {
                             .build();
         }
 
-        /// @throws RefusedException when there is no answer, or another one
+        /// @throws RefusedException if the request fails or the status is not 200
         Scrape scrape() throws RefusedException {
             var sizeBytes = new AtomicLong();
             long start = System.nanoTime();
@@ -41,14 +41,14 @@ record Scrape(double millis, long sizeBytes) {
                                                         sizeBytes.addAndGet(bytes.length))))
                                 .statusCode();
             } catch (IOException e) {
-                throw new RefusedException("no answer from " + request.uri() + ": " + e);
+                throw new RefusedException("no response from " + request.uri() + ": " + e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new RefusedException("interrupted");
             }
             if (status != 200) {
                 throw new RefusedException(
-                        request.uri() + " was asked for, the answer was " + status);
+                        request.uri() + " returned HTTP status " + status);
             }
             return new Scrape((System.nanoTime() - start) / 1e6, sizeBytes.get());
         }

@@ -15,16 +15,16 @@ import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsResult;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/// What a scrape of a node's metrics takes, where it has much to tell of.
+/// Measures Prometheus scrapes of a node with many partitions and groups.
 ///
-/// @param counts how many partitions there are after each step, rising
-/// @param groups that have committed an offset
+/// @param counts the increasing number of partitions after each step
+/// @param groups the number of groups with a committed offset
 public record Scrapes(String name, List<Integer> counts, int groups) implements Stage {
     private static final int LEAST = 20;
     private static final int SCRAPES_MIN = 4;
     private static final int SCRAPES_MAX = 100;
 
-    /// Enough for the JIT compiler, and for those that take seconds.
+    /// Long enough for JIT compilation, and for scrapes that take seconds.
     private static final Duration SCRAPING = Duration.ofSeconds(30);
 
     @Override
@@ -41,7 +41,8 @@ public record Scrapes(String name, List<Integer> counts, int groups) implements 
                 for (int count : counts) {
                     int scaled = Math.toIntExact(pace.scaled(count, LEAST));
                     if (!peer.isOdradek() && scaled > broker.process().filesMax()) {
-                        // Apache Kafka has a file open for each, and would end.
+                        // Apache Kafka keeps a file open per partition, and would exit at the
+                        // limit.
                         break;
                     }
                     progress.doing(name + " " + scaled);
@@ -66,15 +67,15 @@ public record Scrapes(String name, List<Integer> counts, int groups) implements 
                 Thread.currentThread().interrupt();
                 throw new RefusedException("interrupted");
             } catch (ExecutionException e) {
-                throw new RefusedException("an offset was not committed: " + e.getCause());
+                throw new RefusedException("an offset commit failed: " + e.getCause());
             }
         }
     }
 
-    /// The later half counts, when classes are loaded and methods compiled.
+    /// Uses only the second half of the scrapes, after class loading and JIT compilation.
     ///
-    /// @param count of partitions, as the goals have it, and figures' names
-    /// @param made how many there are
+    /// @param count the unscaled number of partitions, as used in goals and figure names
+    /// @param made the actual number of partitions
     private void measure(MeasuredBroker broker, Scrape.Client client, int count, int made)
             throws RefusedException {
         List<Double> millis = new ArrayList<>();
@@ -89,13 +90,13 @@ public record Scrapes(String name, List<Integer> counts, int groups) implements 
         broker.found(
                 name,
                 "time-" + count,
-                "with " + made + " partitions: a scrape",
+                made + " partitions: scrape time",
                 FigureUnit.MILLIS,
                 Spread.of(millis.subList(millis.size() / 2, millis.size())).median());
         broker.noted(
                 name,
                 "size-" + count,
-                "with " + made + ": its text",
+                made + " partitions: scrape size",
                 FigureUnit.MIB,
                 sizeBytes / (double) (1024 * 1024));
     }

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A node with a listener that speaks TLS and one whose clients log in: what the protection costs.
+/// Measures the cost of security on a node with a TLS listener and a SASL listener.
 public record Secured(String name) implements Stage {
     private static final String TLS_CLIENTS = "tls-clients";
     private static final String TLS_CONNECTIONS = "tls-connections";

@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// A node on a fresh directory, from its cold start through all that clients ask of it to its stop.
+/// Runs workloads on a single fresh node, and also measures its cold start and shutdown.
 ///
-/// @param works in the order in which they are done
+/// @param works the workloads, in run order
 public record Serving(List<Work> works) implements Stage {
     private static final String START = "cold-start";
     private static final String STOP = "stop";
@@ -37,11 +37,11 @@ public record Serving(List<Work> works) implements Stage {
                 broker.found(
                         START,
                         "wall",
-                        "to the first record",
+                        "time to the first acknowledged record",
                         FigureUnit.SECONDS,
                         first.wallSeconds());
                 broker.found(
-                        START, "cpu", "CPU until then", FigureUnit.CPU_SECONDS, first.cpuSeconds());
+                        START, "cpu", "CPU during startup", FigureUnit.CPU_SECONDS, first.cpuSeconds());
                 for (Work work : works) {
                     progress.doing(work.name());
                     broker.undergo(work);
@@ -50,10 +50,10 @@ public record Serving(List<Work> works) implements Stage {
                 long start = System.nanoTime();
                 node.stop();
                 double seconds = (System.nanoTime() - start) / 1e9;
-                // The tuned peer has done less, and so has less to put in order.
+                // The tuned peer has run fewer workloads, so its shutdown is not comparable.
                 if (!peer.isTuned()) {
                     broker.found(
-                            STOP, "wall", "clean stop after all that", FigureUnit.SECONDS, seconds);
+                            STOP, "wall", "clean shutdown after all workloads", FigureUnit.SECONDS, seconds);
                 }
             }
         }

@@ -7,12 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/// A warm-up that lasts as long as the broker needs: a load goes on window by window, until the
-/// broker's compilers have little left to do and what it takes for each unit of work no longer
-/// falls. A JVM that has just started spends more on compiling, and on code that is not compiled
-/// yet, than on the work.
+/// An adaptive warm-up. The load runs window by window until JIT compilation has mostly finished
+/// and the CPU time per unit of work stops falling. A newly started JVM spends more time on
+/// compilation and uncompiled code than on the work itself.
 final class Settling {
-    /// As many windows are compared with as many before them.
+    /// The number of latest windows that are compared with the same number before them.
     private static final int SPAN = 4;
 
     private static final int WINDOWS_MAX = 60;
@@ -21,22 +20,22 @@ final class Settling {
 
     private Settling() {}
 
-    /// A load that can go on for any time.
+    /// A load that can run for any duration.
     @FunctionalInterface
     interface Load<E extends Exception> {
-        /// @return how much was done, in any unit
+        /// @return the amount of work done, in any unit
         double run(Duration length) throws E;
     }
 
-    /// What the broker took in a window for each unit of work.
+    /// The broker's CPU time per unit of work in one window.
     record Cost(double work, double compilers) {
         static Cost of(ProcessorTime used, double done) {
             return new Cost(used.work() / done, used.compilers() / done);
         }
     }
 
-    /// Has the load run until the broker has settled, at most sixty times the warm-up of other
-    /// loads, and takes down how long that was.
+    /// Runs the load until the broker has settled, for at most 60 times the standard warm-up, and
+    /// records how long that took.
     static <E extends Exception> void settle(MeasuredBroker broker, String work, Load<E> load)
             throws E {
         Duration window = broker.pace().warmUp();
@@ -52,13 +51,13 @@ final class Settling {
         broker.noted(
                 work,
                 "settled",
-                "warm-up until that no longer falls",
+                "warm-up until CPU usage is steady",
                 FigureUnit.SECONDS,
                 costs.size() * window.toMillis() / 1e3);
     }
 
-    /// Of each span the middle window counts, so that a moment in which the machine was busy does
-    /// not decide.
+    /// Compares the medians of the two spans, so that a brief disturbance does not affect the
+    /// result.
     static boolean isSettled(List<Cost> costs) {
         int count = costs.size();
         if (count < 2 * SPAN) {

@@ -15,10 +15,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Members of a share group that read and accept the records of one partition, as fast as the
-/// broker answers. When all are read another group begins.
+/// Members of a share group fetch and accept the records of one partition in a closed loop. When
+/// all records are consumed, a new group starts.
 ///
-/// @param fetchBytesMax `fetch.max.bytes`
+/// @param fetchBytesMax the value of `fetch.max.bytes`
 public record ShareConsumers(String name, int members, int fetchBytesMax) implements Work {
     private static final Producers PRODUCERS =
             new Producers(RecordShape.plain(100, 145), 4, Producers.ALL);
@@ -32,7 +32,8 @@ public record ShareConsumers(String name, int members, int fetchBytesMax) implem
         long records =
                 TopicFiller.fill(broker, topic, PRODUCERS, broker.pace().scaled(BYTES, BYTES_MIN))
                         .records();
-        // Three times that of other loads: it is hardly more than some hundred requests a second.
+        // Warm up three times as long as usual, because the rate is only a few hundred requests per
+        // second.
         read(broker, topic, records, "warm-up", broker.pace().warmUp().multipliedBy(3));
         Pass pass = read(broker, topic, records, "measured", broker.pace().measured());
         LoadMeter.checkClient("reading", pass.clientNanos(), pass.nanos());
@@ -45,8 +46,8 @@ public record ShareConsumers(String name, int members, int fetchBytesMax) implem
         double each = 1e6 / pass.records();
         FigureUnit unit = FigureUnit.CPU_MICROS_PER_RECORD;
         broker.found(name, "cpu", "broker CPU", unit, pass.processor().work() * each);
-        broker.noted(name, "gc", "of it the collector", unit, pass.processor().collector() * each);
-        broker.noted(name, "jit", "compilers", unit, pass.processor().compilers() * each);
+        broker.noted(name, "gc", "of which GC", unit, pass.processor().collector() * each);
+        broker.noted(name, "jit", "JIT compilation", unit, pass.processor().compilers() * each);
         broker.delete(topic);
     }
 
@@ -60,7 +61,7 @@ public record ShareConsumers(String name, int members, int fetchBytesMax) implem
         }
     }
 
-    /// One group after the other, until so much time has gone by.
+    /// Runs one group after another until `time` has elapsed.
     private Pass read(
             MeasuredBroker broker, Topic topic, long records, String groups, Duration time)
             throws RefusedException {
@@ -78,13 +79,13 @@ public record ShareConsumers(String name, int members, int fetchBytesMax) implem
         return all;
     }
 
-    /// A new group reads all records, or as many as there is time for.
+    /// Runs a new group until it has consumed all records or the time is up.
     private Pass read(MeasuredBroker broker, Topic topic, long records, String group, long nanosMax)
             throws RefusedException {
         try {
             ShareGroupStart.start(broker.admin(), topic, group);
         } catch (IOException e) {
-            throw new UncheckedIOException("group " + group + " does not begin", e);
+            throw new UncheckedIOException("failed to start share group " + group, e);
         }
         var tally = new Tally();
         var deliveries = new Deliveries();

@@ -6,9 +6,9 @@ import dev.odradek.compat.harness.Node;
 import java.util.List;
 import java.util.Map;
 
-/// A node whose share groups read one partition.
+/// Runs the share group workloads on one node.
 ///
-/// @param works in the order in which they are done
+/// @param works the workloads, in run order
 public record ShareGroups(String name, List<ShareConsumers> works) implements Stage {
     @Override
     public List<String> parts() {

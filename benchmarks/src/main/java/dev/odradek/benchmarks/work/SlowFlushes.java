@@ -7,10 +7,10 @@ import dev.odradek.compat.harness.Node;
 import java.time.Duration;
 import java.util.Map;
 
-/// A load on a node whose flushes are slow, as on a network volume.
+/// Runs a workload on a node with slow flushes, as on a network volume.
 ///
-/// @param delay that is added to each flush, see [DiskFaults]
-/// @param settings of the node
+/// @param delay the delay added to each flush; see [DiskFaults]
+/// @param settings the node's settings
 public record SlowFlushes(Work load, Duration delay, Map<String, String> settings)
         implements Stage {
     @Override

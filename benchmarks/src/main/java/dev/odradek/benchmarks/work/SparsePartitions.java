@@ -9,11 +9,11 @@ import dev.odradek.benchmarks.load.Topic;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// One consumer has very many partitions, of which one in a hundred gets records.
+/// One consumer fetches many partitions, of which 1% receive records.
 ///
-/// @param load writes to the first partitions of the topic
-/// @param partitions of the topic
-/// @param minBytes `fetch.min.bytes` of the consumer
+/// @param load the workload that writes to the first partitions of the topic
+/// @param partitions the total number of partitions
+/// @param minBytes the consumer's `fetch.min.bytes`
 public record SparsePartitions(FixedRate load, int partitions, int minBytes) implements Work {
 
     @Override

@@ -4,23 +4,24 @@ import dev.odradek.benchmarks.peer.Peer;
 import dev.odradek.benchmarks.result.Findings;
 import java.util.List;
 
-/// Part of a round, with a node of its own from its start to its end.
+/// A part of a round that starts and stops its own nodes.
 public interface Stage {
-    /// What figures and refusals call it.
+    /// Returns the name used in figures and rejected measurements.
     String name();
 
-    /// What its figures are of: when it does not come to its end, none of them says anything.
+    /// Returns the names under which this stage reports figures. If the stage fails, all of them
+    /// are rejected.
     default List<String> parts() {
         return List.of(name());
     }
 
-    /// @param round from 1 on
-    /// @param progress is told what is being done now
-    /// @throws RefusedException when what was measured must not be compared
+    /// @param round the round number, starting at 1
+    /// @param progress notified of each step
+    /// @throws RefusedException if the measurement is not comparable
     void run(Peer peer, int round, Pace pace, Findings findings, Progress progress)
             throws RefusedException;
 
-    /// Is told what is being done.
+    /// Notified when a stage begins a new step.
     @FunctionalInterface
     interface Progress {
         void doing(String work);

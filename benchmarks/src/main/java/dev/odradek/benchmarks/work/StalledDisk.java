@@ -20,14 +20,15 @@ import org.HdrHistogram.Histogram;
 
 /// One of a node's two log directories stalls while producers write to both. Measures the latency
 /// of the producers on the healthy directory, before and during the stall. The metadata log has a
-/// directory of its own.
+/// separate directory.
 ///
-/// @param producers on the healthy directory
-/// @param requestsPerSecond of these producers
+/// @param producers the producers that write to the healthy directory
+/// @param requestsPerSecond their total request rate
 public record StalledDisk(String name, Producers producers, int requestsPerSecond, Duration stall)
         implements Stage {
     private static final int PARTITIONS = 8;
-    // Each blocks one of Kafka's eight request handlers, which leaves it four for the other disk.
+    // Each connection blocks one of Kafka's eight request handlers, leaving four for the other
+    // disk.
     private static final int STALLED_CONNECTIONS = 4;
     private static final int STALLED_REQUESTS_PER_SECOND = 100;
     private static final Duration STALL_MIN = Duration.ofSeconds(4);
@@ -95,7 +96,8 @@ public record StalledDisk(String name, Producers producers, int requestsPerSecon
         broker.noted(name, "fenced", "times fenced", FigureUnit.COUNT, fenced);
     }
 
-    /// Unlike a [LoadMeter], accepts a broker that does not keep up: that is a result here.
+    /// Unlike [LoadMeter], tolerates a broker that does not keep up, because that is a valid result
+    /// here.
     private static void record(Tally latencies, Duration length) {
         latencies.open(System.nanoTime());
         MeasuredBroker.pause(length);
@@ -127,7 +129,7 @@ public record StalledDisk(String name, Producers producers, int requestsPerSecon
         broker.noted(
                 name,
                 "p99-factor",
-                "p99 during the stall against p99 before",
+                "p99 during the stall relative to p99 before",
                 FigureUnit.FACTOR,
                 duringStall.getValueAtPercentile(99) / normalNanos);
     }

@@ -22,8 +22,8 @@ import java.util.TreeMap;
 /// A data directory with many partitions, segments and committed offsets, which all peers use in
 /// turn. Odradek writes it once, and later runs reuse it as long as it was closed cleanly.
 ///
-/// @param segments per partition
-/// @param offsets committed by all groups together; each group covers one topic
+/// @param segments the number of segments per partition
+/// @param offsets the total number of committed offsets; each group commits for one topic
 record StateDirectory(int partitions, int segments, int offsets) {
     static final String TOPIC_PREFIX = "state-";
 
@@ -40,7 +40,7 @@ record StateDirectory(int partitions, int segments, int offsets) {
         return offsets / TOPIC_PARTITIONS;
     }
 
-    /// One group of each partition of the offsets topic that has any.
+    /// Returns one group for each partition of the offsets topic that holds any groups.
     Collection<Integer> oneGroupPerCoordinator() {
         Map<Integer, Integer> byPartition = new TreeMap<>();
         for (int number = 0; number < groups(); number++) {
@@ -95,10 +95,10 @@ record StateDirectory(int partitions, int segments, int offsets) {
         }
     }
 
-    /// A node on this directory that has not been started. The directory is not reused unless the
-    /// node is ended by [#stop].
+    /// Creates a node on this directory without starting it. The directory is reused only if the
+    /// node is stopped with [#stop].
     ///
-    /// @param name of the folder for the node's settings and output
+    /// @param name the name of the directory for the node's settings and output
     Node node(String name) throws IOException {
         Files.deleteIfExists(cleanMarker());
         Map<String, String> settings =

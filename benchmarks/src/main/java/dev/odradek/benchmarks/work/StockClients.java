@@ -15,13 +15,12 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
-/// A stock producer (idempotent, acks=all) and a stock consumer at the end of the log: a
-/// cross-check of what the raw sockets say. Their requests have a size of their own: with the
-/// defaults a broker that answers sooner gets more and smaller ones for the same records, and looks
-/// dearer for it.
+/// A Java producer (idempotent, acks=all) and a Java consumer at the log end, as a cross-check of
+/// the raw-socket results. Request sizes are fixed: with the defaults, a faster broker receives
+/// more and smaller requests for the same records, and so appears more expensive.
 ///
-/// @param megabytesPerSecond of record values
-/// @param access further settings of the clients, such as those of another listener
+/// @param megabytesPerSecond the rate of record values
+/// @param access additional client settings, such as those for another listener
 public record StockClients(String name, double megabytesPerSecond, Map<String, String> access)
         implements Work {
     private static final int PARTITIONS = 4;
@@ -73,16 +72,15 @@ public record StockClients(String name, double megabytesPerSecond, Map<String, S
         }
         Exception failed = failure.get();
         if (failed != null) {
-            throw new RefusedException("a stock client failed: " + failed);
+            throw new RefusedException("a Java client failed: " + failed);
         }
         if (consumed.get() != acknowledged.get()) {
             throw new RefusedException(
-                    "%d records were acknowledged, %d consumed"
-                            .formatted(acknowledged.get(), consumed.get()));
+                    "%d records were acknowledged, but %d were consumed".formatted(acknowledged.get(), consumed.get()));
         }
         double offered = megabytesPerSecond * 1e6 * broker.pace().measured().toMillis() / 1e3;
         if (records * (double) PacedProducer.VALUE_BYTES < 0.9 * offered) {
-            throw new RefusedException("the stock producer did not keep up with its schedule");
+            throw new RefusedException("the Java producer did not keep up with its schedule");
         }
         CommonFigures.perGigabyte(
                 broker,

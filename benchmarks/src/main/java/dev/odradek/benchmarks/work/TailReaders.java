@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Consumers at the end of the log, while producers write at a fixed rate. Each has all partitions;
-/// delivery counts from the moment at which the batch was due to be sent.
+/// Consumers at the log end while producers write at a fixed rate. Each consumer reads all
+/// partitions. Delivery latency is measured from the time at which the batch was due to be sent.
 ///
-/// @param load its producers have one connection for each partition
+/// @param load the produce workload, which must have one connection per partition
 public record TailReaders(FixedRate load, int readers) implements Work {
 
     @Override
@@ -66,7 +66,8 @@ public record TailReaders(FixedRate load, int readers) implements Work {
         broker.delete(topic);
     }
 
-    /// On a topic of its own, so that offsets tell when a batch was due.
+    /// Warms up on a separate topic, so that offsets in the measured topic still identify when each
+    /// batch was due.
     private void heat(MeasuredBroker broker) throws RefusedException {
         Topic topic = broker.createForLoad(name() + "-heat", load.partitions());
         var produced = new Tally();
@@ -79,7 +80,7 @@ public record TailReaders(FixedRate load, int readers) implements Work {
         broker.delete(topic);
     }
 
-    /// The consumers, which ask from their first moment on.
+    /// The consumers, which start fetching as soon as they are created.
     private final class Tails {
         private final List<Tally> read = new ArrayList<>();
         private final List<FetchClient> clients = new ArrayList<>();

@@ -7,8 +7,7 @@ import dev.odradek.benchmarks.load.Topic;
 import dev.odradek.benchmarks.result.FigureUnit;
 import java.util.List;
 
-/// Producing as fast as the broker answers: each connection keeps five requests on their way, as a
-/// stock producer does.
+/// Produces in a closed loop with five requests in flight per connection, like the Java producer.
 public record Throughput(String name, Producers producers, int partitions) implements Work {
     static final int ON_THEIR_WAY = 5;
 
@@ -26,9 +25,9 @@ public record Throughput(String name, Producers producers, int partitions) imple
         broker.delete(topic);
     }
 
-    /// Measures producers that go as fast as the broker answers.
+    /// Measures producers in a closed loop.
     ///
-    /// @param loop reads the answers, and is closed
+    /// @param loop the loop that reads the responses; closed by this method
     static LoadMeter.Reading produce(
             MeasuredBroker broker, Topic topic, Producers producers, LoadLoop loop)
             throws RefusedException {

@@ -12,11 +12,11 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
-/// New TLS connections, each with a whole handshake and one question: clients that come back with a
-/// session's ticket cost less.
+/// Opens new TLS connections, each with a full handshake and one request. Clients that resume a
+/// session with a ticket cost less.
 ///
-/// @param port of the listener
-/// @param trusted what the broker shows
+/// @param port the port of the TLS listener
+/// @param trusted the broker's certificate
 record TlsConnections(String name, int port, Certificate trusted) implements Work {
 
     @Override
@@ -26,7 +26,7 @@ record TlsConnections(String name, int port, Certificate trusted) implements Wor
     }
 
     private void visit(TrustManager[] trust) throws IOException {
-        // One that has no session yet.
+        // A new context has no session to resume.
         SSLContext fresh;
         try {
             fresh = SSLContext.getInstance("TLS");

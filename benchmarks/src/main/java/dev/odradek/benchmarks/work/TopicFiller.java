@@ -7,19 +7,19 @@ import dev.odradek.benchmarks.load.Topic;
 import java.time.Duration;
 import java.util.List;
 
-/// Fills topics as fast as the broker takes it.
+/// Fills topics as fast as the broker accepts records.
 final class TopicFiller {
     private static final Duration POLL = Duration.ofMillis(2);
 
     private TopicFiller() {}
 
-    /// @param records that were acknowledged
-    /// @param residentMib of the broker while it was written to
+    /// @param records the number of acknowledged records
+    /// @param residentMib the broker's resident set size under load
     record Load(long records, double residentMib) {}
 
     /// Writes at least `bytes` of record batches.
     ///
-    /// @throws RefusedException when there was an error, or a record is missing
+    /// @throws RefusedException if there was an error or a record is missing
     static Load fill(MeasuredBroker broker, Topic topic, Producers producers, long bytes)
             throws RefusedException {
         var tally = new Tally();

@@ -15,11 +15,12 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/// A stock consumer reads what is committed, and a stock producer writes it elsewhere and commits
-/// the offsets with it: the loop of a stream processor. The input was written in transactions, of
-/// which some were aborted, and is read again and again.
+/// A consume-transform-produce loop, as in a stream processor: a `read_committed` Java consumer
+/// reads records, and a Java producer writes them to another topic and commits the offsets in the
+/// same transaction. The input was written in transactions, some of which were aborted, and is read
+/// repeatedly.
 ///
-/// @param records that a transaction copies at most
+/// @param records the maximum number of records per transaction
 public record TransactionalCopy(String name, int records) implements Work {
     private static final int INPUT_TRANSACTIONS = 500;
     private static final int VALUE_BYTES = 100;
@@ -46,7 +47,7 @@ public record TransactionalCopy(String name, int records) implements Work {
         broker.delete(output);
     }
 
-    /// @return how long each transaction took, from the poll on
+    /// @return the duration of each transaction, including the poll
     private static Histogram copy(
             KafkaConsumer<byte[], byte[]> consumer,
             KafkaProducer<byte[], byte[]> producer,

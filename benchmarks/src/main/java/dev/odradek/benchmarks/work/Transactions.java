@@ -14,10 +14,10 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// Stock producers that commit one transaction after the other, as fast as the broker answers.
+/// Java producers that commit transactions back to back.
 ///
-/// @param producers each with a transactional id of its own
-/// @param records in each transaction, over all partitions in turn
+/// @param producers the number of producers, each with its own transactional ID
+/// @param records the number of records per transaction, sent round-robin to all partitions
 public record Transactions(String name, int producers, int records, int partitions)
         implements Work {
     private static final int VALUE_BYTES = 100;
@@ -49,12 +49,12 @@ public record Transactions(String name, int producers, int records, int partitio
         broker.delete(topic);
     }
 
-    /// Longer than for other loads: the stock client has to be compiled too.
+    /// Longer than the standard warm-up, because the Java client also needs JIT compilation.
     static Duration warmUp(MeasuredBroker broker) {
         return broker.pace().warmUp().multipliedBy(3);
     }
 
-    /// Takes down how many were committed since `start`, how long each took and what it cost.
+    /// Records the commit rate since `start`, the CPU time per transaction and the latencies.
     static void found(
             MeasuredBroker broker, String work, Histogram nanos, long start, ProcessorTime spent) {
         double seconds = (System.nanoTime() - start) / 1e9;
@@ -63,7 +63,7 @@ public record Transactions(String name, int producers, int records, int partitio
         broker.found(
                 work,
                 "cpu",
-                "broker CPU each",
+                "broker CPU per transaction",
                 FigureUnit.CPU_MICROS_PER_REQUEST,
                 spent.work() * 1e6 / commits);
         CommonFigures.latencies(broker, work, "transaction", nanos);
@@ -83,7 +83,7 @@ public record Transactions(String name, int producers, int records, int partitio
         return producer;
     }
 
-    /// @return how long each transaction took
+    /// @return the duration of each transaction
     private Histogram commitAll(
             List<KafkaProducer<byte[], byte[]>> clients,
             Topic topic,

@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A fresh node under a fixed rate from its first second on: how long until it costs no more than a
-/// fifth above what the same load costs a warm one, which is measured afterwards.
+/// Runs a fixed-rate load on a fresh node, and measures how long its CPU usage takes to fall to
+/// within 20% of the steady state. The steady state is measured afterwards with the same load.
 public record WarmUp(FixedRate load, int seconds) implements Work {
     private static final Duration STEP = Duration.ofSeconds(1);
     private static final double STEADY = 1.2;
@@ -47,27 +47,27 @@ public record WarmUp(FixedRate load, int seconds) implements Work {
         broker.found(
                 name(),
                 "wall",
-                "until within a fifth of steady CPU, at most " + seconds,
+                "time until within 20% of steady CPU, at most " + seconds,
                 FigureUnit.SECONDS,
                 steadyAfter(steps, perStep) * STEP.toMillis() / MILLIS_PER_SECOND);
         broker.found(
                 name(),
                 "cpu",
-                "CPU beyond steady CPU in " + seconds + " s, compilers' included",
+                "CPU above steady state in " + seconds + " s, including JIT",
                 FigureUnit.CPU_SECONDS,
                 Math.max(0, steps.stream().mapToDouble(each -> each.total() - perStep).sum()));
         broker.noted(
                 name(),
                 "jit",
-                "of all that the compilers'",
+                "total JIT compilation",
                 FigureUnit.CPU_SECONDS,
                 steps.stream().mapToDouble(ProcessorTime::compilers).sum());
         broker.delete(topic);
     }
 
-    /// How many steps came before the first one from which on all cost at most a fifth more than
-    /// `steady` seconds of the processor, compilers included. A step counts as the middle one of
-    /// itself and its neighbours, so that a moment in which the machine was busy does not decide.
+    /// Returns the number of steps before CPU time, including JIT compilation, stays within 20%
+    /// above `steady` seconds per step. Each step is replaced by the median of itself and its
+    /// neighbors, so that a brief disturbance does not affect the result.
     static int steadyAfter(List<ProcessorTime> steps, double steady) {
         int after = steps.size();
         while (after > 0 && smooth(steps, after - 1) <= STEADY * steady) {

@@ -16,17 +16,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntToDoubleFunction;
 
-/// What it costs a node that its metrics can be read, and that Prometheus or a person at the
-/// console does so. One node of each kind starts, rests and serves clients beside one without
-/// metrics, so that they can be compared though the machine gets faster and slower.
+/// Measures the overhead of enabling metrics, of Prometheus scrapes, and of an open console. One
+/// node of each kind starts, idles and serves clients alongside a node without metrics, so that
+/// changes in the machine's speed affect all nodes equally.
 public record Watched(String name) implements Stage {
     private static final int STARTS = 9;
     private static final long SETTLE_SECONDS = 15;
 
-    /// Four scrapes, and one answer to a console that waits for a change.
+    /// Long enough for four scrapes, and for one long-poll response to the console.
     private static final long REST_SECONDS = 60;
 
-    /// Each node has a turn about once a second.
+    /// Each node gets a turn about once per second.
     private static final double MEGABYTES_PER_TURN = 20;
 
     private static final int TURNS_TO_WARM_UP = 30;
@@ -41,7 +41,7 @@ public record Watched(String name) implements Stage {
         private final String key;
         private final String title;
 
-        @SuppressWarnings("ImmutableEnumChecker") // has no state
+        @SuppressWarnings("ImmutableEnumChecker") // the lambdas are stateless
         private final Watcher.Habit habit;
 
         Kind(String key, String title, Watcher.Habit habit) {
@@ -61,7 +61,7 @@ public record Watched(String name) implements Stage {
     @Override
     public void run(Peer peer, int round, Pace pace, Findings findings, Progress progress)
             throws RefusedException {
-        progress.doing(name + ": starts");
+        progress.doing(name + ": startup");
         double[] starts = starts(peer, pace);
         Deque<Runnable> endings = new ArrayDeque<>();
         try {
@@ -80,8 +80,8 @@ public record Watched(String name) implements Stage {
                 endings.push(watcher::close);
                 subjects.add(new Subject(kind, broker, watcher));
             }
-            tell(subjects, "start", "start to the first record", FigureUnit.SECONDS, starts);
-            progress.doing(name + ": rest");
+            tell(subjects, "start", "startup, to the first acknowledged record", FigureUnit.SECONDS, starts);
+            progress.doing(name + ": idle");
             rest(subjects, pace);
             progress.doing(name + ": clients");
             List<ClientsInTurn> clients = new ArrayList<>();
@@ -98,7 +98,8 @@ public record Watched(String name) implements Stage {
         }
     }
 
-    /// Medians without metrics and with them: nobody reads a node before it has started.
+    /// Returns the median startup times without and with metrics. The other kinds are not measured,
+    /// because a node is not polled until it has started.
     private static double[] starts(Peer peer, Pace pace) throws RefusedException {
         List<Double> alone = new ArrayList<>();
         List<Double> withMetrics = new ArrayList<>();
@@ -132,12 +133,12 @@ public record Watched(String name) implements Stage {
         double[] earlier = clients.stream().mapToDouble(ClientsInTurn::gigabytes).toArray();
         takeTurns(clients, pace.scaled(TURNS, 1));
         double[] costs = workSince(before, subjects, i -> clients.get(i).gigabytes() - earlier[i]);
-        tell(subjects, "cpu", "produced and consumed", FigureUnit.CPU_SECONDS_PER_GB, costs);
+        tell(subjects, "cpu", "broker CPU, produced and consumed", FigureUnit.CPU_SECONDS_PER_GB, costs);
         settle(pace);
-        tell(subjects, "rss", "resident set after that", FigureUnit.MIB, resident(subjects));
+        tell(subjects, "rss", "resident set after load", FigureUnit.MIB, resident(subjects));
     }
 
-    /// Until the compilers have given back their memory.
+    /// Waits until the JIT compilers have released their memory.
     private static void settle(Pace pace) {
         MeasuredBroker.pause(Duration.ofSeconds(pace.scaled(SETTLE_SECONDS, 1)));
     }
@@ -149,7 +150,8 @@ public record Watched(String name) implements Stage {
             for (ClientsInTurn each : order) {
                 each.work(MEGABYTES_PER_TURN * clients.size(), length);
             }
-            // Nobody is always the one that meets what the machine does once a second.
+            // Rotate the order, so that once-per-second system activity does not always hit the
+            // same node.
             Collections.rotate(order, 1);
         }
     }
@@ -171,9 +173,9 @@ public record Watched(String name) implements Stage {
                 .toArray();
     }
 
-    /// Takes down the figure of the node without metrics, and how much more each other has.
+    /// Records the figure of the node without metrics, and each other node's increase in percent.
     ///
-    /// @param values of the first subjects
+    /// @param values the values of the first `values.length` subjects
     private void tell(
             List<Subject> subjects, String key, String title, FigureUnit unit, double[] values) {
         MeasuredBroker broker = subjects.getFirst().broker();

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a node's HTTP port again and again, on a thread of its own, until it is closed.
+/// Polls a node's HTTP port on a separate thread until closed.
 final class Watcher implements AutoCloseable {
     private static final Duration BETWEEN_SCRAPES = Duration.ofSeconds(15);
     private static final Duration BETWEEN_OVERVIEWS = Duration.ofSeconds(3);
@@ -24,12 +24,12 @@ final class Watcher implements AutoCloseable {
     private final Thread thread;
     private volatile @Nullable Exception failure;
 
-    /// What somebody reads, and when; ends when its thread is interrupted.
+    /// A pattern of requests, which runs until its thread is interrupted.
     interface Habit {
         void follow(Watcher watcher) throws IOException, InterruptedException;
     }
 
-    /// @param port on the loopback address
+    /// @param port a port on the loopback address
     Watcher(int port, Habit habit) {
         node = URI.create("http://127.0.0.1:" + port + "/console/");
         thread = Thread.ofPlatform().name("watcher").start(() -> follow(habit));
@@ -39,13 +39,13 @@ final class Watcher implements AutoCloseable {
         try {
             habit.follow(this);
         } catch (InterruptedException _) {
-            // It is closed.
+            // The watcher was closed.
         } catch (IOException | RuntimeException e) {
             failure = e;
         }
     }
 
-    /// As Prometheus does.
+    /// Scrapes the metrics as Prometheus does.
     void scrape() throws IOException, InterruptedException {
         while (true) {
             read("/metrics");
@@ -53,7 +53,8 @@ final class Watcher implements AutoCloseable {
         }
     }
 
-    /// As a browser does that shows the console's first page; `useServer` is what it runs.
+    /// Sends the requests of a browser that shows the console's overview page, mirroring
+    /// `useServer`.
     void showOverview() throws IOException, InterruptedException {
         for (Matcher linked = LINKED.matcher(read("index.html")); linked.find(); ) {
             read(linked.group(1));
@@ -74,15 +75,15 @@ final class Watcher implements AutoCloseable {
         var request = HttpRequest.newBuilder(node.resolve(path)).timeout(PATIENCE).build();
         var answer = http.send(request, BodyHandlers.ofString());
         if (answer.statusCode() != 200) {
-            throw new IOException(request.uri() + " was answered with " + answer.statusCode());
+            throw new IOException(request.uri() + " returned HTTP status " + answer.statusCode());
         }
         return answer.body();
     }
 
-    /// @throws RefusedException when it has not watched all the time
+    /// @throws RefusedException if polling failed at any time
     void check() throws RefusedException {
         if (failure != null) {
-            throw new RefusedException("a node could not be watched: " + failure);
+            throw new RefusedException("polling a node failed: " + failure);
         }
     }
 

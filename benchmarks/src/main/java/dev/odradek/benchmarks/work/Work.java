@@ -1,13 +1,13 @@
 package dev.odradek.benchmarks.work;
 
-/// One piece of work of the plan.
+/// A workload that runs against a started broker.
 public interface Work {
-    /// What figures and refusals call it, such as `bulk-1k`.
+    /// Returns the name used in figures and rejected measurements, such as `bulk-1k`.
     String name();
 
-    /// Does it, and reports its figures.
+    /// Runs the workload and records its figures.
     ///
-    /// @param broker runs, and goes on running
-    /// @throws RefusedException when what was measured must not be compared
+    /// @param broker a running broker, which is left running
+    /// @throws RefusedException if the measurement is not comparable
     void run(MeasuredBroker broker) throws RefusedException;
 }

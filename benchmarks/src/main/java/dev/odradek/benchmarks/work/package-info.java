@@ -1,10 +1,10 @@
-/// The pieces of work: what is asked of each broker in each round. A class a kind of work; the list
-/// of all is [dev.odradek.benchmarks.BenchmarkPlan].
+/// The workloads that run against each broker in each round, with one class per kind of workload.
+/// [dev.odradek.benchmarks.BenchmarkPlan] lists them all.
 ///
-/// Every piece of work refuses to give figures when there was an error, when records were lost,
-/// when an offered load was not borne, or when the client was the one who had no more to give.
+/// A workload rejects its measurement if there was an error, records were lost, the broker did not
+/// sustain the offered load, or the client was the bottleneck.
 ///
-/// Threads: the one that runs the benchmark; the loads have their own.
+/// Threads: the benchmark's main thread; the load generator has its own threads.
 @NullMarked
 package dev.odradek.benchmarks.work;
 

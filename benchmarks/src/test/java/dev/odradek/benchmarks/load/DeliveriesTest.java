@@ -19,7 +19,7 @@ class DeliveriesTest {
         deliveries.add(0, 4);
         deliveries.add(10, 19);
         assertThat(deliveries.faults())
-                .isEqualTo("5 of the first 20 records were not delivered, 0 stretches twice");
+                .isEqualTo("5 of the first 20 records were not delivered, and 0 ranges were" + " delivered twice");
     }
 
     @Test
@@ -27,6 +27,6 @@ class DeliveriesTest {
         deliveries.add(0, 9);
         deliveries.add(9, 19);
         assertThat(deliveries.faults())
-                .isEqualTo("0 of the first 20 records were not delivered, 1 stretches twice");
+                .isEqualTo("0 of the first 20 records were not delivered, and 1 ranges were" + " delivered twice");
     }
 }

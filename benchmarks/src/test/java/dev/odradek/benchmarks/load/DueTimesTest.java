@@ -30,6 +30,6 @@ class DueTimesTest {
         due.add(1);
         due.remove();
 
-        assertThatIllegalStateException().isThrownBy(due::remove).withMessageContaining("answer");
+        assertThatIllegalStateException().isThrownBy(due::remove).withMessageContaining("response");
     }
 }

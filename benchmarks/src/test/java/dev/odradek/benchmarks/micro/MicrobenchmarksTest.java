@@ -15,12 +15,12 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 class MicrobenchmarksTest {
-    /// Kafka leaves Prometheus' format to an agent.
+    /// These have no Kafka counterpart: Kafka relies on a Java agent for the Prometheus format.
     private static final Set<String> WITHOUT_KAFKAS = Set.of("ScrapeBenchmark");
 
     @Test
     void eachRunsAndEachPartHasKafkasBesideOurs() throws RunnerException {
-        // Whoever measures on this machine at the same time is not disturbed by a single call each.
+        // One invocation per benchmark does not disturb another JMH run on this machine.
         System.setProperty("jmh.ignoreLock", "true");
         Collection<RunResult> results =
                 new Runner(
@@ -54,7 +54,7 @@ class MicrobenchmarksTest {
         assertThat(PartTable.of(results).lines()).hasSize(1 + (int) ours);
     }
 
-    /// The benchmark classes with a method of that side.
+    /// Returns the benchmark classes that have a method with the given prefix.
     private static Set<String> parts(Collection<RunResult> results, String side) {
         return results.stream()
                 .filter(result -> method(result).startsWith(side))
@@ -66,7 +66,7 @@ class MicrobenchmarksTest {
         return name(result, 1);
     }
 
-    /// A component of a benchmark's name, counted from the last.
+    /// Returns a component of the benchmark's name, counted from the end.
     private static String name(RunResult result, int fromLast) {
         String[] names = result.getParams().getBenchmark().split("\\.");
         return names[names.length - fromLast];

@@ -54,7 +54,7 @@ class ComparisonTest {
                 .isEqualTo(
                         new Verdict.NotMeasured(
                                 new Goal("bulk", "bulk-1k/cpu", 0.33),
-                                "bulk-1k was refused for kafka"));
+                                "bulk-1k was rejected for kafka"));
         assertThat(comparison.verdicts().getLast().word()).isEqualTo("met");
     }
 
@@ -86,7 +86,7 @@ class ComparisonTest {
         assertThat(comparison.verdicts())
                 .extracting(Verdict::word)
                 .containsExactly("met", "missed");
-        assertThat(new MarkdownReport(comparison).text()).contains("itself 2");
+        assertThat(new MarkdownReport(comparison).text()).contains("absolute 2");
     }
 
     @Test
@@ -117,6 +117,6 @@ class ComparisonTest {
 
         assertThat(comparison.verdicts())
                 .extracting(verdict -> ((Verdict.NotMeasured) verdict).reason())
-                .containsExactly("no figure of odradek", "no such figure in this run");
+                .containsExactly("no result for odradek", "no such figure in this run");
     }
 }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A run that is put together by hand. Without more it has the three peers and nothing found.
+/// Builds the results of a run for tests. Starts with the three peers and no samples.
 final class Example {
     static final Figure CPU =
             new Figure("bulk-1k", "cpu", "broker CPU", FigureUnit.CPU_SECONDS_PER_GB);
@@ -28,7 +28,7 @@ final class Example {
     private final Findings findings = new Findings();
     private final List<Goal> goals = new ArrayList<>();
 
-    /// One sample in each round, from round 1 on.
+    /// Adds one sample per round, starting at round 1.
     Example found(Figure figure, String peer, double... values) {
         for (int at = 0; at < values.length; at++) {
             findings.add(new Sample(figure, peer, at + 1, values[at]));

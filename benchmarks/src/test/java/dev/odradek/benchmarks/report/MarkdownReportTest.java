@@ -82,7 +82,7 @@ class MarkdownReportTest {
                                 .results());
 
         assertThat(row(text, "Calls"))
-                .isEqualTo("| Calls | missed | 0.3, and 5 | 0.275 | 5.5 | 20 |");
+                .isEqualTo("| Calls | missed | 0.3, absolute 5 | 0.275 | 5.5 | 20 |");
         assertThat(row(text, "Throughput"))
                 .isEqualTo("| Throughput | met | 1.3 | 1.5 | 150 | 100 |");
         assertThat(row(text, "Cold start"))
@@ -94,7 +94,7 @@ class MarkdownReportTest {
     void fewerRoundsThanTheRunHadAreSaid() {
         String text = Report.text(new Example().found(Example.CPU, "kafka", 5, 6).results());
 
-        assertThat(row(text, "broker CPU")).contains("| 5.5 (5..6) of 2 rounds |");
+        assertThat(row(text, "broker CPU")).contains("| 5.5 (5..6) over 2 rounds |");
     }
 
     @Test
@@ -114,7 +114,7 @@ class MarkdownReportTest {
         assertThat(Report.text(example.results())).isEqualTo(text);
     }
 
-    /// The one row that begins so, with single blanks.
+    /// Returns the row with the given prefix, with runs of spaces collapsed.
     private static String row(String text, String beginning) {
         return text.lines()
                 .filter(line -> line.startsWith("| " + beginning))

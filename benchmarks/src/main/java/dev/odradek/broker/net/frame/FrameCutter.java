@@ -8,8 +8,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.function.Consumer;
 
-/// The [FrameAssembler] of one connection without its socket, for the benchmarks: in this package
-/// since nobody else has a use for it.
+/// Drives a [FrameAssembler] without a socket, for the benchmarks. It is in this package because
+/// the assembler's API is not needed elsewhere.
 public final class FrameCutter implements AutoCloseable {
     private static final int FRESH_BYTES = 64 * 1024;
     private static final int FRAME_BYTES_MAX = 100 * 1024 * 1024;
@@ -18,7 +18,8 @@ public final class FrameCutter implements AutoCloseable {
     private final FrameAssembler assembler;
     private final ChannelHandlerContext context;
 
-    /// @param onFrame borrows each frame without its length
+    /// @param onFrame receives each frame without its size prefix; the buffer is valid only during
+    ///   the call
     public FrameCutter(Consumer<ByteBuf> onFrame) {
         var clock = Clock.system();
         var budget = new FrameBudget(Long.MAX_VALUE);
@@ -49,11 +50,10 @@ public final class FrameCutter implements AutoCloseable {
         context = channel.pipeline().context(assembler);
     }
 
-    /// Takes what one read of the socket could: as much as the buffer has room for that the
-    /// assembler wants filled, or else a fresh one, which is as large as they are once a connection
-    /// is busy.
+    /// Simulates one socket read. Fills the assembler's partial buffer if it has one, or else a new
+    /// buffer of the size that a busy connection uses.
     ///
-    /// @param stream its reader index moves behind what was taken
+    /// @param stream the source, whose reader index advances by the bytes read
     public void read(ByteBuf stream) {
         ByteBuf wanting = assembler.partialBuffer();
         ByteBuf into =
