@@ -23,7 +23,7 @@ import java.util.TreeMap;
 record ArchitectureRules(String root) {
     /// The other areas that each area may depend on. A package that is not listed may depend on
     /// none.
-    private static final Map<String, List<String>> DIRECTIONS =
+    private static final Map<String, List<String>> ALLOWED_DEPENDENCIES =
             new TreeMap<>(
                     Map.ofEntries(
                             Map.entry("base", List.of()),
@@ -87,7 +87,7 @@ record ArchitectureRules(String root) {
                     "broker.coordinator");
 
     /// A forbidden call and its replacement. An empty list of names means every method of the type.
-    private record Ban(Class<?> owner, List<String> names, String instead) {
+    private record Ban(Class<?> owner, List<String> names, String replacement) {
         boolean forbids(CodeUnitCallTarget target) {
             return target.getOwner().isEquivalentTo(owner)
                     && (names.isEmpty() || names.contains(target.getName()));
@@ -137,7 +137,7 @@ record ArchitectureRules(String root) {
                     new Ban(Math.class, List.of("random"), RANDOM));
 
     /// Classes at the boundary of the system, with the types whose banned methods they may call.
-    private static final Map<String, Set<Class<?>>> RIM =
+    private static final Map<String, Set<Class<?>>> BOUNDARY_EXEMPTIONS =
             Map.of(
                     // Creates the random source of the process and the shutdown hook that runs on
                     // SIGTERM.
@@ -183,23 +183,23 @@ record ArchitectureRules(String root) {
 
     List<ArchRule> all() {
         var rules = new ArrayList<ArchRule>();
-        rules.addAll(directions());
-        rules.addAll(brokerDirections());
+        rules.addAll(areaDependencies());
+        rules.addAll(brokerModuleDependencies());
         rules.add(everyClassHasAnArea());
         rules.addAll(noCycles());
-        rules.add(onlyStoreSeesTheLog());
+        rules.add(onlyStoreUsesLog());
         rules.add(heartbeatProtocolsAreIndependent());
         rules.addAll(purity());
-        rules.addAll(silence());
-        rules.addAll(noWorldOfItsOwn());
+        rules.addAll(loggingRules());
+        rules.addAll(noDirectIo());
         rules.addAll(bans());
         rules.addAll(libraries());
         return rules;
     }
 
-    private List<ArchRule> directions() {
+    private List<ArchRule> areaDependencies() {
         var rules = new ArrayList<ArchRule>();
-        DIRECTIONS.forEach((area, allowed) -> {
+        ALLOWED_DEPENDENCIES.forEach((area, allowed) -> {
             var visible = new ArrayList<>(allowed);
             visible.add(area);
             rules.add(
@@ -213,7 +213,7 @@ record ArchitectureRules(String root) {
         return rules;
     }
 
-    private List<ArchRule> brokerDirections() {
+    private List<ArchRule> brokerModuleDependencies() {
         var rules = new ArrayList<ArchRule>();
         for (BrokerModule module : BrokerModule.values()) {
             rules.add(
@@ -231,7 +231,7 @@ record ArchitectureRules(String root) {
     }
 
     private ArchRule everyClassHasAnArea() {
-        var areas = new ArrayList<>(DIRECTIONS.keySet());
+        var areas = new ArrayList<>(ALLOWED_DEPENDENCIES.keySet());
         return noClasses()
                 .that(ours().and(not(resideIn(areas))))
                 .should()
@@ -259,7 +259,7 @@ record ArchitectureRules(String root) {
                 .because("their common parts belong in groups.heartbeat");
     }
 
-    private ArchRule onlyStoreSeesTheLog() {
+    private ArchRule onlyStoreUsesLog() {
         return noClasses()
                 .that(resideIn(List.of("raft", "metadata", "controller")))
                 .and(not(resideIn(List.of("raft.store"))))
@@ -289,7 +289,7 @@ record ArchitectureRules(String root) {
                         .because("time and tasks are passed as arguments: take `long nowMs`"));
     }
 
-    private List<ArchRule> silence() {
+    private List<ArchRule> loggingRules() {
         return List.of(
                 noClasses()
                         .that(resideIn(List.of("raft.core", "raft.record", "metadata", "groups")))
@@ -307,8 +307,8 @@ record ArchitectureRules(String root) {
                                 "logging goes through org.slf4j, and only broker.logging" + " bridges it to java.util.logging"));
     }
 
-    private List<ArchRule> noWorldOfItsOwn() {
-        var reaches =
+    private List<ArchRule> noDirectIo() {
+        var directIo =
                 new DescribedPredicate<JavaClass>("access files or sockets directly") {
                     @Override
                     public boolean test(JavaClass type) {
@@ -319,7 +319,7 @@ record ArchitectureRules(String root) {
                 noClasses()
                         .that(resideIn(SIMULATED))
                         .should()
-                        .dependOnClassesThat(reaches)
+                        .dependOnClassesThat(directIo)
                         .because(
                                 "files are accessed through dev.odradek.base.disk.Disk, and" + " other nodes through interfaces that the broker" + " passes in"),
                 noClasses()
@@ -349,7 +349,7 @@ record ArchitectureRules(String root) {
                         // The JDK's HTTPS client takes its TLS settings as a socket factory.
                         .and(not(exactly("broker.security.tls.ExternalTlsSocketFactory")))
                         .should()
-                        .dependOnClassesThat(reaches)
+                        .dependOnClassesThat(directIo)
                         .because("files are accessed through dev.odradek.base.disk.Disk"),
                 noClasses()
                         .that(ours())
@@ -376,7 +376,7 @@ record ArchitectureRules(String root) {
         var rules = new ArrayList<ArchRule>();
         for (Ban ban : BANS) {
             DescribedPredicate<JavaClass> exempt = resideIn(List.of("base"));
-            for (Map.Entry<String, Set<Class<?>>> entry : RIM.entrySet()) {
+            for (Map.Entry<String, Set<Class<?>>> entry : BOUNDARY_EXEMPTIONS.entrySet()) {
                 if (entry.getValue().contains(ban.owner())) {
                     exempt = exempt.or(exactly(entry.getKey()));
                 }
@@ -392,7 +392,7 @@ record ArchitectureRules(String root) {
                                                     + "."
                                                     + (ban.names().isEmpty() ? "*" : ban.names()),
                                             ban::forbids))
-                            .because("only base may call this directly: " + ban.instead()));
+                            .because("only base may call this directly: " + ban.replacement()));
         }
         rules.add(
                 noClasses()
@@ -487,6 +487,6 @@ record ArchitectureRules(String root) {
     }
 
     static List<String> areas() {
-        return List.copyOf(DIRECTIONS.keySet());
+        return List.copyOf(ALLOWED_DEPENDENCIES.keySet());
     }
 }

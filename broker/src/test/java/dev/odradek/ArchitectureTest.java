@@ -22,7 +22,7 @@ import org.w3c.dom.Node;
 /// violations.
 class ArchitectureTest {
     private static final String PLANTED = "dev.odradek.planted";
-    private static final JavaClasses HOUSE = ProductClasses.in("dev.odradek");
+    private static final JavaClasses PRODUCT = ProductClasses.in("dev.odradek");
 
     static Stream<ArchRule> rules() {
         return new ArchitectureRules("dev.odradek").all().stream();
@@ -30,15 +30,15 @@ class ArchitectureTest {
 
     @ParameterizedTest
     @MethodSource("rules")
-    void theHouseHolds(ArchRule rule) {
-        rule.allowEmptyShould(true).check(HOUSE);
+    void productSatisfiesRule(ArchRule rule) {
+        rule.allowEmptyShould(true).check(PRODUCT);
     }
 
     @Test
-    void everyAreaOfTheHouseIsLookedAt() {
+    void importsClassesOfEveryArea() {
         for (String area : ArchitectureRules.areas()) {
             assertThat(
-                            HOUSE.stream()
+                            PRODUCT.stream()
                                     .anyMatch(type ->
                                             type.getPackageName()
                                                     .startsWith("dev.odradek." + area)))
@@ -50,7 +50,7 @@ class ArchitectureTest {
     /// The Maven dependencies must match the rules.
     @ParameterizedTest
     @EnumSource
-    void aBrokerModuleHasItsPackagesAndDeclaresItsDirections(BrokerModule module) throws Exception {
+    void brokerModuleMatchesItsPackagesAndMavenDependencies(BrokerModule module) throws Exception {
         Path folder = Path.of(module.folder());
         try (Stream<Path> packages =
                 Files.list(folder.resolve("src/main/java/dev/odradek/broker"))) {
@@ -97,11 +97,11 @@ class ArchitectureTest {
                 new Planted("surprise.UnlistedPackage", "ArchitectureRules.ALLOWED_DEPENDENCIES"));
     }
 
-    record Planted(String type, String says) {}
+    record Planted(String type, String expectedText) {}
 
     @ParameterizedTest
     @MethodSource("planted")
-    void aPlantedViolationIsFound(Planted planted) {
+    void detectsPlantedViolation(Planted planted) {
         JavaClasses classes = new ClassFileImporter().importPackages(PLANTED);
         List<String> failures =
                 new ArchitectureRules(PLANTED)
@@ -115,11 +115,11 @@ class ArchitectureTest {
                 .anySatisfy(failure ->
                         assertThat(failure)
                                 .contains(PLANTED + "." + planted.type())
-                                .contains(planted.says()));
+                                .contains(planted.expectedText()));
     }
 
     @Test
-    void aHouseWithoutViolationsIsNotRefused() {
+    void acceptsClassesWithoutViolations() {
         JavaClasses classes = new ClassFileImporter().importPackages(PLANTED + ".base");
 
         assertThat(new ArchitectureRules(PLANTED).all())

@@ -145,9 +145,9 @@ public final class HouseSecurity {
             List<CompletionStage<AclDeleteResult>> results = new ArrayList<>();
             for (AclBindingFilter filter : filters) {
                 List<AclBindingDeleteResult> deleted = new ArrayList<>();
-                for (AclBinding note : NOTES) {
-                    if (filter.matches(note) && NOTES.remove(note)) {
-                        deleted.add(new AclBindingDeleteResult(note));
+                for (AclBinding acl : NOTES) {
+                    if (filter.matches(acl) && NOTES.remove(acl)) {
+                        deleted.add(new AclBindingDeleteResult(acl));
                     }
                 }
                 results.add(CompletableFuture.completedFuture(new AclDeleteResult(deleted)));

@@ -27,7 +27,7 @@ class BuildChecksTest {
     @TempDir Path directory;
 
     @Test
-    void aSourceWithNothingToRefuseCompiles() throws Exception {
+    void compilesValidSource() throws Exception {
         String output =
                 compile(
                         """
@@ -46,7 +46,7 @@ class BuildChecksTest {
     }
 
     @Test
-    void nullnessAndErrorProneRefuse() throws Exception {
+    void nullAwayAndErrorProneRejectViolations() throws Exception {
         String output =
                 compile(
                         """
@@ -74,7 +74,7 @@ class BuildChecksTest {
     }
 
     @Test
-    void aWarningIsAnError() throws Exception {
+    void treatsWarningsAsErrors() throws Exception {
         String output =
                 compile(
                         """
@@ -103,7 +103,7 @@ class BuildChecksTest {
         String classPath = System.getProperty("java.class.path");
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "javac").toString());
-        command.addAll(argumentsOfTheBuild());
+        command.addAll(compilerArguments());
         command.addAll(
                 List.of(
                         "-cp",
@@ -131,7 +131,7 @@ class BuildChecksTest {
     }
 
     /// Returns the compiler arguments from the root `pom.xml`: every `<arg>`, and the release.
-    private static List<String> argumentsOfTheBuild() throws Exception {
+    private static List<String> compilerArguments() throws Exception {
         var document =
                 DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(ROOT_POM.toFile());
         var arguments = new ArrayList<String>();

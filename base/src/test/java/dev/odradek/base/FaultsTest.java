@@ -59,7 +59,7 @@ class FaultsTest {
     }
 
     @Test
-    void pageShowsTheList() throws IOException {
+    void pageMatchesKnownFaults() throws IOException {
         Files.writeString(
                 GENERATED_PAGE,
                 KnownFaults.SECTIONS.stream()

@@ -18,151 +18,151 @@ final class KnownFaults {
                             tested(
                                     1,
                                     "KIP-101: truncation to the high watermark loses or forks committed records",
-                                    "Kip595Test.aReplicaWithAForeignTailIsToldWhereItParts",
-                                    "ReplicationTest.logsThatPartedAreMadeOneAgainByEpochs"),
+                                    "Kip595Test.leaderReturnsDivergingEpoch",
+                                    "ReplicationTest.reconcilesDivergedLogsByLeaderEpoch"),
                             tested(
                                     2,
                                     "KAFKA-6361, KIP-279: a leader that does not know the follower's epoch",
-                                    "LeaderEpochsTest.theEndOfAnEpochIsTheStartOfTheNext",
-                                    "ReplicationTest.logsThatPartedAreMadeOneAgainByEpochs"),
+                                    "LeaderEpochsTest.epochEndsAtStartOfNextEpoch",
+                                    "ReplicationTest.reconcilesDivergedLogsByLeaderEpoch"),
                             tested(
                                     3,
                                     "KAFKA-7164: a follower that misses an epoch change does not truncate",
-                                    "PowerCutTest.whatWasTruncatedDoesNotComeBackBehindNewerRecords",
-                                    "ReplicationTest.logsThatPartedAreMadeOneAgainByEpochs"),
+                                    "PowerCutTest.truncatedRecordsDoNotReappearAfterNewerOnes",
+                                    "ReplicationTest.reconcilesDivergedLogsByLeaderEpoch"),
                             tested(
                                     4,
                                     "KAFKA-7395, KIP-320: reads that are not fenced by the leader's epoch",
-                                    "PartitionTest.aClientIsFencedByTheEpochItBelievesIn"),
+                                    "PartitionTest.validatesClientLeaderEpoch"),
                             tested(
                                     5,
                                     "KAFKA-9338: an incremental fetch session forgets the epoch",
-                                    "QuietPartitionsTest.anEpochThatTheFetcherDoesNotKnowIsFenced"),
+                                    "QuietPartitionsTest.fencesStaleLeaderEpoch"),
                             tested(
                                     6,
                                     "KAFKA-7128: a follower joins the ISR before it has reached the"
                                             + " epoch's start",
-                                    "FollowersTest.nobodyJoinsBeforeItHasReachedTheStartOfTheEpoch"),
+                                    "FollowersTest.followerJoinsIsrOnlyAfterReachingEpochStartOffset"),
                             tested(
                                     7,
                                     "KAFKA-13916, KIP-841, KIP-903: fenced or restarted replicas in the ISR",
-                                    "TopicControlTest.fencedBrokersGetReplicasOnlyWhenNoOthersAreLeftAndNeverLead",
-                                    "FollowersTest.whoIsFencedNeitherJoinsNorHoldsTheOthersUp",
-                                    "InSyncReplicasTest.aReplicaThatHasRestartedSinceItWasInSyncStaysOut"),
+                                    "TopicControlTest.usesFencedBrokersOnlyAsLastResortAndNeverAsLeaders",
+                                    "FollowersTest.fencedFollowerNeitherJoinsIsrNorBlocksCommit",
+                                    "InSyncReplicasTest.rejectsReplicaWithStaleBrokerEpoch"),
                             tested(
                                     8,
                                     "KIP-966: the last in-sync replica comes back empty and leads",
-                                    "ControllerTest.theLastReplicaStaysEligibleWhenItsBrokerIsFencedAndLeadsAgainWhenItComesBack",
-                                    "FollowersTest.withTooFewInSyncNothingIsCommittedThoughAllHaveIt"),
+                                    "ControllerTest.fencedLastReplicaJoinsElrAndLeadsAfterUnfencing",
+                                    "FollowersTest.doesNotCommitBelowMinIsrEvenIfReplicated"),
                             tested(
                                     9,
                                     "KAFKA-14704: the leader's high watermark is taken before the"
                                             + " divergence is seen",
-                                    "ReplicationTest.logsThatPartedAreMadeOneAgainByEpochs"),
+                                    "ReplicationTest.reconcilesDivergedLogsByLeaderEpoch"),
                             tested(
                                     10,
                                     "KAFKA-13091, KAFKA-15021: the high watermark does not move when the"
                                             + " ISR shrinks",
-                                    "FollowersTest.theControllersRemovalOfAFencedFollowerCommitsAtOnce"),
+                                    "FollowersTest.commitsImmediatelyWhenControllerRemovesFencedFollower"),
                             tested(
                                     11,
                                     "KAFKA-9491, KAFKA-12153: a full truncation moves some of the offsets only",
-                                    "LogScheduleTest.whatIsFoundAfterACrashIsWhatTheModelAllows",
-                                    "LogLifecycleTest.aFollowerStartsOverWhereTheLeaderDoes"),
+                                    "LogScheduleTest.recoveredStateMatchesModel",
+                                    "LogLifecycleTest.followerTruncatesFullyToLeaderStartOffset"),
                             tested(
                                     12,
                                     "KAFKA-5634: a segment that is not replicated yet is deleted",
-                                    "RetentionTest.whatReachesTheHighWatermarkStays",
-                                    "LogLifecycleTest.nothingAboveTheHighWatermarkGoes"),
+                                    "RetentionTest.keepsSegmentsThatExtendPastHighWatermark",
+                                    "LogLifecycleTest.retentionKeepsRecordsAboveHighWatermark"),
                             tested(
                                     13,
                                     "KAFKA-1647, KAFKA-769: the checkpointed high watermark is lost in a crash",
-                                    "LogScheduleTest.whatIsFoundAfterACrashIsWhatTheModelAllows"),
+                                    "LogScheduleTest.recoveredStateMatchesModel"),
                             tested(
                                     14,
                                     "KAFKA-12460, KAFKA-12619: a quorum truncates below its high"
                                             + " watermark, or shows one too early",
-                                    "RaftPaperTest.recordsOfOldEpochsCommitOnlyWithOneOfTheLeadersEpoch",
+                                    "RaftPaperTest.commitsOldEpochRecordsOnlyWithCurrentEpochRecord",
                                     "RandomScheduleTest.threeVotersStaySafeAndRecover"),
                             tested(
                                     15,
                                     "KAFKA-14077, KIP-853: a reformatted voter votes as the old one;"
                                             + " KAFKA-20740: two voter changes at once when one times out",
-                                    "Kip853Test.aVoteMeantForAnotherReplicaIsRefused",
-                                    "Kip853Test.aReformattedVotersFetchesCommitNothing",
-                                    "ReconfigurationTest.aChangeThatTimedOutStillKeepsTheNextOneOff"),
+                                    "Kip853Test.rejectsVoteRequestWithWrongVoterKey",
+                                    "Kip853Test.fetchFromReformattedVoterDoesNotAdvanceHighWatermark",
+                                    "ReconfigurationTest.timedOutUncommittedChangeBlocksNextChange"),
                             tested(
                                     16,
                                     "KAFKA-16541, KAFKA-16424: checkpoint files that are not durable, or"
                                             + " outlive their partition",
-                                    "LogScheduleTest.whatIsFoundAfterACrashIsWhatTheModelAllows",
-                                    "PowerCutTest.aNewLogInheritsNothingFromADroppedOneOfItsName",
-                                    "LogMoveTest.checkpointsOfTheOldDirectoryForgetTheLog"),
+                                    "LogScheduleTest.recoveredStateMatchesModel",
+                                    "PowerCutTest.recreatedLogInheritsNoCheckpoints",
+                                    "LogMoveTest.moveRemovesLogFromSourceCheckpoints"),
                             tested(
                                     17,
                                     "KAFKA-3968, KAFKA-10101, KAFKA-9892, KAFKA-20979: names, recovered"
                                             + " records, snapshots, indexes that are not flushed",
-                                    "LogScheduleTest.whatIsFoundAfterACrashIsWhatTheModelAllows",
-                                    "PowerCutTest.aCleanStopIsOneAfterAPowerCutToo",
-                                    "PowerCutTest.whatWasFlushedOfANewLogIsThereAndKnowsItsTopic"),
+                                    "LogScheduleTest.recoveredStateMatchesModel",
+                                    "PowerCutTest.cleanShutdownSurvivesPowerLoss",
+                                    "PowerCutTest.flushedNewLogKeepsRecordsAndTopicId"),
                             tested(
                                     18,
                                     "KAFKA-10471, Redpanda #9711: a crash is taken for a clean stop, a"
                                             + " truncated segment for a flushed one",
                                     "CrashRecoveryTest.cleanMarkerIsDeletedBeforeAnythingIsWritten",
-                                    "LogScheduleTest.whatIsFoundAfterACrashIsWhatTheModelAllows"),
+                                    "LogScheduleTest.recoveredStateMatchesModel"),
                             tested(
                                     19,
                                     "KAFKA-10778: appends go on after a write error; PostgreSQL's fsync"
                                             + " of 2018: a failed write-back that is never reported",
-                                    "DiskFailureTest.aFullDiskTearsNothingAndTakesAppendsAgainWhenThereIsSpace",
-                                    "DiskFailureTest.nothingIsAppendedBehindATailThatCouldNotBeCut",
-                                    "DiskFailureTest.afterAFailedFlushNothingIsAcknowledged",
-                                    "PowerCutTest.afterAFailedFlushNoLaterOneSucceeds",
-                                    "FailedWriteBackTest.whatCountsAsFlushedIsThereAfterAPowerCut"),
+                                    "DiskFailureTest.fullDiskLeavesNoPartialBatchAndRecoversWhenSpaceIsFreed",
+                                    "DiskFailureTest.rejectsAppendsUntilPartialTailIsTruncated",
+                                    "DiskFailureTest.rejectsAppendsAfterFailedFlush",
+                                    "PowerCutTest.flushKeepsFailingAfterFailedFlush",
+                                    "FailedWriteBackTest.flushedDataSurvivesPowerLoss"),
                             tested(
                                     20,
                                     "KAFKA-13070, KAFKA-13315: the order of shutdown steps makes the"
                                             + " shutdown unclean",
-                                    "LogScheduleTest.whatIsFoundAfterACrashIsWhatTheModelAllows"),
+                                    "LogScheduleTest.recoveredStateMatchesModel"),
                             tested(
                                     21,
                                     "KAFKA-12520, KAFKA-5829: recovery reads every segment",
-                                    "PageCacheTrustTest.sealedSegmentsAreTakenAsTheyAre"),
+                                    "PageCacheTrustTest.trustsSealedSegments"),
                             tested(
                                     22,
                                     "KAFKA-16234: a partition of a failed directory is created again"
                                             + " elsewhere, empty",
-                                    "DirectoryFailureTest.whatMayLieInAnOfflineDirectoryIsNotMadeAgainElsewhere",
-                                    "FailedDirectoryTest.theOtherDirectoryServesAndARestartBringsTheFailedOneBack",
-                                    "LogMoveTest.aSourceThatFailsLeavesTheCopyForWhenItIsBack"),
+                                    "DirectoryFailureTest.doesNotRecreateLogThatMayBeInOfflineDirectory",
+                                    "FailedDirectoryTest.healthyDirectoryKeepsServingAndRestartRestoresFailedOne",
+                                    "LogMoveTest.sourceFailureKeepsFutureLogUntilRestart"),
                             tested(
                                     23,
                                     "KAFKA-4384: a corrupt batch from the leader stops the fetcher",
-                                    "LogLifecycleTest.aFollowerTakesWholeBatchesAndRefusesDamagedOnes",
-                                    "ReplicationTest.aDamagedBatchIsNeverAppendedAndOtherPartitionsGoOn"),
+                                    "LogLifecycleTest.followerAppendsCompleteBatchesAndRejectsCorruptOnes",
+                                    "ReplicationTest.skipsCorruptBatchWithoutBlockingOtherPartitions"),
                             tested(
                                     24,
                                     "CVE-2018-1288: a client that fetches as a replica interferes with"
                                             + " replication",
-                                    "ReplicationTest.whoOnlyClaimsToBeAReplicaIsRefusedAndCommitsNothing",
-                                    "FollowersTest.whoIsNoReplicaIsRefusedAndMovesNothing"),
+                                    "ReplicationTest.rejectsFetchFromImpersonatedReplica",
+                                    "FollowersTest.rejectsFetchFromNonReplica"),
                             tested(
                                     25,
                                     "Redpanda #5090, #17260, #15112, #29849: a leader without its data, a"
                                             + " default epoch, wrong ends of epochs, an index not truncated with its"
                                             + " log",
-                                    "LogScheduleTest.whatIsFoundAfterACrashIsWhatTheModelAllows",
-                                    "LeaderEpochsTest.whatABatchSaysOfItsEpochIsTrue",
-                                    "LogLifecycleTest.anEpochInWhichNothingWasWrittenLeavesThoseBeforeItAlone",
-                                    "ReplicaApplierTest.nothingIsLedByMetadataOfAnEarlierLife"),
+                                    "LogScheduleTest.recoveredStateMatchesModel",
+                                    "LeaderEpochsTest.batchEpochOverridesCachedEntries",
+                                    "LogLifecycleTest.emptyEpochDoesNotAffectEarlierEpochs",
+                                    "ReplicaApplierTest.doesNotLeadWithMetadataOfPreviousBrokerEpoch"),
                             tested(
                                     26,
                                     "Jepsen on NATS: bit rot or a truncated file on a minority spreads to"
                                             + " all replicas",
-                                    "CrashRecoveryTest.aByteFlippedAnywhereInTheLastBatchCutsIt",
-                                    "CrashRecoveryTest.aSegmentThatLostItsEndEndsTheLog",
-                                    "ReplicationTest.aDamagedBatchIsNeverAppendedAndOtherPartitionsGoOn")),
+                                    "CrashRecoveryTest.truncatesLastBatchAfterAnyByteFlip",
+                                    "CrashRecoveryTest.gapAfterSegmentEndsLogUnlessCompacted",
+                                    "ReplicationTest.skipsCorruptBatchWithoutBlockingOtherPartitions")),
                     section(
                             "Idempotence and transactions",
                             tested(
@@ -170,19 +170,19 @@ final class KnownFaults {
                                     "KIP-890, KAFKA-14402, KIP-447: a late produce or marker lands in the"
                                             + " next transaction, offsets are read before their transaction has"
                                             + " ended",
-                                    "TransactionsTest.withTheNewerProtocolAMarkerNeedsAHigherEpoch",
-                                    "ProducerStatesTest.aTransactionBeginsOnlyWithTheGuardOfItsVerification",
-                                    "ProducerStatesTest.aProducerThatWasReplacedIsNotVerified",
-                                    "TransactionalProduceTest.aTransactionThatEndsDuringTheQuestionTakesNothingMore",
-                                    "ProducersAgreeWithKafkaTest.theSameAnswersAndTheSameState"),
+                                    "TransactionsTest.transactionV2MarkerRequiresHigherEpoch",
+                                    "ProducerStatesTest.transactionRequiresMatchingVerificationGuard",
+                                    "ProducerStatesTest.verificationRejectsFencedProducer",
+                                    "TransactionalProduceTest.rejectsAppendIfTransactionEndsDuringVerification",
+                                    "ProducersAgreeWithKafkaTest.appendResultsAndProducerStateMatchKafka"),
                             tested(
                                     28,
                                     "KAFKA-18660, KAFKA-19367, KAFKA-9666: producer epochs that overflow,"
                                             + " or rise though the log rejected the write",
-                                    "TransactionCoordinatorShardTest.theLastEpochEndsInAnotherProducerId",
-                                    "TransactionCoordinatorShardTest.anEndAtTheLastEpochMayBeAskedForTwice",
-                                    "TransactionCoordinatorShardTest.anEpochIsNotRaisedThatTheLogRefused",
-                                    "TransitionsAgreeWithKafkaTest.theRecordsAreKafkas"),
+                                    "TransactionCoordinatorShardTest.endTxnAtLastEpochAssignsNewProducerId",
+                                    "TransactionCoordinatorShardTest.endTxnAtLastEpochCanBeRetried",
+                                    "TransactionCoordinatorShardTest.revertsEpochBumpWhenAppendFails",
+                                    "TransitionsAgreeWithKafkaTest.recordsMatchKafka"),
                             impossible(
                                     29,
                                     "KAFKA-15653: a callback uses another thread's buffers",
@@ -192,61 +192,61 @@ final class KnownFaults {
                                     30,
                                     "KAFKA-7190, KAFKA-6003, KAFKA-7298, KIP-360: producer state against"
                                             + " retention and truncation",
-                                    "LogScheduleTest.whatIsFoundAfterACrashIsWhatTheModelAllows",
-                                    "ProducerStatesTest.anUnknownProducerMayStartAnywhere",
-                                    "ProducersAgreeWithKafkaTest.theSameAnswersAndTheSameState"),
+                                    "LogScheduleTest.recoveredStateMatchesModel",
+                                    "ProducerStatesTest.unknownProducerMayStartAtAnySequence",
+                                    "ProducersAgreeWithKafkaTest.appendResultsAndProducerStateMatchKafka"),
                             tested(
                                     31,
                                     "KAFKA-9144: producers with a recent marker expire",
-                                    "LogLifecycleTest.producersThatWereIdleTooLongAreForgotten",
-                                    "ProducersAgreeWithKafkaTest.theSameAnswersAndTheSameState"),
+                                    "LogLifecycleTest.expiresIdleProducers",
+                                    "ProducersAgreeWithKafkaTest.appendResultsAndProducerStateMatchKafka"),
                             tested(
                                     32,
                                     "KAFKA-14920, KAFKA-7692, KAFKA-6683: sequences that wrap, state that"
                                             + " moves before the append has succeeded",
-                                    "ProducerStatesTest.sequencesWrapAfterTheLargest",
-                                    "TransactionalProduceTest.whatComesBehindAVerificationKeepsItsPlace",
-                                    "TransactionalProduceTest.whatComesBehindARefusedBatchIsNotTakenForTheFirst",
-                                    "DiskFailureTest.aRefusedAppendChangesNoProducer",
-                                    "ProducersAgreeWithKafkaTest.theSameAnswersAndTheSameState"),
+                                    "ProducerStatesTest.sequenceWrapsAfterMaxValue",
+                                    "TransactionalProduceTest.preservesRequestOrderDuringVerification",
+                                    "TransactionalProduceTest.rejectsBatchThatFollowsRejectedFirstBatch",
+                                    "DiskFailureTest.failedAppendLeavesProducerStateUnchanged",
+                                    "ProducersAgreeWithKafkaTest.appendResultsAndProducerStateMatchKafka"),
                             tested(
                                     33,
                                     "KAFKA-16352, KAFKA-10080: a transaction is completed twice, or never",
-                                    "TransactionCoordinatorShardTest.aTransactionIsCompletedOnceHoweverOftenItsMarkersAreAnswered",
-                                    "TransactionCoordinatorShardTest.aCompletionThatTheLogRefusedIsTriedAgain",
-                                    "TransactionCoordinatorTest.aTransactionEndsThoughItsCoordinatorMoves"),
+                                    "TransactionCoordinatorShardTest.completesOnceDespiteDuplicateMarkerResponses",
+                                    "TransactionCoordinatorShardTest.retriesCompletionAfterFailedAppend",
+                                    "TransactionCoordinatorTest.completesTransactionAfterCoordinatorFailover"),
                             tested(
                                     34,
                                     "KAFKA-7866, KAFKA-8803: the last stable offset ahead of the index;"
                                             + " durations by the wall clock",
-                                    "TransactionCoordinatorShardTest.aTransactionThatTakesTooLongIsAbortedAndItsProducerFenced",
-                                    "TransactionsTest.readersOfCommittedDataAreToldWhatWasAborted",
-                                    "LogScheduleTest.whatIsFoundAfterACrashIsWhatTheModelAllows",
-                                    "ProducersAgreeWithKafkaTest.theSameAnswersAndTheSameState"),
+                                    "TransactionCoordinatorShardTest.abortsTimedOutTransactionAndFencesProducer",
+                                    "TransactionsTest.readCommittedReturnsAbortedTransactions",
+                                    "LogScheduleTest.recoveredStateMatchesModel",
+                                    "ProducersAgreeWithKafkaTest.appendResultsAndProducerStateMatchKafka"),
                             tested(
                                     35,
                                     "KAFKA-8335, KAFKA-5490, KAFKA-4529, KAFKA-9133: the cleaner against"
                                             + " producers, markers and the log's start",
-                                    "CleanerTest.lastBatchOfALiveProducerLeavesItsSequence",
-                                    "CleanerTest.tombstoneStaysUntilItsDeleteHorizonThenGoes",
-                                    "CleanerTest.truncationMakesDirtyWhatIsWrittenAgain",
-                                    "CleanerOracleTest.weLeaveTheFilesThatKafkaLeaves",
-                                    "LogScheduleTest.whatIsFoundAfterACrashIsWhatTheModelAllows"),
+                                    "CleanerTest.retainsEmptyLastBatchOfActiveProducer",
+                                    "CleanerTest.retainsTombstoneUntilDeleteHorizon",
+                                    "CleanerTest.truncationLowersCleanerCheckpoint",
+                                    "CleanerOracleTest.producesSameFilesAsKafka",
+                                    "LogScheduleTest.recoveredStateMatchesModel"),
                             tested(
                                     36,
                                     "Redpanda #3038, AutoMQ #437: a duplicate gets another offset in the"
                                             + " response, producer state does not move",
-                                    "ProducerStatesTest.theLastTenBatchesAreKnown",
-                                    "PartitionLogTest.aRepeatedBatchIsAnsweredWithItsFirstOffsets",
-                                    "ProducersAgreeWithKafkaTest.theSameAnswersAndTheSameState",
-                                    "LogMoveTest.theLastBatchesOfAProducerMoveAlong",
-                                    "LogMoveTest.anOpenTransactionMovesAlong"),
+                                    "ProducerStatesTest.detectsDuplicatesOfLastTenBatches",
+                                    "PartitionLogTest.duplicateBatchReturnsOriginalOffsets",
+                                    "ProducersAgreeWithKafkaTest.appendResultsAndProducerStateMatchKafka",
+                                    "LogMoveTest.movePreservesRecentProducerBatches",
+                                    "LogMoveTest.movePreservesOpenTransaction"),
                             tested(
                                     37,
                                     "KAFKA-19012 (CVE-2026-35554): a buffer goes back to its pool while"
                                             + " it is being sent",
-                                    "FileAnswersTest.everythingIsReleased",
-                                    "FileAnswersTest.aClientThatLeavesInTheMiddleReleasesAll")),
+                                    "FileResponsesTest.assertEverythingIsReleased",
+                                    "FileResponsesTest.disconnectDuringResponseReleasesRecords")),
                     section(
                             "Groups, sessions, metadata",
                             tested(
@@ -254,36 +254,36 @@ final class KnownFaults {
                                     "KAFKA-8069, KAFKA-12890, KIP-345, KAFKA-4175: offsets expire early,"
                                             + " rebalances hang, static members are duplicated, threads of one"
                                             + " process have the same standby task",
-                                    "CommittedOffsetsTest.offsetsOfAGroupExpireFromWhenItBecameEmpty",
-                                    "ClassicGroupTest.aMemberThatNeverSyncsIsOut",
-                                    "ClassicGroupTest.aStaticMemberComesBackWithoutARebalance",
-                                    "StreamsGroupScheduleTest.lawsHoldWhateverMembersDo"),
+                                    "CommittedOffsetsTest.offsetsExpireFromTimeGroupBecameEmpty",
+                                    "ClassicGroupTest.removesMemberThatNeverSyncs",
+                                    "ClassicGroupTest.staticMemberRejoinsWithoutRebalance",
+                                    "StreamsGroupScheduleTest.invariantsHoldUnderRandomSchedules"),
                             tested(
                                     39,
                                     "clients that never reuse sessions use up the fetch sessions",
-                                    "FetchSessionsTest.withoutSlotsThereIsNoSession",
-                                    "FetchSessionsTest.theOneUnusedForLongestGoesFirst"),
+                                    "FetchSessionsTest.createsNoSessionWithoutCacheSlots",
+                                    "FetchSessionsTest.evictsLeastRecentlyUsedSessionFirst"),
                             tested(
                                     40,
                                     "KAFKA-13698, KAFKA-3396, CVE-2026-41115: checks against the wrong"
                                             + " name or operation",
-                                    "StandardAuthorizerAgreesWithKafkaTest.everyQuestionGetsTheSameAnswer",
+                                    "StandardAuthorizerAgreesWithKafkaTest.everyDecisionMatchesKafka",
                                     "PermissionsPageTest.pageIsUpToDate",
-                                    "AuthorizationIT.whoMayNotDoSomethingGetsTheAnswerOfKafka"),
+                                    "AuthorizationIT.deniedRequestsGetSameResponsesAsFromKafka"),
                             tested(
                                     41,
                                     "KAFKA-16570: a successful response has UNKNOWN_SERVER_ERROR",
-                                    "DataPathHandlersTest.badInputGetsKafkasCodeAndNeverMinusOne")),
+                                    "DataPathHandlersTest.mapsInvalidInputToKafkaErrorCodes")),
                     section(
                             "Limits",
                             tested(
                                     42,
                                     "KAFKA-4451, KAFKA-5413, KAFKA-6264: offsets that do not fit a segment",
-                                    "LogLifecycleTest.aSegmentRollsBeforeItsOffsetsNoLongerFit"),
+                                    "LogLifecycleTest.rollsSegmentBeforeRelativeOffsetOverflows"),
                             tested(
                                     43,
                                     "KAFKA-14991, KIP-937: timestamps from the future block retention",
-                                    "BatchValidatorTest.timestampsOutOfBoundsAreRefusedRecordByRecord"),
+                                    "BatchValidatorTest.reportsEachRecordWithOutOfRangeTimestamp"),
                             impossible(
                                     44,
                                     "KAFKA-6927, KIP-283: conversion loads all records into memory",
@@ -291,9 +291,9 @@ final class KnownFaults {
                             tested(
                                     45,
                                     "KAFKA-99 and others: huge or corrupt requests crash the broker",
-                                    "BadFramesTest.announcedBytesTakeNoMemoryBeforeTheyCome",
-                                    "BadFramesTest.aFrameOfEmptyTagsIsRefusedCheaply",
-                                    "HostileCompressionTest.aGibibyteInAFewKilobytesOfZstdIsRefusedAtTheBound")),
+                                    "BadFramesTest.doesNotAllocateDeclaredSizeBeforeBytesArrive",
+                                    "BadFramesTest.rejectsFrameOfEmptyTagsCheaply",
+                                    "HostileCompressionTest.rejectsZstdBombAtLimit")),
                     section(
                             "Share groups",
                             tested(
@@ -301,8 +301,8 @@ final class KnownFaults {
                                     "KAFKA-18494, KAFKA-18084, KAFKA-17796, KAFKA-19972: records skipped"
                                             + " by a new leader, handed out before their release is kept, held"
                                             + " forever, or delivered forever; leaders that are not fenced",
-                                    "InFlightRecordsAgreeWithKafkaTest.anyOrderOfEvents",
-                                    "ShareGroupScheduleTest.lawsHoldWhateverMembersDo"),
+                                    "InFlightRecordsAgreeWithKafkaTest.matchesKafkaForRandomEventSequences",
+                                    "ShareGroupScheduleTest.invariantsHoldForRandomSchedules"),
                             tested(
                                     47,
                                     "KAFKA-20742, and other faults of Kafka 4.3: records skipped in an"
@@ -322,7 +322,7 @@ final class KnownFaults {
                                             + " slow follower, blocks event loops, workers, metadata or request"
                                             + " memory that others need; a stalled directory keeps its partitions,"
                                             + " or takes the last replica offline",
-                                    "SlowSimulationTest.healthyRequestsAreServedBesideSlowParts")));
+                                    "SlowSimulationTest.servesHealthyRequestsDespiteSlowComponents")));
 
     private KnownFaults() {}
 

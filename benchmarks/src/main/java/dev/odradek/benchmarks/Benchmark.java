@@ -9,13 +9,13 @@ import dev.odradek.benchmarks.peer.PeerFactsReader;
 import dev.odradek.benchmarks.report.Report;
 import dev.odradek.benchmarks.result.Findings;
 import dev.odradek.benchmarks.result.PeerFacts;
-import dev.odradek.benchmarks.result.Refusal;
+import dev.odradek.benchmarks.result.RejectedMeasurement;
 import dev.odradek.benchmarks.result.Results;
 import dev.odradek.benchmarks.work.Pace;
-import dev.odradek.benchmarks.work.RefusedException;
+import dev.odradek.benchmarks.work.MeasurementRejectedException;
 import dev.odradek.benchmarks.work.Serving;
 import dev.odradek.benchmarks.work.Stage;
-import dev.odradek.benchmarks.work.Work;
+import dev.odradek.benchmarks.work.Workload;
 import dev.odradek.compat.harness.Folders;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
@@ -60,11 +60,11 @@ public final class Benchmark {
         try {
             results = benchmark.run(String.join(" ", arguments));
         } finally {
-            PageCacheFiller.forget(Home.work());
+            PageCacheFiller.deleteSparseFile(Home.work());
         }
         System.out.println(Report.text(results));
         System.out.println("Wrote report.md and results.json to " + TARGET);
-        System.exit(results.findings().refusals().isEmpty() ? 0 : 1);
+        System.exit(results.findings().rejections().isEmpty() ? 0 : 1);
     }
 
     private Results run(String arguments) throws IOException {
@@ -121,10 +121,10 @@ public final class Benchmark {
 
     private void run(Stage stage, Peer peer, int round, Pace pace, Findings found) {
         try {
-            stage.run(peer, round, pace, found, progress::doing);
-        } catch (RefusedException | RuntimeException | AssertionError e) {
+            stage.run(peer, round, pace, found, progress::workloadStarted);
+        } catch (MeasurementRejectedException | RuntimeException | AssertionError e) {
             for (String part : stage.parts()) {
-                found.add(new Refusal(part, peer.key(), round, RefusedException.reasonOf(e)));
+                found.add(new RejectedMeasurement(part, peer.key(), round, MeasurementRejectedException.reasonOf(e)));
             }
             progress.failed(stage.name(), e);
         }
@@ -134,10 +134,10 @@ public final class Benchmark {
     private List<Stage> stages(Peer peer) {
         List<Stage> chosen = new ArrayList<>();
         for (Stage stage : BenchmarkPlan.stages()) {
-            if (asked(peer, stage.name())) {
+            if (isSelected(peer, stage.name())) {
                 chosen.add(stage);
-            } else if (stage instanceof Serving(List<Work> works)) {
-                List<Work> some = works.stream().filter(work -> asked(peer, work.name())).toList();
+            } else if (stage instanceof Serving(List<Workload> works)) {
+                List<Workload> some = works.stream().filter(work -> isSelected(peer, work.name())).toList();
                 if (!some.isEmpty()) {
                     chosen.add(new Serving(some));
                 }
@@ -147,9 +147,9 @@ public final class Benchmark {
     }
 
     /// @param name the name of a stage or workload
-    private boolean asked(Peer peer, String name) {
+    private boolean isSelected(Peer peer, String name) {
         return options.only().isEmpty()
-                ? !peer.isTuned() || BenchmarkPlan.OF_TUNED.contains(name)
+                ? !peer.isTuned() || BenchmarkPlan.TUNED_WORKLOADS.contains(name)
                 : options.only().contains(name);
     }
 

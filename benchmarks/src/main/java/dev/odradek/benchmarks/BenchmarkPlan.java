@@ -3,7 +3,7 @@ package dev.odradek.benchmarks;
 import dev.odradek.benchmarks.load.RecordShape;
 import dev.odradek.benchmarks.load.RecordShape.Values;
 import dev.odradek.benchmarks.result.Goal;
-import dev.odradek.benchmarks.work.Alone;
+import dev.odradek.benchmarks.work.IsolatedStage;
 import dev.odradek.benchmarks.work.Backlog;
 import dev.odradek.benchmarks.work.CommittedReads;
 import dev.odradek.benchmarks.work.ConsumerGroups;
@@ -38,8 +38,8 @@ import dev.odradek.benchmarks.work.Throughput;
 import dev.odradek.benchmarks.work.TransactionalCopy;
 import dev.odradek.benchmarks.work.Transactions;
 import dev.odradek.benchmarks.work.WarmUp;
-import dev.odradek.benchmarks.work.Watched;
-import dev.odradek.benchmarks.work.Work;
+import dev.odradek.benchmarks.work.MonitoringOverhead;
+import dev.odradek.benchmarks.work.Workload;
 import dev.odradek.wire.compress.Compression;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,7 +66,7 @@ final class BenchmarkPlan {
 
     /// The workloads that the tuned peer runs by default, to show the effect of tuning alone. Its
     /// small heap cannot hold 10,000 partitions.
-    static final Set<String> OF_TUNED =
+    static final Set<String> TUNED_WORKLOADS =
             Set.of(
                     "idle",
                     "warm-up",
@@ -83,17 +83,17 @@ final class BenchmarkPlan {
 
     static List<Stage> stages() {
         return List.of(
-                new Serving(works()),
+                new Serving(workloads()),
                 new IdlePartitions("idle-partitions", List.of(1000, 10_000)),
                 new Scrapes("scrape", List.of(10_000, 40_000), 1000),
-                new Watched("watched"),
+                new MonitoringOverhead("watched"),
                 new Backlog("backlog", BULK, 4, 6 * GB, oneRecord("cold-reader", 1)),
                 new Replicated("replicated", replicated(), Duration.ZERO),
                 new Replicated("replicated-transactions", replicatedTransactions(), Duration.ZERO),
                 new Replicated("replicated-slow-link", overSlowLink(), Duration.ofMillis(1)),
                 new Secured("secured"),
                 new ShareGroups("share-groups", shareConsumers()),
-                new Alone("consumer-groups", consumerGroups()),
+                new IsolatedStage("consumer-groups", consumerGroups()),
                 new ControllerChange("controller-change", 100_000),
                 new StalledDisk(
                         "stalled-disk",
@@ -102,7 +102,7 @@ final class BenchmarkPlan {
                         Duration.ofSeconds(30)),
                 slowRolls(),
                 slowSynchronousFlushes(),
-                new Alone("light-partitions", List.of(lightPartitions())),
+                new IsolatedStage("light-partitions", List.of(lightPartitions())),
                 new LargeState("large-state", 20_000, 5, 1_000_000, HEAPS_GIB),
                 // Kafka keeps every segment open, and many machines limit open files to 20,000.
                 new LargeState("medium-state", 3_600, 5, 1_000_000, HEAPS_GIB));
@@ -126,7 +126,7 @@ final class BenchmarkPlan {
     }
 
     /// Sends one 300-byte request per partition per second.
-    private static Work lightPartitions() {
+    private static Workload lightPartitions() {
         var producers = new Producers(RecordShape.plain(230, 1), 10, Producers.ALL);
         return new LightPartitions("light-partitions", producers, 1000, new Rate.Megabytes(0.3));
     }
@@ -134,7 +134,7 @@ final class BenchmarkPlan {
     /// Returns the names of all stages and workloads.
     static Set<String> names() {
         Set<String> names = new LinkedHashSet<>();
-        works().forEach(work -> names.add(work.name()));
+        workloads().forEach(work -> names.add(work.name()));
         stages().forEach(stage -> names.add(stage.name()));
         return names;
     }
@@ -145,47 +145,47 @@ final class BenchmarkPlan {
                 List.of(bulk("bulk-1k", ONE_KIB, 4, 40), oneRecord("one-record", 1), hotFetch()));
     }
 
-    private static List<Work> works() {
-        List<Work> works = new ArrayList<>();
-        works.add(new Idle("idle", Duration.ofSeconds(6)));
-        works.add(new WarmUp(bulk("warm-up", ONE_KIB, 4, 40), 16));
-        works.add(bulk("bulk-1k", ONE_KIB, 4, 40));
-        works.add(new Throughput("bulk-1k-max", BULK, 4));
-        works.add(bulk("small-100b", RecordShape.plain(100, 145), 100, 20));
+    private static List<Workload> workloads() {
+        List<Workload> workloads = new ArrayList<>();
+        workloads.add(new Idle("idle", Duration.ofSeconds(6)));
+        workloads.add(new WarmUp(bulk("warm-up", ONE_KIB, 4, 40), 16));
+        workloads.add(bulk("bulk-1k", ONE_KIB, 4, 40));
+        workloads.add(new Throughput("bulk-1k-max", BULK, 4));
+        workloads.add(bulk("small-100b", RecordShape.plain(100, 145), 100, 20));
         for (Compression codec :
                 List.of(Compression.LZ4, Compression.ZSTD, Compression.SNAPPY, Compression.GZIP)) {
-            works.add(json(codec, ""));
+            workloads.add(json(codec, ""));
         }
         for (Compression codec : List.of(Compression.LZ4, Compression.ZSTD)) {
-            works.add(new HeadersOnly(json(codec, "-headers"), json(codec, "")));
+            workloads.add(new HeadersOnly(json(codec, "-headers"), json(codec, "")));
         }
-        works.add(bulk("large-1mb", RecordShape.plain(1_000_000, 1), 4, 40));
-        works.add(oneRecord("one-record", 4));
-        works.add(hotFetch());
+        workloads.add(bulk("large-1mb", RecordShape.plain(1_000_000, 1), 4, 40));
+        workloads.add(oneRecord("one-record", 4));
+        workloads.add(hotFetch());
         for (int readers : List.of(1, 5, 20)) {
-            works.add(
+            workloads.add(
                     new TailReaders(
                             bulk("tail-" + readers, RecordShape.plain(KIB, 15), 4, 5), readers));
         }
-        works.add(new SparsePartitions(sparse("sparse"), 2000, 1));
-        works.add(new SparsePartitions(sparse("sparse-1mb"), 2000, 1_000_000));
-        works.add(new OffsetCommits("commits", 50, 1000));
-        works.add(new StockClients("stock-clients", 20, Map.of()));
-        works.add(new Transactions("transactions", 1, 1, 1));
-        works.add(new Transactions("transactions-50", 50, 1, 1));
-        works.add(new Transactions("transactions-1000-records", 1, 1000, 10));
-        works.add(new TransactionalCopy("transactional-copy", 100));
-        works.add(new CommittedReads("committed-reads", 100));
-        works.add(new IdleConnections("idle-connections", 5000));
-        works.add(new Idle("idle-after", Duration.ofSeconds(2)));
-        works.add(new PerRequest(oneRecord("one-record", 1)));
-        works.add(new PerRequest(bulk("bulk-1k", ONE_KIB, 4, 40)));
-        works.add(new IdleProducers("idle-producers", 100_000));
-        return works;
+        workloads.add(new SparsePartitions(sparse("sparse"), 2000, 1));
+        workloads.add(new SparsePartitions(sparse("sparse-1mb"), 2000, 1_000_000));
+        workloads.add(new OffsetCommits("commits", 50, 1000));
+        workloads.add(new StockClients("stock-clients", 20, Map.of()));
+        workloads.add(new Transactions("transactions", 1, 1, 1));
+        workloads.add(new Transactions("transactions-50", 50, 1, 1));
+        workloads.add(new Transactions("transactions-1000-records", 1, 1000, 10));
+        workloads.add(new TransactionalCopy("transactional-copy", 100));
+        workloads.add(new CommittedReads("committed-reads", 100));
+        workloads.add(new IdleConnections("idle-connections", 5000));
+        workloads.add(new Idle("idle-after", Duration.ofSeconds(2)));
+        workloads.add(new PerRequest(oneRecord("one-record", 1)));
+        workloads.add(new PerRequest(bulk("bulk-1k", ONE_KIB, 4, 40)));
+        workloads.add(new IdleProducers("idle-producers", 100_000));
+        return workloads;
     }
 
     /// Each node leads some of the partitions and has its own client connections.
-    private static List<Work> replicated() {
+    private static List<Workload> replicated() {
         var producers = new Producers(ONE_KIB, 6, Producers.ALL);
         return List.of(
                 new FixedRate("replicated", producers, 6, new Rate.Megabytes(20), 1),
@@ -198,7 +198,7 @@ final class BenchmarkPlan {
                         1));
     }
 
-    private static List<Work> replicatedTransactions() {
+    private static List<Workload> replicatedTransactions() {
         return List.of(
                 new Transactions("replicated-transactions", 1, 1, 1),
                 new Transactions("replicated-transactions-50", 50, 1, 1),
@@ -216,13 +216,13 @@ final class BenchmarkPlan {
                 new ShareConsumers("share-groups-10-short", 10, 100 * KIB));
     }
 
-    private static List<Work> consumerGroups() {
+    private static List<Workload> consumerGroups() {
         return List.of(
                 new ConsumerGroups("small-groups", 10_000, 1, 1, 0, 2000),
                 new ConsumerGroups("large-group", 1, 1000, 10_000, 10, 2000));
     }
 
-    private static List<Work> overSlowLink() {
+    private static List<Workload> overSlowLink() {
         return List.of(
                 new Pipelined(
                         "replicated-slow-link", new Producers(ONE_RECORD, 1, Producers.ALL), 1));

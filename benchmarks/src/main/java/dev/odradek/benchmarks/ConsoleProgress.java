@@ -29,7 +29,7 @@ final class ConsoleProgress {
         }
     }
 
-    void doing(String work) {
+    void workloadStarted(String work) {
         if (terminal) {
             out.printf("\r\033[K%s [%d of %d] %s: %s", elapsed(), turn, turns, now, work);
             out.flush();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class BenchmarkPlanTest {
     @Test
-    void everyGoalIsOfAWorkThatIsDone() {
+    void everyGoalRefersToPlannedWorkload() {
         Set<String> parts = new HashSet<>();
         for (Stage stage : BenchmarkPlan.stages()) {
             parts.addAll(stage.parts());
@@ -20,7 +20,7 @@ class BenchmarkPlanTest {
     }
 
     @Test
-    void whatTheTunedPeerDoesThereIs() {
-        assertThat(BenchmarkPlan.names()).containsAll(BenchmarkPlan.OF_TUNED);
+    void tunedWorkloadsExist() {
+        assertThat(BenchmarkPlan.names()).containsAll(BenchmarkPlan.TUNED_WORKLOADS);
     }
 }

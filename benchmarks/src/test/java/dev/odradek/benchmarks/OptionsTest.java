@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class OptionsTest {
     @Test
-    void withoutArgumentsAllIsDoneFiveTimesOnAllPeers() {
+    void defaultsToFiveRoundsOfAllWorkloadsOnAllPeers() {
         Options options = Options.parse(List.of());
 
         assertThat(options.rounds()).isEqualTo(5);
@@ -25,7 +25,7 @@ class OptionsTest {
     }
 
     @Test
-    void everyOptionIsTaken() {
+    void parsesOptions() {
         Options options =
                 Options.parse(
                         List.of(
@@ -46,14 +46,14 @@ class OptionsTest {
     }
 
     @Test
-    void secondsHoldWhereverTheyStand() {
+    void secondsOptionOverridesLaterQuickOption() {
         Options options = Options.parse(List.of("--seconds", "7", "--quick"));
 
         assertThat(options.pace()).isEqualTo(Pace.quick().withMeasured(Duration.ofSeconds(7)));
     }
 
     @Test
-    void aPeerThatIsNamedTwiceIsMeasuredOnce() {
+    void ignoresDuplicatePeer() {
         assertThat(Options.parse(List.of("--peers", "kafka,odradek,kafka")).peers())
                 .containsExactly("kafka", "odradek");
     }
@@ -82,7 +82,7 @@ class OptionsTest {
                 "--only bulk-2k",
                 "--seconds -1"
             })
-    void whatThereIsNotIsRefusedByName(String arguments) {
+    void rejectsInvalidArgumentAndNamesIt(String arguments) {
         String last = arguments.substring(arguments.lastIndexOf(' ') + 1);
 
         assertThatIllegalArgumentException()

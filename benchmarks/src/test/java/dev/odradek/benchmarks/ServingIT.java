@@ -30,7 +30,7 @@ class ServingIT {
 
         new Serving(List.of(load)).run(Peer.odradek(), 1, pace, findings, _ -> {});
 
-        assertThat(findings.refusals()).isEmpty();
+        assertThat(findings.rejections()).isEmpty();
         assertThat(findings.figures().stream().map(Figure::key))
                 .contains("cold-start/wall", "smoke/cpu");
         assertThat(findings.samples()).allSatisfy(ServingIT::isPlausible);
@@ -38,13 +38,13 @@ class ServingIT {
 
     @Test
     @Tag("long")
-    void aShortRoundGivesFiguresAndRefusesNothing() throws Exception {
+    void shortRoundProducesFiguresWithoutRejections() throws Exception {
         var findings = new Findings();
 
         BenchmarkPlan.warmUp()
                 .run(Peer.odradek(), 1, Pace.quick().withShortWarmUp(true), findings, _ -> {});
 
-        assertThat(findings.refusals()).isEmpty();
+        assertThat(findings.rejections()).isEmpty();
         assertThat(findings.figures().stream().map(Figure::key))
                 .contains("cold-start/wall", "bulk-1k/cpu", "one-record/p99", "hot-fetch/rate");
         assertThat(findings.samples()).allSatisfy(ServingIT::isPlausible);

@@ -51,11 +51,11 @@ class AuthorizedNodeTest {
                                 .name(TOPIC)
                                 .numPartitions(1)
                                 .replicationFactor((short) 1));
-        var result = node.ask(Apis.CREATE_TOPICS, 7, request).topics().getFirst();
+        var result = node.call(Apis.CREATE_TOPICS, 7, request).topics().getFirst();
         assertThat(ErrorCode.of(result.errorCode())).isEqualTo(ErrorCode.NONE);
     }
 
-    private void say(PermissionType permission, AclOperation operation) throws IOException {
+    private void createAcl(PermissionType permission, AclOperation operation) throws IOException {
         var request = new CreateAclsRequest();
         request.creations()
                 .add(
@@ -67,11 +67,11 @@ class AuthorizedNodeTest {
                                 .host(AclEntry.WILDCARD)
                                 .operation(operation.code())
                                 .permissionType(permission.code()));
-        var result = node.ask(Apis.CREATE_ACLS, 3, request).results().getFirst();
+        var result = node.call(Apis.CREATE_ACLS, 3, request).results().getFirst();
         assertThat(ErrorCode.of(result.errorCode())).isEqualTo(ErrorCode.NONE);
     }
 
-    private void takeBack(AclOperation operation) throws IOException {
+    private void deleteAcl(AclOperation operation) throws IOException {
         var request = new DeleteAclsRequest();
         request.filters()
                 .add(
@@ -83,7 +83,7 @@ class AuthorizedNodeTest {
                                 .hostFilter(null)
                                 .operation(operation.code())
                                 .permissionType(PermissionType.ANY.code()));
-        var result = node.ask(Apis.DELETE_ACLS, 3, request).filterResults().getFirst();
+        var result = node.call(Apis.DELETE_ACLS, 3, request).filterResults().getFirst();
         assertThat(ErrorCode.of(result.errorCode())).isEqualTo(ErrorCode.NONE);
         assertThat(result.matchingAcls()).hasSize(1);
     }
@@ -95,40 +95,40 @@ class AuthorizedNodeTest {
     }
 
     @Test
-    void whoMayNotReadAnyMoreIsToldWithinHisSession() throws Exception {
+    void revokedReadPermissionAppliesWithinFetchSession() throws Exception {
         try (var running = node.format().start()) {
             createTopic();
             assertThat(produce()).isEqualTo(ErrorCode.NONE);
-            FetchResponse begun = begin();
-            assertThat(error(begun)).isEqualTo(ErrorCode.NONE);
+            FetchResponse session = openFetchSession();
+            assertThat(error(session)).isEqualTo(ErrorCode.NONE);
 
-            say(PermissionType.ALLOW, AclOperation.ALL);
-            say(PermissionType.DENY, AclOperation.READ);
-            assertThat(error(next(begun, 1))).isEqualTo(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+            createAcl(PermissionType.ALLOW, AclOperation.ALL);
+            createAcl(PermissionType.DENY, AclOperation.READ);
+            assertThat(error(next(session, 1))).isEqualTo(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
             assertThat(produce()).isEqualTo(ErrorCode.NONE);
 
-            takeBack(AclOperation.READ);
-            assertThat(error(next(begun, 2))).isEqualTo(ErrorCode.NONE);
+            deleteAcl(AclOperation.READ);
+            assertThat(error(next(session, 2))).isEqualTo(ErrorCode.NONE);
             assertThat(running.bugs).isEmpty();
         }
     }
 
-    private FetchResponse begin() throws IOException {
+    private FetchResponse openFetchSession() throws IOException {
         var topic = new FetchRequest.FetchTopic().topic(TOPIC);
         topic.partitions()
                 .add(new FetchRequest.FetchPartition().fetchOffset(1).partitionMaxBytes(1_000));
         var first = new FetchRequest().maxBytes(1_000).sessionEpoch(0);
         first.topics().add(topic);
-        return node.ask(Apis.FETCH, 12, first);
+        return node.call(Apis.FETCH, 12, first);
     }
 
-    private FetchResponse next(FetchResponse begun, int epoch) throws IOException {
-        return node.ask(
+    private FetchResponse next(FetchResponse session, int epoch) throws IOException {
+        return node.call(
                 Apis.FETCH,
                 12,
                 new FetchRequest()
                         .maxBytes(1_000)
-                        .sessionId(begun.sessionId())
+                        .sessionId(session.sessionId())
                         .sessionEpoch(epoch));
     }
 
@@ -137,26 +137,26 @@ class AuthorizedNodeTest {
     }
 
     @Test
-    void aTopicThatOneMayNotSeeIsNotListed() throws Exception {
+    void metadataOmitsTopicWithoutDescribePermission() throws Exception {
         try (var running = node.format().start()) {
             createTopic();
-            say(PermissionType.DENY, AclOperation.DESCRIBE);
+            createAcl(PermissionType.DENY, AclOperation.DESCRIBE);
 
-            assertThat(running.ask(Apis.METADATA, 12, new MetadataRequest().topics(null)).topics())
+            assertThat(running.call(Apis.METADATA, 12, new MetadataRequest().topics(null)).topics())
                     .isEmpty();
             var topic = new MetadataRequest.MetadataRequestTopic().name(TOPIC);
             var named = new MetadataRequest().topics(new ArrayList<>(List.of(topic)));
-            assertThat(running.ask(Apis.METADATA, 0, named).topics())
-                    .extracting(answer -> ErrorCode.of(answer.errorCode()))
+            assertThat(running.call(Apis.METADATA, 0, named).topics())
+                    .extracting(result -> ErrorCode.of(result.errorCode()))
                     .containsExactly(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
         }
     }
 
     @Test
-    void theListOutlivesTheProcess() throws Exception {
+    void aclsSurviveRestart() throws Exception {
         try (var running = node.format().start()) {
             createTopic();
-            say(PermissionType.ALLOW, AclOperation.READ);
+            createAcl(PermissionType.ALLOW, AclOperation.READ);
             running.restart();
 
             assertThat(produce()).isEqualTo(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
@@ -169,7 +169,7 @@ class AuthorizedNodeTest {
                             .hostFilter(null)
                             .operation(AclOperation.ANY.code())
                             .permissionType(PermissionType.ANY.code());
-            assertThat(running.ask(Apis.DESCRIBE_ACLS, 3, all).resources())
+            assertThat(running.call(Apis.DESCRIBE_ACLS, 3, all).resources())
                     .singleElement()
                     .satisfies(resource -> {
                         assertThat(resource.resourceName()).isEqualTo("ord");

@@ -52,11 +52,11 @@ class BootstrapSnapshotTest {
     }
 
     @Test
-    void soleVoterRefusesAnUnsupportedLevelBeforeItWritesToTheLog() throws Exception {
+    void soleVoterRejectsUnsupportedLevelBeforeWritingToLog() throws Exception {
         try (var node = new RunningNode(root).format()) {
             Path snapshot = formatLikeKafka44(node, UNSUPPORTED_LEVEL, "admin");
 
-            assertThatThrownBy(node::begin)
+            assertThatThrownBy(node::startAsync)
                     .hasMessageContaining("was formatted with metadata.version=99");
 
             assertThat(snapshot.resolveSibling("00000000000000000000.log")).isEmptyFile();
@@ -91,7 +91,7 @@ class BootstrapSnapshotTest {
 
     private static List<String> users(RunningNode node) throws IOException {
         var request = new DescribeUserScramCredentialsRequest().users(null);
-        return node.ask(Apis.DESCRIBE_USER_SCRAM_CREDENTIALS, 0, request).results().stream()
+        return node.call(Apis.DESCRIBE_USER_SCRAM_CREDENTIALS, 0, request).results().stream()
                 .map(result -> result.user())
                 .toList();
     }

@@ -30,7 +30,7 @@ final class CompactedTopicTest {
     private long timestampMs = System.currentTimeMillis() - 60_000;
 
     @Test
-    void compactedTopicsKeepTheNewestOfEachKeyAndOthersKeepAll() throws Exception {
+    void compactsOnlyTopicsWithCompactPolicy() throws Exception {
         try (var node =
                 new RunningNode(root)
                         // By default every topic is compacted, unless it overrides the policy.
@@ -89,7 +89,7 @@ final class CompactedTopicTest {
                                         .value(value)));
         var request = new CreateTopicsRequest().timeoutMs(10_000);
         request.topics().add(topic);
-        assertThat(node.ask(Apis.CREATE_TOPICS, 7, request).topics().getFirst().errorCode())
+        assertThat(node.call(Apis.CREATE_TOPICS, 7, request).topics().getFirst().errorCode())
                 .isZero();
     }
 
@@ -161,7 +161,7 @@ final class CompactedTopicTest {
         var request = new IncrementalAlterConfigsRequest();
         request.resources().add(resource);
         assertThat(
-                        node.ask(Apis.INCREMENTAL_ALTER_CONFIGS, 1, request)
+                        node.call(Apis.INCREMENTAL_ALTER_CONFIGS, 1, request)
                                 .responses()
                                 .getFirst()
                                 .errorCode())

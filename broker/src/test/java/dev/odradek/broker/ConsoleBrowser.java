@@ -25,7 +25,7 @@ final class ConsoleBrowser {
     }
 
     /// A response from the console.
-    record Answer(int status, Map<String, Object> json) {
+    record Response(int status, Map<String, Object> json) {
         /// Returns the field `name` of each item, as a string.
         List<String> items(String name) {
             return list("items").stream()
@@ -88,32 +88,32 @@ final class ConsoleBrowser {
         return CLIENT.send(request.build(), BodyHandlers.ofString());
     }
 
-    Answer get(String path) throws Exception {
-        return answer(send(request("/console/api/" + path)));
+    Response get(String path) throws Exception {
+        return parse(send(request("/console/api/" + path)));
     }
 
     /// @param json with ' in place of "
-    Answer post(String path, String json) throws Exception {
-        return answer(send(posted(path, json)));
+    Response post(String path, String json) throws Exception {
+        return parse(send(postRequest(path, json)));
     }
 
-    HttpRequest.Builder posted(String path, String json) {
+    HttpRequest.Builder postRequest(String path, String json) {
         return request("/console/api/" + path)
                 .header("Content-Type", "application/json")
                 .header("X-Odradek-Console", "1")
                 .POST(BodyPublishers.ofString(json.replace('\'', '"')));
     }
 
-    private static Answer answer(HttpResponse<String> response) {
-        return new Answer(response.statusCode(), Json.object(response.body()));
+    private static Response parse(HttpResponse<String> response) {
+        return new Response(response.statusCode(), Json.object(response.body()));
     }
 
-    Answer logIn(String user, String password) throws Exception {
+    Response logIn(String user, String password) throws Exception {
         HttpResponse<String> response =
-                send(posted("login", "{'user':'" + user + "','password':'" + password + "'}"));
+                send(postRequest("login", "{'user':'" + user + "','password':'" + password + "'}"));
         response.headers()
                 .firstValue("Set-Cookie")
                 .ifPresent(set -> cookie = set.substring(0, set.indexOf(';')));
-        return answer(response);
+        return parse(response);
     }
 }

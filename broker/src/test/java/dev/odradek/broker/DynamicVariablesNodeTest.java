@@ -23,7 +23,7 @@ class DynamicVariablesNodeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"1", ""})
-    void resolvesAStoredVariableAtTheStart(String broker) throws Exception {
+    void resolvesStoredVariableAtStartup(String broker) throws Exception {
         Path values = Files.writeString(root.resolve("values"), "size=2000\n");
         try (var node = new RunningNode(root).format().start()) {
             set(
@@ -41,7 +41,7 @@ class DynamicVariablesNodeTest {
                                     .name("t")
                                     .numPartitions(1)
                                     .replicationFactor((short) 1));
-            assertThat(node.ask(Apis.CREATE_TOPICS, 7, topics).topics().getFirst().errorCode())
+            assertThat(node.call(Apis.CREATE_TOPICS, 7, topics).topics().getFirst().errorCode())
                     .isZero();
             Files.writeString(values, "size=4000\n");
 
@@ -62,7 +62,7 @@ class DynamicVariablesNodeTest {
                 resource.configs().add(new AlterableConfig().name(name).value(value)));
         var request = new IncrementalAlterConfigsRequest();
         request.resources().add(resource);
-        var result = node.ask(Apis.INCREMENTAL_ALTER_CONFIGS, 1, request).responses().getFirst();
+        var result = node.call(Apis.INCREMENTAL_ALTER_CONFIGS, 1, request).responses().getFirst();
         assertThat(result.errorCode()).as("%s", result.errorMessage()).isZero();
     }
 

@@ -3,7 +3,7 @@ package dev.odradek.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.fixture.CaughtLog;
+import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.broker.net.AuthenticationLog;
 import dev.odradek.broker.net.RawClient;
 import dev.odradek.broker.security.tls.TestAuthority;
@@ -25,12 +25,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// Every failed authentication on a Kafka listener is logged.
 class FailedAuthenticationTest {
     private static final int ATTEMPTS = 10;
-    private static final String BEGINNING = "Failed authentication with /127.0.0.1 (channelId=";
+    private static final String PREFIX = "Failed authentication with /127.0.0.1 (channelId=";
     private static final String OAUTH = "org.apache.kafka.common.security.oauthbearer.";
 
     private static RunningNode node;
 
-    private final CaughtLog log = new CaughtLog(AuthenticationLog.class.getName(), Level.INFO);
+    private final CapturedLog log = new CapturedLog(AuthenticationLog.class.getName(), Level.INFO);
 
     @BeforeAll
     static void start(@TempDir Path root) throws Exception {
@@ -76,7 +76,7 @@ class FailedAuthenticationTest {
     }
 
     /// Sends a PLAIN token and disconnects without waiting for the delayed response.
-    private static void guess(String user) throws IOException {
+    private static void sendWrongPassword(String user) throws IOException {
         try (var client = new RawClient(node.port("SASL_PLAINTEXT"))) {
             client.send(Apis.SASL_HANDSHAKE, 1, 1, new SaslHandshakeRequest().mechanism("PLAIN"));
             client.receive(Apis.SASL_HANDSHAKE, 1, 1);
@@ -88,13 +88,13 @@ class FailedAuthenticationTest {
 
     private void awaitLines(int count) throws Exception {
         RunningCluster.await(count + " lines are logged", () -> log.lines().size() >= count);
-        assertThat(log.lines()).hasSize(count).allMatch(line -> line.startsWith(BEGINNING));
+        assertThat(log.lines()).hasSize(count).allMatch(line -> line.startsWith(PREFIX));
     }
 
     @Test
     void logsEachWrongPasswordEvenIfTheClientDisconnects() throws Exception {
         for (int i = 0; i < ATTEMPTS; i++) {
-            guess("alice");
+            sendWrongPassword("alice");
         }
 
         awaitLines(ATTEMPTS);
@@ -137,8 +137,8 @@ class FailedAuthenticationTest {
     }
 
     @Test
-    void aUserNameCannotForgeAnEntry() throws Exception {
-        guess("x\r\nFailed authentication with /192.0.2.1 ");
+    void userNameCannotForgeLogEntry() throws Exception {
+        sendWrongPassword("x\r\nFailed authentication with /192.0.2.1 ");
 
         awaitLines(1);
         assertThat(log.lines().getFirst())

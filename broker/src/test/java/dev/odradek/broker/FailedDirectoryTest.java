@@ -47,77 +47,77 @@ final class FailedDirectoryTest {
     }
 
     @Test
-    void theOtherDirectoryServesAndARestartBringsTheFailedOneBack() throws Exception {
+    void healthyDirectoryKeepsServingAndRestartRestoresFailedOne() throws Exception {
         try (var node = node().start()) {
             createTopic(node);
-            Map<Integer, Path> places = places(node);
-            assertThat(places.values()).contains(metadata, other);
-            int hurt = partitionIn(places, other);
-            int sound = partitionIn(places, metadata);
-            assertThat(produce(node, hurt, 600_000)).isEqualTo(ErrorCode.NONE);
-            Path obstacle = obstruct(hurt, 1);
+            Map<Integer, Path> locations = locations(node);
+            assertThat(locations.values()).contains(metadata, other);
+            int failedPartition = partitionIn(locations, other);
+            int healthyPartition = partitionIn(locations, metadata);
+            assertThat(produce(node, failedPartition, 600_000)).isEqualTo(ErrorCode.NONE);
+            Path obstacle = obstruct(failedPartition, 1);
 
-            assertThat(produce(node, hurt, 600_000)).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+            assertThat(produce(node, failedPartition, 600_000)).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
 
-            places.forEach((partition, place) -> {
-                boolean lost = place.equals(other);
+            locations.forEach((partition, location) -> {
+                boolean lost = location.equals(other);
                 awaitProduce(
                         node, partition, lost ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NONE);
             });
-            awaitFetch(node, hurt, ErrorCode.KAFKA_STORAGE_ERROR);
-            assertThat(fetch(node, sound)).isEqualTo(ErrorCode.NONE);
+            awaitFetch(node, failedPartition, ErrorCode.KAFKA_STORAGE_ERROR);
+            assertThat(fetch(node, healthyPartition)).isEqualTo(ErrorCode.NONE);
             assertThat(directory(node, other).errorCode())
                     .isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR.code());
             assertThat(directory(node, metadata).errorCode()).isZero();
-            awaitLeader(node, hurt, -1);
-            assertThat(leader(node, sound)).isEqualTo(1);
+            awaitLeader(node, failedPartition, -1);
+            assertThat(leader(node, healthyPartition)).isEqualTo(1);
             // The partition is not recreated in another directory.
-            assertThat(metadata.resolve(TOPIC + "-" + hurt)).doesNotExist();
+            assertThat(metadata.resolve(TOPIC + "-" + failedPartition)).doesNotExist();
 
             Files.delete(obstacle.resolve("in the way"));
             Files.delete(obstacle);
             node.restart();
-            awaitLeader(node, hurt, 1);
-            places.keySet().forEach(partition -> awaitProduce(node, partition, ErrorCode.NONE));
+            awaitLeader(node, failedPartition, 1);
+            locations.keySet().forEach(partition -> awaitProduce(node, partition, ErrorCode.NONE));
         }
     }
 
     @Test
-    void aDirectoryThatIsNoneAtStartIsOfflineAndTheRestStarts() throws Exception {
+    void startsWithDirectoryOfflineIfItsPathIsAFile() throws Exception {
         try (var node = node().start()) {
             createTopic(node);
-            Map<Integer, Path> places = places(node);
-            int hurt = partitionIn(places, other);
+            Map<Integer, Path> locations = locations(node);
+            int failedPartition = partitionIn(locations, other);
             node.stop();
-            Path aside = root.resolve("aside");
-            Files.move(other, aside);
+            Path backup = root.resolve("aside");
+            Files.move(other, backup);
             Files.writeString(other, "not a directory");
 
             node.start();
 
-            awaitProduce(node, hurt, ErrorCode.KAFKA_STORAGE_ERROR);
-            awaitProduce(node, partitionIn(places, metadata), ErrorCode.NONE);
+            awaitProduce(node, failedPartition, ErrorCode.KAFKA_STORAGE_ERROR);
+            awaitProduce(node, partitionIn(locations, metadata), ErrorCode.NONE);
             assertThat(directory(node, other).errorCode())
                     .isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR.code());
-            assertThat(metadata.resolve(TOPIC + "-" + hurt)).doesNotExist();
+            assertThat(metadata.resolve(TOPIC + "-" + failedPartition)).doesNotExist();
 
             node.stop();
             Files.delete(other);
-            Files.move(aside, other);
+            Files.move(backup, other);
             node.start();
-            awaitProduce(node, hurt, ErrorCode.NONE);
+            awaitProduce(node, failedPartition, ErrorCode.NONE);
         }
     }
 
     @Test
-    void theLossOfTheMetadataDirectoryIsSaidAtOnce() throws Exception {
+    void reportsMetadataDirectoryFailureImmediately() throws Exception {
         try (var node = node().start()) {
             createTopic(node);
-            int hurt = partitionIn(places(node), metadata);
-            assertThat(produce(node, hurt, 600_000)).isEqualTo(ErrorCode.NONE);
-            obstruct(hurt, 1);
+            int failedPartition = partitionIn(locations(node), metadata);
+            assertThat(produce(node, failedPartition, 600_000)).isEqualTo(ErrorCode.NONE);
+            obstruct(failedPartition, 1);
 
-            assertThat(produce(node, hurt, 600_000)).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+            assertThat(produce(node, failedPartition, 600_000)).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
 
             assertThat(node.bugs)
                     .singleElement()
@@ -144,8 +144,8 @@ final class FailedDirectoryTest {
         throw new AssertionError("no log of partition " + partition);
     }
 
-    private static int partitionIn(Map<Integer, Path> places, Path directory) {
-        return places.entrySet().stream()
+    private static int partitionIn(Map<Integer, Path> locations, Path directory) {
+        return locations.entrySet().stream()
                 .filter(entry -> entry.getValue().equals(directory))
                 .findFirst()
                 .orElseThrow()
@@ -160,13 +160,13 @@ final class FailedDirectoryTest {
                                 .name(TOPIC)
                                 .numPartitions(PARTITIONS)
                                 .replicationFactor((short) 1));
-        assertThat(node.ask(Apis.CREATE_TOPICS, 7, request).topics().getFirst().errorCode())
+        assertThat(node.call(Apis.CREATE_TOPICS, 7, request).topics().getFirst().errorCode())
                 .isZero();
     }
 
     private static DescribeLogDirsResult directory(RunningNode node, Path path) throws IOException {
         return node
-                .ask(Apis.DESCRIBE_LOG_DIRS, 4, new DescribeLogDirsRequest().topics(null))
+                .call(Apis.DESCRIBE_LOG_DIRS, 4, new DescribeLogDirsRequest().topics(null))
                 .results()
                 .stream()
                 .filter(result -> result.logDir().equals(path.toString()))
@@ -174,16 +174,16 @@ final class FailedDirectoryTest {
                 .orElseThrow();
     }
 
-    private Map<Integer, Path> places(RunningNode node) throws IOException {
-        var places = new TreeMap<Integer, Path>();
+    private Map<Integer, Path> locations(RunningNode node) throws IOException {
+        var locations = new TreeMap<Integer, Path>();
         for (Path path : new Path[] {metadata, other}) {
             for (var topic : directory(node, path).topics()) {
                 if (topic.name().equals(TOPIC)) {
-                    topic.partitions().forEach(p -> places.put(p.partitionIndex(), path));
+                    topic.partitions().forEach(p -> locations.put(p.partitionIndex(), path));
                 }
             }
         }
-        return places;
+        return locations;
     }
 
     private static ErrorCode produce(RunningNode node, int partition, int bytes)
@@ -206,29 +206,29 @@ final class FailedDirectoryTest {
         var request =
                 new MetadataRequest()
                         .topics(List.of(new MetadataRequest.MetadataRequestTopic().name(TOPIC)));
-        return node.ask(Apis.METADATA, 12, request).topics().getFirst().partitions().stream()
+        return node.call(Apis.METADATA, 12, request).topics().getFirst().partitions().stream()
                 .filter(each -> each.partitionIndex() == partition)
                 .findFirst()
                 .orElseThrow()
                 .leaderId();
     }
 
-    private static void awaitLeader(RunningNode node, int partition, int wanted)
+    private static void awaitLeader(RunningNode node, int partition, int expected)
             throws IOException {
         long deadline = deadline();
-        while (leader(node, partition) != wanted) {
-            assertThat(System.nanoTime()).as("leader %d", wanted).isLessThan(deadline);
+        while (leader(node, partition) != expected) {
+            assertThat(System.nanoTime()).as("leader %d", expected).isLessThan(deadline);
         }
     }
 
     /// Retries, because the error can change as the node receives metadata from the controller.
-    private static void awaitProduce(RunningNode node, int partition, ErrorCode wanted) {
+    private static void awaitProduce(RunningNode node, int partition, ErrorCode expected) {
         long deadline = deadline();
         try {
             ErrorCode error = produce(node, partition, 10);
-            while (error != wanted) {
+            while (error != expected) {
                 assertThat(System.nanoTime())
-                        .as("partition %d: %s, not %s", partition, error, wanted)
+                        .as("partition %d: %s, not %s", partition, error, expected)
                         .isLessThan(deadline);
                 error = produce(node, partition, 10);
             }
@@ -238,11 +238,11 @@ final class FailedDirectoryTest {
     }
 
     /// Retries, because committed records stay readable until the node has released the partition.
-    private static void awaitFetch(RunningNode node, int partition, ErrorCode wanted)
+    private static void awaitFetch(RunningNode node, int partition, ErrorCode expected)
             throws IOException {
         long deadline = deadline();
-        while (fetch(node, partition) != wanted) {
-            assertThat(System.nanoTime()).as("fetch: %s", wanted).isLessThan(deadline);
+        while (fetch(node, partition) != expected) {
+            assertThat(System.nanoTime()).as("fetch: %s", expected).isLessThan(deadline);
         }
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.odradek.broker.config.setting.InvalidSettingException;
-import dev.odradek.broker.fixture.CaughtLog;
+import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.broker.net.AuthenticationLog;
 import dev.odradek.broker.security.tls.TestAuthority;
 import dev.odradek.metadata.ConfigResource;
@@ -44,7 +44,7 @@ class HttpSecurityTest {
     private static final SocketFactory PLAIN = SocketFactory.getDefault();
 
     private final TestAuthority authority = new TestAuthority("CN=ca");
-    private final CaughtLog log = new CaughtLog(AuthenticationLog.class.getName(), Level.INFO);
+    private final CapturedLog log = new CapturedLog(AuthenticationLog.class.getName(), Level.INFO);
     private Path root;
     private RunningNode node;
     private int port;
@@ -215,7 +215,7 @@ class HttpSecurityTest {
     }
 
     @Test
-    void passwordsOfATlsListenerNeedTls() throws Exception {
+    void passwordsOfTlsListenerRequireTls() throws Exception {
         start("SASL_SSL");
 
         assertThat(logIn(PLAIN, "alice", SECRET).status()).isEqualTo(403);
@@ -229,7 +229,7 @@ class HttpSecurityTest {
     }
 
     @Test
-    void httpsFromAProxyDoesNotCoverItsPlainClients() throws Exception {
+    void rejectsPlaintextClientBehindHttpsProxy() throws Exception {
         node.with("odradek.http.tls.listener", "web");
         start("SASL_SSL");
         SocketFactory proxy = https(null);
@@ -240,7 +240,7 @@ class HttpSecurityTest {
     }
 
     @Test
-    void followsClientAuthenticationThatIsRequiredAtRunTime() throws Exception {
+    void appliesDynamicallyRequiredClientAuthentication() throws Exception {
         node.with("authorizer.class.name", "");
         start("SSL");
         assertThat(get(PLAIN, TOPICS).status()).isEqualTo(200);
@@ -252,14 +252,14 @@ class HttpSecurityTest {
         broker.configs().add(new AlterableConfig().name("ssl.client.auth").value("required"));
         var request = new IncrementalAlterConfigsRequest();
         request.resources().add(broker);
-        var result = node.ask(Apis.INCREMENTAL_ALTER_CONFIGS, 1, request).responses().getFirst();
+        var result = node.call(Apis.INCREMENTAL_ALTER_CONFIGS, 1, request).responses().getFirst();
         assertThat(result.errorCode()).as("%s", result.errorMessage()).isZero();
 
         RunningCluster.await("a login is required", () -> get(PLAIN, TOPICS).status() == 401);
     }
 
     @Test
-    void thePrincipalBuilderOfATlsListenerDoesNotNamePlainClients() throws Exception {
+    void principalBuilderOfTlsListenerDoesNotApplyToProxiedClients() throws Exception {
         node.with(
                         "listeners",
                         "CLIENTS://127.0.0.1:0,PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0")
@@ -273,7 +273,7 @@ class HttpSecurityTest {
     }
 
     @Test
-    void passwordsOfAMutualTlsListenerNeedItsHandshake() throws Exception {
+    void passwordsOfMutualTlsListenerRequireItsHandshake() throws Exception {
         node.with("listener.name.clients.ssl.client.auth", "required")
                 .with("odradek.http.tls.listener", "CLIENTS");
         start("SASL_SSL");
@@ -291,7 +291,7 @@ class HttpSecurityTest {
     }
 
     @Test
-    void aCertificateForOtherTlsSettingsDoesNotCount() throws Exception {
+    void rejectsCertificateVerifiedByOtherListenersTlsSettings() throws Exception {
         node.with("listener.name.clients.ssl.client.auth", "required")
                 .with("listener.name.web.ssl.client.auth", "required")
                 .with("odradek.http.tls.listener", "WEB");
@@ -303,7 +303,7 @@ class HttpSecurityTest {
     }
 
     @Test
-    void aCertificateIdentifiesClientsOfAnSslListener() throws Exception {
+    void certificateIdentifiesClientOfSslListener() throws Exception {
         node.with("ssl.client.auth", "required").with("odradek.http.tls.listener", "CLIENTS");
         start("SSL");
         SocketFactory carol = https("CN=carol");
@@ -315,7 +315,7 @@ class HttpSecurityTest {
     }
 
     @Test
-    void aSessionEndsWithItsPasswordAndItsUser() throws Exception {
+    void sessionExpiresWhenPasswordChangesOrUserIsDeleted() throws Exception {
         start("SASL_PLAINTEXT");
         String alice = logIn(PLAIN, "alice", SECRET).cookie();
         String bob = "{'name':'bob','mechanism':'SCRAM-SHA-256'";

@@ -2,7 +2,7 @@ package dev.odradek.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.NodeProcess.Ended;
+import dev.odradek.broker.NodeProcess.Exit;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
@@ -19,14 +19,14 @@ class MainTest {
         public static void main(String[] args) {
             Main.start(
                     _ -> {
-                        new Thread(NoMoreThreads::waitForEver).start();
+                        new Thread(NoMoreThreads::waitForever).start();
                         throw new OutOfMemoryError("unable to create native thread");
                     },
                     "",
                     (_, _) -> {});
         }
 
-        private static void waitForEver() {
+        private static void waitForever() {
             try {
                 new CountDownLatch(1).await();
             } catch (InterruptedException e) {
@@ -36,16 +36,16 @@ class MainTest {
     }
 
     @Test
-    void aStartWithoutEnoughThreadsEndsAndSaysWhatToDo() throws Exception {
-        Ended ended = NodeProcess.run(root, NoMoreThreads.class);
+    void exitsWithAdviceWhenThreadsRunOutAtStartup() throws Exception {
+        Exit exit = NodeProcess.run(root, NoMoreThreads.class);
 
-        assertThat(ended.output())
+        assertThat(exit.output())
                 .contains("unable to create native thread; allow this process more threads");
-        assertThat(ended.status()).isEqualTo(1);
+        assertThat(exit.status()).isEqualTo(1);
     }
 
     @Test
-    void aBrokerWithoutControllerClosesItsLogsBeforeItEnds() throws Exception {
+    void brokerWithoutControllerClosesLogsBeforeExiting() throws Exception {
         var node =
                 new RunningNode(root)
                         .with("process.roles", "broker")
@@ -55,23 +55,23 @@ class MainTest {
                         .with("initial.broker.registration.timeout.ms", "100")
                         .format();
 
-        Ended ended =
+        Exit exit =
                 NodeProcess.run(root, Main.class, root.resolve("server.properties").toString());
 
-        assertThat(ended.output()).contains("Could not register with the controller within 100 ms");
-        assertThat(ended.status()).isEqualTo(1);
+        assertThat(exit.output()).contains("Could not register with the controller within 100 ms");
+        assertThat(exit.status()).isEqualTo(1);
         assertThat(node.directory.resolve(".kafka_cleanshutdown")).exists();
     }
 
     @Test
-    void aSecondControllerOnTheSameDirectoryIsRefused() throws Exception {
+    void rejectsSecondControllerOnSameDirectory() throws Exception {
         try (var node =
                 new RunningNode(root)
                         .with("process.roles", "controller")
                         .with("listeners", "CONTROLLER://127.0.0.1:0")
                         .format()
                         .start()) {
-            Ended second =
+            Exit second =
                     NodeProcess.run(root, Main.class, root.resolve("server.properties").toString());
 
             assertThat(second.output())
@@ -82,7 +82,7 @@ class MainTest {
     }
 
     @Test
-    void aSecondBrokerOnTheSameMetadataDirectoryIsRefused() throws Exception {
+    void rejectsSecondBrokerOnSameMetadataDirectory() throws Exception {
         Path metadata = root.resolve("metadata");
         try (var _ =
                 new RunningNode(root)
@@ -95,7 +95,7 @@ class MainTest {
                             .with("log.dirs", root.resolve("second").toString())
                             .format("--ignore-formatted");
 
-            Ended second =
+            Exit second =
                     NodeProcess.run(root, Main.class, root.resolve("server.properties").toString());
 
             assertThat(second.output())

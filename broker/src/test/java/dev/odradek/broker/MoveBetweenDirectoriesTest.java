@@ -49,19 +49,19 @@ final class MoveBetweenDirectoriesTest {
     }
 
     @Test
-    void aReplicaMovesIsReadThereAndStaysThere() throws Exception {
+    void movedReplicaIsServedFromNewDirectoryAndSurvivesRestart() throws Exception {
         try (var node = node().start()) {
             createTopic(node);
             await(() -> produce(node, "value 0") == 0);
             for (int i = 1; i < 20; i++) {
                 assertThat(produce(node, "value " + i)).isEqualTo(i);
             }
-            Path from = place();
+            Path from = location();
             Path to = from.equals(first) ? second : first;
 
             assertThat(move(node, TOPIC, 0, to)).isEqualTo(ErrorCode.NONE);
 
-            await(() -> to.equals(placeOrNull()));
+            await(() -> to.equals(locationOrNull()));
             assertThat(produce(node, "value 20")).isEqualTo(20);
             assertThat(fetched(node)).isPositive();
             assertThat(described(node, to, false)).isEqualTo(1);
@@ -74,20 +74,20 @@ final class MoveBetweenDirectoriesTest {
 
             node.restart();
             await(() -> fetched(node) > 0);
-            assertThat(place()).isEqualTo(to);
+            assertThat(location()).isEqualTo(to);
             await(() -> produce(node, "value 21") >= 21);
             assertThat(move(node, TOPIC, 0, from)).isEqualTo(ErrorCode.NONE);
-            await(() -> from.equals(placeOrNull()));
+            await(() -> from.equals(locationOrNull()));
             delete(node);
             await(() -> names(from).isEmpty() && names(to).isEmpty());
         }
     }
 
     @Test
-    void whatCannotMoveIsRefusedAsKafkaDoes() throws Exception {
+    void rejectsInvalidMovesWithKafkasErrors() throws Exception {
         try (var node = node().start()) {
             createTopic(node);
-            Path to = place().equals(first) ? second : first;
+            Path to = location().equals(first) ? second : first;
 
             assertThat(move(node, TOPIC, 0, cordoned))
                     .isEqualTo(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
@@ -107,23 +107,23 @@ final class MoveBetweenDirectoriesTest {
     }
 
     @Test
-    void nothingIsCordonedUntilTheClustersVersionHasSuchDirectories() throws Exception {
+    void cordoningHasNoEffectUntilMetadataVersionSupportsIt() throws Exception {
         try (var node = node("--release-version", "4.2").start()) {
             createTopic(node);
             assertThat(move(node, TOPIC, 0, cordoned)).isEqualTo(ErrorCode.NONE);
-            await(() -> cordoned.equals(placeOrNull()));
+            await(() -> cordoned.equals(locationOrNull()));
 
-            var wanted = new UpdateFeaturesRequest.FeatureUpdateKey();
-            wanted.feature(MetadataVersion.FEATURE_NAME)
+            var entry = new UpdateFeaturesRequest.FeatureUpdateKey();
+            entry.feature(MetadataVersion.FEATURE_NAME)
                     .maxVersionLevel(MetadataVersion.V4_3_IV0.level())
                     .upgradeType((byte) 1);
             var request = new UpdateFeaturesRequest().timeoutMs(10_000);
-            request.featureUpdates().add(wanted);
-            assertThat(node.ask(Apis.UPDATE_FEATURES, 1, request).errorCode()).isZero();
+            request.featureUpdates().add(entry);
+            assertThat(node.call(Apis.UPDATE_FEATURES, 1, request).errorCode()).isZero();
 
             await(() -> isCordoned(node));
             assertThat(move(node, TOPIC, 0, first)).isEqualTo(ErrorCode.NONE);
-            await(() -> first.equals(placeOrNull()));
+            await(() -> first.equals(locationOrNull()));
             assertThat(move(node, TOPIC, 0, cordoned))
                     .isEqualTo(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
         }
@@ -132,7 +132,7 @@ final class MoveBetweenDirectoriesTest {
     private boolean isCordoned(RunningNode node) {
         try {
             return node
-                    .ask(Apis.DESCRIBE_LOG_DIRS, 5, new DescribeLogDirsRequest().topics(null))
+                    .call(Apis.DESCRIBE_LOG_DIRS, 5, new DescribeLogDirsRequest().topics(null))
                     .results()
                     .stream()
                     .anyMatch(
@@ -144,32 +144,32 @@ final class MoveBetweenDirectoriesTest {
 
     private static ErrorCode move(RunningNode node, String topic, int partition, Path to)
             throws IOException {
-        var wanted = new AlterReplicaLogDirsRequest.AlterReplicaLogDirTopic().name(topic);
-        wanted.partitions().add(partition);
+        var entry = new AlterReplicaLogDirsRequest.AlterReplicaLogDirTopic().name(topic);
+        entry.partitions().add(partition);
         var directory = new AlterReplicaLogDirsRequest.AlterReplicaLogDir().path(to.toString());
-        directory.topics().add(wanted);
+        directory.topics().add(entry);
         var request = new AlterReplicaLogDirsRequest();
         request.dirs().add(directory);
-        var result = node.ask(Apis.ALTER_REPLICA_LOG_DIRS, 2, request).results().getFirst();
+        var result = node.call(Apis.ALTER_REPLICA_LOG_DIRS, 2, request).results().getFirst();
         assertThat(result.topicName()).isEqualTo(topic);
         assertThat(result.partitions().getFirst().partitionIndex()).isEqualTo(partition);
         return ErrorCode.of(result.partitions().getFirst().errorCode());
     }
 
-    private Path place() {
-        Path place = placeOrNull();
-        if (place == null) {
+    private Path location() {
+        Path location = locationOrNull();
+        if (location == null) {
             throw new AssertionError("no log of " + TOPIC);
         }
-        return place;
+        return location;
     }
 
-    private @org.jspecify.annotations.Nullable Path placeOrNull() {
-        List<Path> places =
+    private @org.jspecify.annotations.Nullable Path locationOrNull() {
+        List<Path> locations =
                 Stream.of(first, second, cordoned)
                         .filter(each -> Files.isDirectory(each.resolve(TOPIC + "-0")))
                         .toList();
-        return places.isEmpty() ? null : places.getFirst();
+        return locations.isEmpty() ? null : locations.getFirst();
     }
 
     private static List<String> names(Path directory) {
@@ -185,7 +185,7 @@ final class MoveBetweenDirectoriesTest {
     private static long described(RunningNode node, Path directory, boolean future)
             throws IOException {
         return node
-                .ask(Apis.DESCRIBE_LOG_DIRS, 4, new DescribeLogDirsRequest().topics(null))
+                .call(Apis.DESCRIBE_LOG_DIRS, 4, new DescribeLogDirsRequest().topics(null))
                 .results()
                 .stream()
                 .filter(result -> result.logDir().equals(directory.toString()))
@@ -208,14 +208,14 @@ final class MoveBetweenDirectoriesTest {
                                 .name(name)
                                 .numPartitions(1)
                                 .replicationFactor((short) 1));
-        assertThat(node.ask(Apis.CREATE_TOPICS, 7, request).topics().getFirst().errorCode())
+        assertThat(node.call(Apis.CREATE_TOPICS, 7, request).topics().getFirst().errorCode())
                 .isZero();
     }
 
     private static void delete(RunningNode node) throws IOException {
         var request = new DeleteTopicsRequest().timeoutMs(10_000);
         request.topics().add(new DeleteTopicsRequest.DeleteTopicState().name(TOPIC));
-        assertThat(node.ask(Apis.DELETE_TOPICS, 6, request).responses().getFirst().errorCode())
+        assertThat(node.call(Apis.DELETE_TOPICS, 6, request).responses().getFirst().errorCode())
                 .isZero();
     }
 

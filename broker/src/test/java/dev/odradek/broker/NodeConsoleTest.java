@@ -3,7 +3,7 @@ package dev.odradek.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.json.Json;
-import dev.odradek.broker.ConsoleBrowser.Answer;
+import dev.odradek.broker.ConsoleBrowser.Response;
 import dev.odradek.broker.console.OperationTable;
 import dev.odradek.broker.console.OperationTable.Row;
 import dev.odradek.wire.message.Apis;
@@ -33,20 +33,20 @@ class NodeConsoleTest {
     @TempDir Path root;
 
     @Test
-    void theOverviewOfARestingNodeComesWithTheNextChange() throws Exception {
+    void overviewLongPollCompletesOnNextChange() throws Exception {
         var node = new RunningNode(root);
         ConsoleBrowser browser = ConsoleBrowser.of(node);
         try (node) {
             node.format().start();
             browser.awaitOpen();
 
-            endsAWait(browser, "topics/create", "{'name':'orders'}");
-            endsAWait(browser, "records/produce", "{'topic':'orders','value':{'text':'v'}}");
+            assertCompletesLongPoll(browser, "topics/create", "{'name':'orders'}");
+            assertCompletesLongPoll(browser, "records/produce", "{'topic':'orders','value':{'text':'v'}}");
             assertThat(browser.get("overview?after=soon").status()).isEqualTo(400);
         }
     }
 
-    private static void endsAWait(ConsoleBrowser browser, String path, String body)
+    private static void assertCompletesLongPoll(ConsoleBrowser browser, String path, String body)
             throws Exception {
         Object seen = browser.get("overview").at("changes");
         var next = new FutureTask<>(() -> browser.get("overview?after=" + seen));
@@ -58,7 +58,7 @@ class NodeConsoleTest {
     }
 
     @Test
-    void everythingCanBeSeenAndDoneWithoutALoginWhereThereIsNoAuthorizer() throws Exception {
+    void allowsAllOperationsWithoutLoginIfThereIsNoAuthorizer() throws Exception {
         var node = new RunningNode(root);
         ConsoleBrowser browser = ConsoleBrowser.of(node);
         try (node) {
@@ -105,7 +105,7 @@ class NodeConsoleTest {
 
     private static void producesAndReads(ConsoleBrowser browser) throws Exception {
         for (int i = 0; i < 3; i++) {
-            Answer produced =
+            Response produced =
                     browser.post(
                             "records/produce",
                             "{'topic':'orders','partition':1,'key':{'text':'"
@@ -113,7 +113,7 @@ class NodeConsoleTest {
                                     + "'},'value':{'base64':'/w=='},'headers':[{'key':'h','value':null}]}");
             assertThat(produced.at("offset")).isEqualTo((long) i);
         }
-        Answer last = browser.get("records?topic=orders&partition=1&last=2");
+        Response last = browser.get("records?topic=orders&partition=1&last=2");
         assertThat(last.at("nextOffset")).isEqualTo(3L);
         assertThat(last.list("records")).hasSize(2);
         assertThat(((Map<?, ?>) last.list("records").getFirst()).get("key"))
@@ -142,13 +142,13 @@ class NodeConsoleTest {
                         .rebalanceTimeoutMs(10_000)
                         .subscribedTopicNames(List.of("orders"))
                         .topicPartitions(List.of());
-        assertThat(node.ask(Apis.CONSUMER_GROUP_HEARTBEAT, 1, consumer).errorCode()).isZero();
-        var sharer =
+        assertThat(node.call(Apis.CONSUMER_GROUP_HEARTBEAT, 1, consumer).errorCode()).isZero();
+        var shareHeartbeat =
                 new ShareGroupHeartbeatRequest()
                         .groupId("queue")
                         .memberId("s")
                         .subscribedTopicNames(List.of("orders"));
-        assertThat(node.ask(Apis.SHARE_GROUP_HEARTBEAT, 1, sharer).errorCode()).isZero();
+        assertThat(node.call(Apis.SHARE_GROUP_HEARTBEAT, 1, shareHeartbeat).errorCode()).isZero();
         var join =
                 new JoinGroupRequest()
                         .groupId("classic")
@@ -156,14 +156,14 @@ class NodeConsoleTest {
                         .rebalanceTimeoutMs(10_000)
                         .protocolType("consumer");
         join.protocols().add(new JoinGroupRequest.JoinGroupRequestProtocol().name("range"));
-        assertThat(node.ask(Apis.JOIN_GROUP, 3, join).errorCode()).isZero();
+        assertThat(node.call(Apis.JOIN_GROUP, 3, join).errorCode()).isZero();
 
-        Answer listed = browser.get("groups");
+        Response listed = browser.get("groups");
         assertThat(listed.items("id")).containsExactly("classic", "modern", "queue");
         assertThat(listed.items("type")).containsExactly("classic", "consumer", "share");
         assertThat(listed.items("members")).containsOnly("1");
         for (String group : listed.items("id")) {
-            Answer seen = browser.get("group?id=" + group);
+            Response seen = browser.get("group?id=" + group);
             assertThat(seen.list("members")).as(seen.toString()).hasSize(1);
             assertThat(((Map<?, ?>) seen.list("members").getFirst()).get("host"))
                     .isEqualTo("127.0.0.1");
@@ -186,7 +186,7 @@ class NodeConsoleTest {
             for (int partition = 0; partition < 3; partition++) {
                 leaders.add(cluster.leader("orders", partition));
                 for (int i = 0; i < 2; i++) {
-                    Answer produced =
+                    Response produced =
                             browser.post(
                                     "records/produce",
                                     "{'topic':'orders','partition':%d,'value':{'text':'v'}}"
@@ -206,9 +206,9 @@ class NodeConsoleTest {
                 coordinators.add(commit(cluster::node, "orders", 3, groups.getLast()));
             }
             for (String group : groups) {
-                seeAndReset(browser, group);
+                describeAndResetOffsets(browser, group);
             }
-            Answer listed = browser.get("groups");
+            Response listed = browser.get("groups");
             assertThat(listed.items("id")).containsExactlyElementsOf(groups);
             assertThat(listed.items("lagRecords")).containsOnly("4");
             assertThat(listed.items("members")).containsOnly("0");
@@ -229,13 +229,13 @@ class NodeConsoleTest {
         }
     }
 
-    private static void seeAndReset(ConsoleBrowser browser, String group) throws Exception {
-        Answer seen = browser.get("group?id=" + group);
+    private static void describeAndResetOffsets(ConsoleBrowser browser, String group) throws Exception {
+        Response seen = browser.get("group?id=" + group);
         assertThat(seen.list("offsets")).hasSize(3);
         assertThat(((Map<?, ?>) seen.list("offsets").getFirst()).get("lagRecords")).isEqualTo(1L);
         String latest = "{'id':'" + group + "','to':{'latest':true},'preview':%s}";
         for (String preview : List.of("true", "false")) {
-            Answer reset = browser.post("groups/reset", latest.formatted(preview));
+            Response reset = browser.post("groups/reset", latest.formatted(preview));
             assertThat(reset.list("offsets"))
                     .first()
                     .isEqualTo(Map.of("topic", "orders", "partition", 0L, "from", 1L, "to", 2L));
@@ -261,7 +261,7 @@ class NodeConsoleTest {
                 () -> {
                     var coordinator =
                             nodes.apply(1)
-                                    .ask(Apis.FIND_COORDINATOR, 4, wanted)
+                                    .call(Apis.FIND_COORDINATOR, 4, wanted)
                                     .coordinators()
                                     .getFirst();
                     if (coordinator.errorCode() != 0) {
@@ -281,7 +281,7 @@ class NodeConsoleTest {
                     request.topics().add(topic);
                     return nodes
                             .apply(found[0])
-                            .ask(Apis.OFFSET_COMMIT, 8, request)
+                            .call(Apis.OFFSET_COMMIT, 8, request)
                             .topics()
                             .getFirst()
                             .partitions()
@@ -294,7 +294,7 @@ class NodeConsoleTest {
     /// For each operation, alice grants eve the required permissions one at a time. Eve must be
     /// denied until the last one is granted.
     @Test
-    void withoutAPermissionNothingIsSeenNorDone() throws Exception {
+    void eachOperationRequiresAllItsPermissions() throws Exception {
         RunningNode node = secured(new RunningNode(root));
         ConsoleBrowser alice = ConsoleBrowser.of(node);
         try (node) {
@@ -302,8 +302,8 @@ class NodeConsoleTest {
             alice.awaitOpen();
             ConsoleBrowser eve = alice.another();
             for (Row row : OperationTable.rows()) {
-                Answer refused = row.isPost() ? eve.post(row.path(), "{}") : eve.get(row.path());
-                assertThat(refused.status())
+                Response rejected = row.isPost() ? eve.post(row.path(), "{}") : eve.get(row.path());
+                assertThat(rejected.status())
                         .as(row.path())
                         .isEqualTo(row.path().equals("me") ? 200 : 401);
             }
@@ -315,14 +315,14 @@ class NodeConsoleTest {
                     .isEqualTo(200);
             var problems = new ArrayList<String>();
             for (Row row : OperationTable.rows()) {
-                stepByStep(node, alice, eve, row, problems);
+                grantPermissionsOneByOne(node, alice, eve, row, problems);
             }
             assertThat(problems).isEmpty();
         }
     }
 
     @Test
-    void settingsAreOfferedToThoseWhoMaySeeOrChangeThem() throws Exception {
+    void offersConfigsOnlyToUsersWithConfigPermissions() throws Exception {
         RunningNode node = secured(new RunningNode(root));
         ConsoleBrowser alice = ConsoleBrowser.of(node);
         try (node) {
@@ -339,11 +339,11 @@ class NodeConsoleTest {
                 var offered = new ArrayList<List<Object>>();
                 for (String operation : List.of("DESCRIBE", "DESCRIBE_CONFIGS", "ALTER_CONFIGS")) {
                     alice.post("acls/create", acl(operation + " " + page.getKey()));
-                    Answer answer = eve.get(page.getValue());
+                    Response response = eve.get(page.getValue());
                     offered.add(
                             List.of(
-                                    answer.at("may", "seeConfigs"),
-                                    answer.at("may", "alterConfigs")));
+                                    response.at("may", "seeConfigs"),
+                                    response.at("may", "alterConfigs")));
                 }
                 assertThat(offered)
                         .as(page.getValue())
@@ -354,7 +354,7 @@ class NodeConsoleTest {
     }
 
     @Test
-    void anAuthorizerOfTheUsersIsAskedAsByOtherClients() throws Exception {
+    void consultsCustomAuthorizerAsForOtherClients() throws Exception {
         RunningNode node =
                 secured(new RunningNode(root))
                         .with("authorizer.class.name", UserAuthorizers.ByName.class.getName());
@@ -376,15 +376,15 @@ class NodeConsoleTest {
         }
     }
 
-    private static void stepByStep(
+    private static void grantPermissionsOneByOne(
             RunningNode node,
             ConsoleBrowser alice,
             ConsoleBrowser eve,
             Row row,
             List<String> problems)
             throws Exception {
-        var given = new ArrayList<String>();
-        for (int i = 0; i <= row.needs().size(); i++) {
+        var granted = new ArrayList<String>();
+        for (int i = 0; i <= row.permissions().size(); i++) {
             if (row.path().equals("topics/create")) {
                 alice.post("topics/delete", "{'name':'" + TOPIC + "'}");
             } else if (row.path().startsWith("topic")) {
@@ -393,38 +393,38 @@ class NodeConsoleTest {
             if (row.path().startsWith("group")) {
                 commit(_ -> node, TOPIC, 1, GROUP);
             }
-            Answer answer = ask(eve, row);
-            boolean mayAll = i == row.needs().size();
-            boolean isAsItShould =
-                    mayAll
-                            ? answer.status() == 200 || isNothingThere(row, answer)
-                            : isHidden(answer);
-            if (!isAsItShould) {
-                problems.add(row.path() + " with " + given + ": " + answer);
+            Response response = invoke(eve, row);
+            boolean allGranted = i == row.permissions().size();
+            boolean isExpected =
+                    allGranted
+                            ? response.status() == 200 || isNotFound(row, response)
+                            : isHidden(response);
+            if (!isExpected) {
+                problems.add(row.path() + " with " + granted + ": " + response);
             }
-            if (!mayAll) {
-                String acl = acl(row.needs().get(i));
-                given.add(acl);
+            if (!allGranted) {
+                String acl = acl(row.permissions().get(i));
+                granted.add(acl);
                 assertThat(alice.post("acls/create", acl).status()).as(acl).isEqualTo(200);
             }
         }
-        for (String acl : new HashSet<>(given)) {
+        for (String acl : new HashSet<>(granted)) {
             assertThat(alice.post("acls/delete", acl).status()).as(acl).isEqualTo(200);
         }
     }
 
     /// Whether the request was denied or the response reveals nothing.
-    private static boolean isHidden(Answer answer) {
-        return answer.status() == 403
-                || answer.status() == 404
-                || (answer.status() == 200
-                        && (answer.at("total").equals(0L) || answer.at("topics").equals(0L)));
+    private static boolean isHidden(Response response) {
+        return response.status() == 403
+                || response.status() == 404
+                || (response.status() == 200
+                        && (response.at("total").equals(0L) || response.at("topics").equals(0L)));
     }
 
     /// Whether the operation was authorized but found no reassignment to cancel or no ACL to
     /// delete.
-    private static boolean isNothingThere(Row row, Answer answer) {
-        return answer.status() == 404
+    private static boolean isNotFound(Row row, Response response) {
+        return response.status() == 404
                 && List.of("moves/cancel", "acls/delete").contains(row.path());
     }
 
@@ -440,7 +440,7 @@ class NodeConsoleTest {
                 .formatted(parts[0], parts[1], name);
     }
 
-    private static Answer ask(ConsoleBrowser eve, Row row) throws Exception {
+    private static Response invoke(ConsoleBrowser eve, Row row) throws Exception {
         String acl = acl("DESCRIBE TOPIC").replace("eve", "bob");
         return switch (row.path()) {
             case "topic" -> eve.get("topic?name=" + TOPIC);

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 /// Runs a main class in a separate JVM, with the test class path.
 final class NodeProcess implements AutoCloseable {
     /// Exit status and output of the process.
-    record Ended(int status, String output) {}
+    record Exit(int status, String output) {}
 
     private final Process process;
     private final Path output;
@@ -39,7 +39,7 @@ final class NodeProcess implements AutoCloseable {
     }
 
     /// Runs a process until it exits.
-    static Ended run(Path root, Class<?> main, String... args)
+    static Exit run(Path root, Class<?> main, String... args)
             throws IOException, InterruptedException {
         try (var process = new NodeProcess(root, main, args)) {
             return process.awaitExit();
@@ -56,9 +56,9 @@ final class NodeProcess implements AutoCloseable {
         process.destroyForcibly();
     }
 
-    Ended awaitExit() throws IOException, InterruptedException {
+    Exit awaitExit() throws IOException, InterruptedException {
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).as("the process exits").isTrue();
-        return new Ended(process.exitValue(), Files.readString(output));
+        return new Exit(process.exitValue(), Files.readString(output));
     }
 
     @Override

@@ -53,7 +53,7 @@ final class RunningCluster implements AutoCloseable {
     /// Formats and starts all nodes, and waits until each serves clients.
     RunningCluster start() throws Exception {
         for (RunningNode node : nodes.values()) {
-            node.format().begin();
+            node.format().startAsync();
         }
         for (RunningNode node : nodes.values()) {
             node.awaitStarted();
@@ -67,11 +67,11 @@ final class RunningCluster implements AutoCloseable {
     }
 
     /// Polls the condition until it holds, for at most one minute.
-    static void await(String what, Condition condition) throws Exception {
-        long untilNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    static void await(String description, Condition condition) throws Exception {
+        long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
         while (!condition.holds()) {
-            if (System.nanoTime() > untilNanos) {
-                throw new AssertionError("Timed out after one minute waiting for: " + what);
+            if (System.nanoTime() > deadlineNanos) {
+                throw new AssertionError("Timed out after one minute waiting for: " + description);
             }
             TimeUnit.MILLISECONDS.sleep(5);
         }
@@ -86,7 +86,7 @@ final class RunningCluster implements AutoCloseable {
                         .replicationFactor((short) replicas);
         var request = new CreateTopicsRequest().timeoutMs(10_000);
         request.topics().add(topic);
-        var result = running().getFirst().ask(Apis.CREATE_TOPICS, 7, request).topics().getFirst();
+        var result = running().getFirst().call(Apis.CREATE_TOPICS, 7, request).topics().getFirst();
         assertThat(result.errorCode()).as(result.errorMessage()).isZero();
         for (RunningNode node : running()) {
             await(
@@ -106,7 +106,7 @@ final class RunningCluster implements AutoCloseable {
             throws IOException {
         var request = new MetadataRequest();
         request.topics(new ArrayList<>(List.of(new MetadataRequestTopic().name(topic))));
-        return node.ask(Apis.METADATA, 12, request).topics().getFirst().partitions();
+        return node.call(Apis.METADATA, 12, request).topics().getFirst().partitions();
     }
 
     /// Waits until the running nodes agree on a running leader, and returns its ID.
@@ -137,7 +137,7 @@ final class RunningCluster implements AutoCloseable {
     /// majority.
     @Override
     public void close() throws IOException {
-        nodes.values().forEach(RunningNode::leave);
+        nodes.values().forEach(RunningNode::beginShutdown);
         for (RunningNode node : nodes.values()) {
             node.close();
         }

@@ -16,11 +16,11 @@ class RunningClusterTest {
 
     private static int brokers(RunningNode node) throws IOException {
         var request = new DescribeClusterRequest().endpointType((byte) 1);
-        return node.ask(Apis.DESCRIBE_CLUSTER, 2, request).brokers().size();
+        return node.call(Apis.DESCRIBE_CLUSTER, 2, request).brokers().size();
     }
 
     @Test
-    void threeNodesElectAControllerAndKnowEachOther() throws Exception {
+    void threeNodesElectControllerAndDiscoverEachOther() throws Exception {
         try (var cluster = new RunningCluster(root, 3).start()) {
             for (int id = 1; id <= 3; id++) {
                 RunningNode node = cluster.node(id);
@@ -31,13 +31,13 @@ class RunningClusterTest {
     }
 
     @Test
-    void whatAllReplicasMustHaveIsServedByTheNextLeader() throws Exception {
+    void nextLeaderServesRecordsProducedWithAcksAll() throws Exception {
         try (var cluster = new RunningCluster(root, 3).start()) {
             cluster.createTopic(TOPIC, 1, 3);
             int leader = cluster.leader(TOPIC, 0);
             for (int i = 0; i < 20; i++) {
                 assertThat(cluster.node(leader).produce(TOPIC, 0, i, null, new byte[] {(byte) i}))
-                        .extracting(answer -> answer.errorCode(), answer -> answer.baseOffset())
+                        .extracting(response -> response.errorCode(), response -> response.baseOffset())
                         .containsExactly((short) 0, (long) i);
             }
 

@@ -48,7 +48,7 @@ final class RunningNode implements AutoCloseable {
     final Path directory;
     private final Map<String, String> properties = new TreeMap<>();
     private @Nullable EmbeddedNode server;
-    private @Nullable CompletableFuture<Void> left;
+    private @Nullable CompletableFuture<Void> shutdown;
     private CompletableFuture<Void> started = new CompletableFuture<>();
     private @Nullable RawClient client;
     private int correlationId;
@@ -105,12 +105,12 @@ final class RunningNode implements AutoCloseable {
     }
 
     RunningNode start() throws Exception {
-        begin();
+        startAsync();
         awaitStarted();
         return this;
     }
 
-    /// Waits, after [#begin()], until the node serves clients.
+    /// Waits, after [#startAsync()], until the node serves clients.
     void awaitStarted() throws Exception {
         awaitStarted(60_000);
     }
@@ -121,7 +121,7 @@ final class RunningNode implements AutoCloseable {
     }
 
     /// Starts the node without waiting for startup to complete.
-    void begin() throws Exception {
+    void startAsync() throws Exception {
         var clock = Clock.system();
         var opened =
                 EmbeddedNode.open(
@@ -157,7 +157,7 @@ final class RunningNode implements AutoCloseable {
 
     /// Sends a request over a reused connection to the PLAINTEXT listener, and waits for the
     /// response.
-    <Q extends Message, R extends Message> R ask(Api<Q, R> api, int version, Q request)
+    <Q extends Message, R extends Message> R call(Api<Q, R> api, int version, Q request)
             throws IOException {
         RawClient open = client;
         if (open == null) {
@@ -186,7 +186,7 @@ final class RunningNode implements AutoCloseable {
                                 .records(new BufferedRecords(batch)));
         var request = new ProduceRequest().acks((short) -1).timeoutMs(10_000);
         request.topicData().add(topic);
-        return ask(Apis.PRODUCE, 12, request)
+        return call(Apis.PRODUCE, 12, request)
                 .responses()
                 .getFirst()
                 .partitionResponses()
@@ -206,13 +206,13 @@ final class RunningNode implements AutoCloseable {
         var request =
                 new FetchRequest().maxWaitMs(0).minBytes(1).maxBytes(1_000_000).sessionEpoch(-1);
         request.topics().add(topic);
-        return ask(Apis.FETCH, 12, request).responses().getFirst().partitions().getFirst();
+        return call(Apis.FETCH, 12, request).responses().getFirst().partitions().getFirst();
     }
 
     /// Begins a controlled shutdown. [#stop] waits for it to complete.
-    void leave() {
+    void beginShutdown() {
         if (server != null) {
-            left = server.controlledShutdown();
+            shutdown = server.controlledShutdown();
         }
     }
 
@@ -222,11 +222,11 @@ final class RunningNode implements AutoCloseable {
             client = null;
         }
         if (server != null) {
-            if (left == null) {
-                leave();
+            if (shutdown == null) {
+                beginShutdown();
             }
-            requireNonNull(left).join();
-            left = null;
+            requireNonNull(shutdown).join();
+            shutdown = null;
             server.close();
             server = null;
         }

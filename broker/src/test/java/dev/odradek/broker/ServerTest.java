@@ -65,7 +65,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests a whole node through a socket.
 class ServerTest {
     private static final String TOPIC = "orders";
-    private static final Set<MetadataRecordType> TRANSACTION_MARKS =
+    private static final Set<MetadataRecordType> TRANSACTION_MARKERS =
             Set.of(
                     MetadataRecordType.BEGIN_TRANSACTION_RECORD,
                     MetadataRecordType.END_TRANSACTION_RECORD,
@@ -88,7 +88,7 @@ class ServerTest {
                                         .value(value)));
         var request = new CreateTopicsRequest().timeoutMs(10_000);
         request.topics().add(topic);
-        var result = node.ask(Apis.CREATE_TOPICS, 7, request).topics().getFirst();
+        var result = node.call(Apis.CREATE_TOPICS, 7, request).topics().getFirst();
         assertThat(ErrorCode.of(result.errorCode())).isEqualTo(ErrorCode.NONE);
     }
 
@@ -109,7 +109,7 @@ class ServerTest {
         topic.partitionData().add(data);
         var request = new ProduceRequest().acks((short) -1).timeoutMs(10_000);
         request.topicData().add(topic);
-        return node.ask(Apis.PRODUCE, 12, request)
+        return node.call(Apis.PRODUCE, 12, request)
                 .responses()
                 .getFirst()
                 .partitionResponses()
@@ -127,7 +127,7 @@ class ServerTest {
         var request =
                 new FetchRequest().maxWaitMs(0).minBytes(1).maxBytes(1_000_000).sessionEpoch(-1);
         request.topics().add(topic);
-        return node.ask(Apis.FETCH, 12, request).responses().getFirst().partitions().getFirst();
+        return node.call(Apis.FETCH, 12, request).responses().getFirst().partitions().getFirst();
     }
 
     private static long listOffset(RunningNode node, String name, long timestamp)
@@ -136,23 +136,23 @@ class ServerTest {
         topic.partitions().add(new ListOffsetsRequest.ListOffsetsPartition().timestamp(timestamp));
         var request = new ListOffsetsRequest().replicaId(-1);
         request.topics().add(topic);
-        var answer =
-                node.ask(Apis.LIST_OFFSETS, 7, request).topics().getFirst().partitions().getFirst();
-        assertThat(answer.errorCode()).isZero();
-        return answer.offset();
+        var response =
+                node.call(Apis.LIST_OFFSETS, 7, request).topics().getFirst().partitions().getFirst();
+        assertThat(response.errorCode()).isZero();
+        return response.offset();
     }
 
     @Test
-    void recordsAreProducedFetchedDeletedAndThereAfterARestart() throws Exception {
+    void producesFetchesAndDeletesRecordsAcrossRestart() throws Exception {
         try (var node = new RunningNode(root).format().start()) {
             createTopic(node, TOPIC, Map.of());
-            var metadata = node.ask(Apis.METADATA, 12, new MetadataRequest().topics(null));
+            var metadata = node.call(Apis.METADATA, 12, new MetadataRequest().topics(null));
             assertThat(metadata.brokers()).hasSize(1);
             assertThat(metadata.brokers().getFirst().port()).isEqualTo(node.port("PLAINTEXT"));
             assertThat(metadata.topics()).extracting(t -> t.name()).containsExactly(TOPIC);
 
             long id =
-                    node.ask(
+                    node.call(
                                     Apis.INIT_PRODUCER_ID,
                                     4,
                                     new InitProducerIdRequest()
@@ -189,13 +189,13 @@ class ServerTest {
 
     /// Clients reconnect as soon as the port opens, and they trust the metadata that they receive.
     @Test
-    void aClientOfANodeThatStartsIsAnsweredWhenThatHasItsPlace() throws Exception {
+    void delaysResponsesUntilStartupCompletes() throws Exception {
         try (var node = new RunningNode(root).format().start()) {
             createTopic(node, TOPIC, Map.of());
             node.stop();
 
-            node.begin();
-            var metadata = node.ask(Apis.METADATA, 12, new MetadataRequest().topics(null));
+            node.startAsync();
+            var metadata = node.call(Apis.METADATA, 12, new MetadataRequest().topics(null));
 
             assertThat(metadata.brokers()).extracting(broker -> broker.nodeId()).containsExactly(1);
             assertThat(metadata.topics().getFirst().partitions())
@@ -207,16 +207,16 @@ class ServerTest {
 
     /// The controller may never become available, and clients can use other brokers.
     @Test
-    void clientsOfABrokerWithoutAControllerAreTurnedAway() throws Exception {
-        try (var nobody = new Socket();
+    void brokerWithoutControllerClosesClientConnections() throws Exception {
+        try (var unreachable = new Socket();
                 var node = new RunningNode(root)) {
-            nobody.bind(new InetSocketAddress("127.0.0.1", 0)); // bound, but not listening
+            unreachable.bind(new InetSocketAddress("127.0.0.1", 0)); // bound, but not listening
             node.with("process.roles", "broker")
                     .with("node.id", "2")
                     .with("listeners", "PLAINTEXT://127.0.0.1:0")
-                    .with("controller.quorum.voters", "1@127.0.0.1:" + nobody.getLocalPort())
+                    .with("controller.quorum.voters", "1@127.0.0.1:" + unreachable.getLocalPort())
                     .format();
-            node.begin();
+            node.startAsync();
 
             try (var client = new RawClient(node.port("PLAINTEXT"))) {
                 assertThat(client.isClosedByNode()).isTrue();
@@ -225,36 +225,36 @@ class ServerTest {
     }
 
     @Test
-    void aFetchSessionIsToldThatItsTopicIsGoneAndThatItIsAnotherOne() throws Exception {
+    void fetchSessionReportsDeletedAndRecreatedTopic() throws Exception {
         try (var node = new RunningNode(root).format().start()) {
             createTopic(node, TOPIC, Map.of());
-            var metadata = node.ask(Apis.METADATA, 12, new MetadataRequest().topics(null));
+            var metadata = node.call(Apis.METADATA, 12, new MetadataRequest().topics(null));
             var topic =
                     new FetchRequest.FetchTopic().topicId(metadata.topics().getFirst().topicId());
             topic.partitions().add(new FetchRequest.FetchPartition().partitionMaxBytes(1_000));
             var first = new FetchRequest().minBytes(1).maxBytes(1_000).sessionEpoch(0);
             first.topics().add(topic);
-            FetchResponse begun = node.ask(Apis.FETCH, 13, first);
-            assertThat(error(begun)).isEqualTo(ErrorCode.NONE);
+            FetchResponse session = node.call(Apis.FETCH, 13, first);
+            assertThat(error(session)).isEqualTo(ErrorCode.NONE);
 
             deleteTopic(node);
-            assertThat(error(next(node, begun, 1))).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+            assertThat(error(next(node, session, 1))).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
 
             createTopic(node, TOPIC, Map.of());
-            assertThat(error(next(node, begun, 2))).isEqualTo(ErrorCode.INCONSISTENT_TOPIC_ID);
+            assertThat(error(next(node, session, 2))).isEqualTo(ErrorCode.INCONSISTENT_TOPIC_ID);
         }
     }
 
     /// Sends the next incremental fetch in a session with one partition.
-    private static FetchResponse next(RunningNode node, FetchResponse begun, int epoch)
+    private static FetchResponse next(RunningNode node, FetchResponse session, int epoch)
             throws IOException {
-        return node.ask(
+        return node.call(
                 Apis.FETCH,
                 13,
                 new FetchRequest()
                         .minBytes(1)
                         .maxBytes(1_000)
-                        .sessionId(begun.sessionId())
+                        .sessionId(session.sessionId())
                         .sessionEpoch(epoch));
     }
 
@@ -265,7 +265,7 @@ class ServerTest {
     private static void deleteTopic(RunningNode node) throws IOException {
         var delete = new DeleteTopicsRequest().timeoutMs(10_000);
         delete.topics().add(new DeleteTopicsRequest.DeleteTopicState().name(TOPIC));
-        assertThat(node.ask(Apis.DELETE_TOPICS, 6, delete).responses().getFirst().errorCode())
+        assertThat(node.call(Apis.DELETE_TOPICS, 6, delete).responses().getFirst().errorCode())
                 .isZero();
     }
 
@@ -275,7 +275,7 @@ class ServerTest {
         var request = new DescribeProducersRequest();
         request.topics().add(topic);
         return node
-                .ask(Apis.DESCRIBE_PRODUCERS, 0, request)
+                .call(Apis.DESCRIBE_PRODUCERS, 0, request)
                 .topics()
                 .getFirst()
                 .partitions()
@@ -291,7 +291,7 @@ class ServerTest {
         topic.partitions().add(new DeleteRecordsRequest.DeleteRecordsPartition().offset(offset));
         var request = new DeleteRecordsRequest().timeoutMs(10_000);
         request.topics().add(topic);
-        return node.ask(Apis.DELETE_RECORDS, 2, request)
+        return node.call(Apis.DELETE_RECORDS, 2, request)
                 .topics()
                 .getFirst()
                 .partitions()
@@ -309,7 +309,7 @@ class ServerTest {
                                 .leaderEpoch(1));
         var request = new OffsetForLeaderEpochRequest().replicaId(-1);
         request.topics().add(topic);
-        return node.ask(Apis.OFFSET_FOR_LEADER_EPOCH, 4, request)
+        return node.call(Apis.OFFSET_FOR_LEADER_EPOCH, 4, request)
                 .topics()
                 .getFirst()
                 .partitions()
@@ -318,7 +318,7 @@ class ServerTest {
     }
 
     @Test
-    void aGroupJoinsCommitsAndFindsItsOffsetsAfterARestart() throws Exception {
+    void committedOffsetsSurviveRestart() throws Exception {
         try (var node = new RunningNode(root).format().start()) {
             createTopic(node, TOPIC, Map.of());
             awaitCoordinator(node);
@@ -333,7 +333,7 @@ class ServerTest {
                             new JoinGroupRequest.JoinGroupRequestProtocol()
                                     .name("any")
                                     .metadata(new byte[] {1}));
-            var joined = node.ask(Apis.JOIN_GROUP, 3, join);
+            var joined = node.call(Apis.JOIN_GROUP, 3, join);
             assertThat(ErrorCode.of(joined.errorCode())).isEqualTo(ErrorCode.NONE);
             var sync =
                     new SyncGroupRequest()
@@ -345,7 +345,7 @@ class ServerTest {
                             new SyncGroupRequest.SyncGroupRequestAssignment()
                                     .memberId(joined.memberId())
                                     .assignment(new byte[] {2}));
-            assertThat(node.ask(Apis.SYNC_GROUP, 3, sync).assignment()).containsExactly(2);
+            assertThat(node.call(Apis.SYNC_GROUP, 3, sync).assignment()).containsExactly(2);
 
             var commitTopic = new OffsetCommitRequest.OffsetCommitRequestTopic().name(TOPIC);
             commitTopic
@@ -361,7 +361,7 @@ class ServerTest {
                             .memberId(joined.memberId());
             commit.topics().add(commitTopic);
             assertThat(
-                            node.ask(Apis.OFFSET_COMMIT, 8, commit)
+                            node.call(Apis.OFFSET_COMMIT, 8, commit)
                                     .topics()
                                     .getFirst()
                                     .partitions()
@@ -375,7 +375,7 @@ class ServerTest {
             var fetch = new OffsetFetchRequest();
             fetch.groups().add(group);
             var found =
-                    node.ask(Apis.OFFSET_FETCH, 8, fetch)
+                    node.call(Apis.OFFSET_FETCH, 8, fetch)
                             .groups()
                             .getFirst()
                             .topics()
@@ -396,18 +396,18 @@ class ServerTest {
         probe.groups()
                 .add(new OffsetFetchRequest.OffsetFetchRequestGroup().groupId("g").topics(null));
         ErrorCode error = ErrorCode.COORDINATOR_NOT_AVAILABLE;
-        long untilNanos = System.nanoTime() + 20_000_000_000L;
-        while (error != ErrorCode.NONE && System.nanoTime() < untilNanos) {
+        long deadlineNanos = System.nanoTime() + 20_000_000_000L;
+        while (error != ErrorCode.NONE && System.nanoTime() < deadlineNanos) {
             error =
                     ErrorCode.of(
-                            node.ask(Apis.FIND_COORDINATOR, 4, find)
+                            node.call(Apis.FIND_COORDINATOR, 4, find)
                                     .coordinators()
                                     .getFirst()
                                     .errorCode());
             if (error == ErrorCode.NONE) {
                 error =
                         ErrorCode.of(
-                                node.ask(Apis.OFFSET_FETCH, 8, probe)
+                                node.call(Apis.OFFSET_FETCH, 8, probe)
                                         .groups()
                                         .getFirst()
                                         .errorCode());
@@ -417,12 +417,12 @@ class ServerTest {
     }
 
     @Test
-    void administratorsAreToldOfClusterQuorumAndDirectories() throws Exception {
+    void describesClusterQuorumAndLogDirectories() throws Exception {
         try (var node = new RunningNode(root).format().start()) {
             createTopic(node, TOPIC, Map.of());
             produce(node, TOPIC, -1, -1, "a");
 
-            var cluster = node.ask(Apis.DESCRIBE_CLUSTER, 1, new DescribeClusterRequest());
+            var cluster = node.call(Apis.DESCRIBE_CLUSTER, 1, new DescribeClusterRequest());
             assertThat(cluster.controllerId()).isEqualTo(1);
             var partition = new DescribeQuorumRequest.PartitionData();
             var topic = new DescribeQuorumRequest.TopicData().topicName("__cluster_metadata");
@@ -430,7 +430,7 @@ class ServerTest {
             var quorum = new DescribeQuorumRequest();
             quorum.topics().add(topic);
             assertThat(
-                            node.ask(Apis.DESCRIBE_QUORUM, 2, quorum)
+                            node.call(Apis.DESCRIBE_QUORUM, 2, quorum)
                                     .topics()
                                     .getFirst()
                                     .partitions()
@@ -438,7 +438,7 @@ class ServerTest {
                                     .leaderId())
                     .isEqualTo(1);
             var directory =
-                    node.ask(Apis.DESCRIBE_LOG_DIRS, 4, new DescribeLogDirsRequest().topics(null))
+                    node.call(Apis.DESCRIBE_LOG_DIRS, 4, new DescribeLogDirsRequest().topics(null))
                             .results()
                             .getFirst();
             assertThat(directory.logDir()).isEqualTo(node.directory.toString());
@@ -453,13 +453,13 @@ class ServerTest {
     /// Each listener type serves a subset of the APIs that Kafka serves on it, with Kafka's version
     /// ranges.
     @Test
-    void theAdvertisedRangesAreKafkas() throws Exception {
+    void advertisedVersionRangesMatchKafka() throws Exception {
         try (var node = new RunningNode(root).format().start()) {
             var broker = ranges(node.port("PLAINTEXT"));
             var controller = ranges(node.port("CONTROLLER"));
 
-            assertThat(kafkas(ApiMessageType.ListenerType.BROKER)).containsAllEntriesOf(broker);
-            assertThat(kafkas(ApiMessageType.ListenerType.CONTROLLER))
+            assertThat(kafkaRanges(ApiMessageType.ListenerType.BROKER)).containsAllEntriesOf(broker);
+            assertThat(kafkaRanges(ApiMessageType.ListenerType.CONTROLLER))
                     .containsAllEntriesOf(controller);
             assertThat(broker)
                     .containsEntry("PRODUCE", "0-13")
@@ -520,7 +520,7 @@ class ServerTest {
         return ranges;
     }
 
-    private static Map<String, String> kafkas(ApiMessageType.ListenerType listener) {
+    private static Map<String, String> kafkaRanges(ApiMessageType.ListenerType listener) {
         Map<String, String> ranges = new TreeMap<>();
         for (ApiKeys key : ApiKeys.apisForListener(listener)) {
             key.toApiVersionForApiResponse(false, listener)
@@ -531,9 +531,9 @@ class ServerTest {
     }
 
     @Test
-    void connectionsKeepToTheQuotaOfTheirAddress() throws Exception {
+    void enforcesConnectionRateQuotaPerAddress() throws Exception {
         try (var node = new RunningNode(root).format().start()) {
-            node.ask(Apis.METADATA, 12, new MetadataRequest().topics(null));
+            node.call(Apis.METADATA, 12, new MetadataRequest().topics(null));
             setQuota(node, "ip", "127.0.0.1", "connection_creation_rate");
 
             try (var first = new RawClient(node.port("PLAINTEXT"))) {
@@ -549,7 +549,7 @@ class ServerTest {
 
     /// The third request is not read before the quota allows it.
     @Test
-    void aClientWaitsUntilItsQuotaAllowsAnotherTopic() throws Exception {
+    void throttlesTopicCreationByMutationQuota() throws Exception {
         try (var node =
                 new RunningNode(root).with("controller.quota.window.num", "1").format().start()) {
             setQuota(node, "user", "ANONYMOUS", "controller_mutation_rate");
@@ -560,16 +560,16 @@ class ServerTest {
                                     .name("first")
                                     .numPartitions(6)
                                     .replicationFactor((short) 1));
-            assertThat(node.ask(Apis.CREATE_TOPICS, 7, request).topics().getFirst().errorCode())
+            assertThat(node.call(Apis.CREATE_TOPICS, 7, request).topics().getFirst().errorCode())
                     .isZero();
 
             request.topics().getFirst().name("second");
-            var refusal = node.ask(Apis.CREATE_TOPICS, 7, request);
-            assertThat(refusal.topics().getFirst().errorCode())
+            var throttled = node.call(Apis.CREATE_TOPICS, 7, request);
+            assertThat(throttled.topics().getFirst().errorCode())
                     .isEqualTo(ErrorCode.THROTTLING_QUOTA_EXCEEDED.code());
-            assertThat(refusal.throttleTimeMs()).isBetween(1, 5_000);
+            assertThat(throttled.throttleTimeMs()).isBetween(1, 5_000);
 
-            assertThat(node.ask(Apis.CREATE_TOPICS, 7, request).topics().getFirst().errorCode())
+            assertThat(node.call(Apis.CREATE_TOPICS, 7, request).topics().getFirst().errorCode())
                     .isZero();
         }
     }
@@ -583,22 +583,22 @@ class ServerTest {
         entry.ops().add(new AlterClientQuotasRequest.OpData().key(key).value(1));
         var request = new AlterClientQuotasRequest();
         request.entries().add(entry);
-        assertThat(node.ask(Apis.ALTER_CLIENT_QUOTAS, 1, request).entries().getFirst().errorCode())
+        assertThat(node.call(Apis.ALTER_CLIENT_QUOTAS, 1, request).entries().getFirst().errorCode())
                 .isZero();
     }
 
     @Test
-    void limitsOfConnectionsChangeForAllBrokersAndForThisOne() throws Exception {
+    void appliesClusterWideAndPerBrokerConnectionLimits() throws Exception {
         try (var node = new RunningNode(root).format().start()) {
             alterBroker(node, "", "max.connections.per.ip", "1");
-            try (var refused = new RawClient(node.port("PLAINTEXT"))) {
-                assertThat(refused.isClosedByNode()).isTrue();
+            try (var rejected = new RawClient(node.port("PLAINTEXT"))) {
+                assertThat(rejected.isClosedByNode()).isTrue();
             }
 
             alterBroker(node, "1", "max.connections.per.ip", "10");
-            try (var taken = new RawClient(node.port("PLAINTEXT"))) {
-                taken.send(Apis.METADATA, 12, 5, new MetadataRequest().topics(null));
-                assertThat(taken.receive(Apis.METADATA, 12, 5).brokers()).hasSize(1);
+            try (var accepted = new RawClient(node.port("PLAINTEXT"))) {
+                accepted.send(Apis.METADATA, 12, 5, new MetadataRequest().topics(null));
+                assertThat(accepted.receive(Apis.METADATA, 12, 5).brokers()).hasSize(1);
             }
         }
     }
@@ -614,7 +614,7 @@ class ServerTest {
         var request = new IncrementalAlterConfigsRequest();
         request.resources().add(resource);
         assertThat(
-                        node.ask(Apis.INCREMENTAL_ALTER_CONFIGS, 1, request)
+                        node.call(Apis.INCREMENTAL_ALTER_CONFIGS, 1, request)
                                 .responses()
                                 .getFirst()
                                 .errorCode())
@@ -624,7 +624,7 @@ class ServerTest {
     /// The broker's default retention would delete all records if it were applied before the
     /// topic's configs are read.
     @Test
-    void aTopicKeepsItsRecordsOverARestartThoughTheDefaultIsToDeleteThem() throws Exception {
+    void topicRetentionOverridesBrokerDefaultAcrossRestart() throws Exception {
         var node =
                 new RunningNode(root)
                         .with("log.retention.ms", "1")
@@ -642,12 +642,12 @@ class ServerTest {
     }
 
     @Test
-    void topicIdsAndNamesLeadToTheSameLog() throws Exception {
+    void topicIdAndNameResolveToSameLog() throws Exception {
         try (var node = new RunningNode(root).format().start()) {
             createTopic(node, TOPIC, Map.of());
             produce(node, TOPIC, -1, -1, "a");
             Uuid id =
-                    node.ask(Apis.METADATA, 12, new MetadataRequest().topics(null))
+                    node.call(Apis.METADATA, 12, new MetadataRequest().topics(null))
                             .topics()
                             .getFirst()
                             .topicId();
@@ -662,7 +662,7 @@ class ServerTest {
             request.topics().add(topic);
 
             var found =
-                    node.ask(Apis.FETCH, 17, request)
+                    node.call(Apis.FETCH, 17, request)
                             .responses()
                             .getFirst()
                             .partitions()
@@ -674,7 +674,7 @@ class ServerTest {
     /// Covers the lowest level, the highest level, and two in between.
     @ParameterizedTest
     @ValueSource(shorts = {7, 14, 20, 30})
-    void aDirectoryOfAnyMetadataVersionIsServedAndWrittenInThatVersion(short level)
+    void servesAndWritesMetadataInFormattedVersion(short level)
             throws Exception {
         var node = new RunningNode(root);
         try (node) {
@@ -693,7 +693,7 @@ class ServerTest {
         var delta = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
         Map<String, Short> versions = new TreeMap<>();
         for (ApiMessageAndVersion record : metadataRecords(node.directory)) {
-            if (!TRANSACTION_MARKS.contains(MetadataRecordType.fromId(record.message().apiKey()))) {
+            if (!TRANSACTION_MARKERS.contains(MetadataRecordType.fromId(record.message().apiKey()))) {
                 delta.replay(record.message());
             }
             versions.put(record.message().getClass().getSimpleName(), record.version());
@@ -752,25 +752,25 @@ class ServerTest {
 
     /// Otherwise its replicas would be treated as incomplete when it registers.
     @Test
-    void aNodeThatIsStoppedBeforeItRegistersLeavesItsLastEpochInPlace() throws Exception {
+    void shutdownBeforeRegistrationKeepsPreviousBrokerEpoch() throws Exception {
         try (var node =
                 new RunningNode(root)
                         .with("process.roles", "broker")
                         .with("controller.quorum.voters", "9@127.0.0.1:1")
                         .with("listeners", "PLAINTEXT://127.0.0.1:0")
                         .format()) {
-            Path mark = node.directory.resolve(".kafka_cleanshutdown");
-            Files.writeString(mark, "{\"version\":0,\"brokerEpoch\":42}");
+            Path marker = node.directory.resolve(".kafka_cleanshutdown");
+            Files.writeString(marker, "{\"version\":0,\"brokerEpoch\":42}");
 
-            node.begin();
+            node.startAsync();
             node.stop();
 
-            assertThat(mark).content().contains("\"brokerEpoch\":42");
+            assertThat(marker).content().contains("\"brokerEpoch\":42");
         }
     }
 
     @Test
-    void clientsComeOverIpv6AsWell() throws Exception {
+    void servesClientsOverIpv6() throws Exception {
         var node = new RunningNode(root);
         node.with("listeners", "PLAINTEXT://[::1]:0,CONTROLLER://127.0.0.1:0");
         try (node) {

@@ -31,20 +31,20 @@ class ServerTransactionsTest {
     private static final String ID = "x";
     private static final String GROUP = "g";
 
-    private interface Question<R> {
-        R ask() throws IOException;
+    private interface Call<R> {
+        R send() throws IOException;
     }
 
     /// Repeats a request until the response is as expected. The first request triggers the creation
     /// of the internal topic, and markers are written after the response, so both take a moment.
-    private static <R> R until(Predicate<R> expected, Question<R> question) throws IOException {
-        long untilNanos = System.nanoTime() + 20_000_000_000L;
-        R answer = question.ask();
-        while (!expected.test(answer) && System.nanoTime() < untilNanos) {
-            answer = question.ask();
+    private static <R> R until(Predicate<R> expected, Call<R> call) throws IOException {
+        long deadlineNanos = System.nanoTime() + 20_000_000_000L;
+        R response = call.send();
+        while (!expected.test(response) && System.nanoTime() < deadlineNanos) {
+            response = call.send();
         }
-        assertThat(answer).matches(expected);
-        return answer;
+        assertThat(response).matches(expected);
+        return response;
     }
 
     private static RunningNode node(Path root) throws Exception {
@@ -65,7 +65,7 @@ class ServerTransactionsTest {
                                 .name("t")
                                 .numPartitions(1)
                                 .replicationFactor((short) 1));
-        node.ask(Apis.CREATE_TOPICS, 7, create);
+        node.call(Apis.CREATE_TOPICS, 7, create);
     }
 
     private static void awaitCoordinator(RunningNode node, int keyType, String key)
@@ -74,7 +74,7 @@ class ServerTransactionsTest {
         find.coordinatorKeys().add(key);
         until(
                 found -> found.coordinators().getFirst().errorCode() == 0,
-                () -> node.ask(Apis.FIND_COORDINATOR, 4, find));
+                () -> node.call(Apis.FIND_COORDINATOR, 4, find));
     }
 
     private static InitProducerIdResponse init(RunningNode node, int timeoutMs) throws IOException {
@@ -82,8 +82,8 @@ class ServerTransactionsTest {
         var request =
                 new InitProducerIdRequest().transactionalId(ID).transactionTimeoutMs(timeoutMs);
         return until(
-                answer -> answer.errorCode() == 0,
-                () -> node.ask(Apis.INIT_PRODUCER_ID, 4, request));
+                response -> response.errorCode() == 0,
+                () -> node.call(Apis.INIT_PRODUCER_ID, 4, request));
     }
 
     private static void add(RunningNode node, InitProducerIdResponse producer) throws IOException {
@@ -92,7 +92,7 @@ class ServerTransactionsTest {
                         .name("t")
                         .partitions(List.of(0));
         var added =
-                node.ask(
+                node.call(
                         Apis.ADD_PARTITIONS_TO_TXN,
                         3,
                         new AddPartitionsToTxnRequest()
@@ -117,11 +117,11 @@ class ServerTransactionsTest {
                         .producerId(producer.producerId())
                         .producerEpoch(producer.producerEpoch())
                         .committed(true);
-        return ErrorCode.of(node.ask(Apis.END_TXN, 4, request).errorCode());
+        return ErrorCode.of(node.call(Apis.END_TXN, 4, request).errorCode());
     }
 
     private static String state(RunningNode node) throws IOException {
-        return node.ask(
+        return node.call(
                         Apis.DESCRIBE_TRANSACTIONS,
                         0,
                         new DescribeTransactionsRequest().transactionalIds(List.of(ID)))
@@ -135,7 +135,7 @@ class ServerTransactionsTest {
         topic.partitions().add(new ListOffsetsRequest.ListOffsetsPartition().timestamp(-1));
         var request = new ListOffsetsRequest().replicaId(-1);
         request.topics().add(topic);
-        return node.ask(Apis.LIST_OFFSETS, 7, request)
+        return node.call(Apis.LIST_OFFSETS, 7, request)
                 .topics()
                 .getFirst()
                 .partitions()
@@ -154,7 +154,7 @@ class ServerTransactionsTest {
                         .producerEpoch(producer.producerEpoch());
         request.topics()
                 .add(new TxnOffsetCommitRequestTopic().name("t").partitions(List.of(partition)));
-        var response = node.ask(Apis.TXN_OFFSET_COMMIT, version, request);
+        var response = node.call(Apis.TXN_OFFSET_COMMIT, version, request);
         return ErrorCode.of(response.topics().getFirst().partitions().getFirst().errorCode());
     }
 
@@ -163,7 +163,7 @@ class ServerTransactionsTest {
         request.groups().add(new OffsetFetchRequestGroup().groupId(GROUP).topics(null));
         return until(
                 group -> group.errorCode() == 0,
-                () -> node.ask(Apis.OFFSET_FETCH, 8, request).groups().getFirst());
+                () -> node.call(Apis.OFFSET_FETCH, 8, request).groups().getFirst());
     }
 
     /// Version 5 would add the group to a transaction by itself; earlier versions only verify.
@@ -180,7 +180,7 @@ class ServerTransactionsTest {
                             .producerId(producer.producerId())
                             .producerEpoch(producer.producerEpoch())
                             .groupId(GROUP);
-            assertThat(node.ask(Apis.ADD_OFFSETS_TO_TXN, 3, addOffsets).errorCode()).isZero();
+            assertThat(node.call(Apis.ADD_OFFSETS_TO_TXN, 3, addOffsets).errorCode()).isZero();
             until("CompleteAbort"::equals, () -> state(node));
 
             for (int version : List.of(0, 3, 4, 5)) {
@@ -195,7 +195,7 @@ class ServerTransactionsTest {
     }
 
     @Test
-    void aTransactionIsCommittedAndItsIdKnownAfterARestart(@TempDir Path root) throws Exception {
+    void commitsTransactionAndRetainsTransactionalIdAcrossRestart(@TempDir Path root) throws Exception {
         try (var node = node(root).start()) {
             createTopic(node);
             InitProducerIdResponse first = init(node, 60_000);

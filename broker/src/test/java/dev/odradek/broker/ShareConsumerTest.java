@@ -104,8 +104,8 @@ class ShareConsumerTest {
 
     private static List<Long> take(KafkaShareConsumer<String, String> member, int count) {
         var offsets = new ArrayList<Long>();
-        long untilNanos = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-        while (offsets.size() < count && System.nanoTime() < untilNanos) {
+        long deadlineNanos = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        while (offsets.size() < count && System.nanoTime() < deadlineNanos) {
             member.poll(Duration.ofMillis(200)).forEach(each -> offsets.add(each.offset()));
         }
         return offsets;

@@ -39,7 +39,7 @@ final class StalledDirectoryTest {
     @TempDir Path root;
 
     @Test
-    void aSingleNodeServesItsOtherDirectoryAndWaitsForTheStalledOne() throws Exception {
+    void singleNodeServesHealthyDirectoryAndWaitsForStalledOne() throws Exception {
         Path healthy = root.resolve("data");
         Path stalled = root.resolve("stalled");
         var disk = new StallingDisk(stalled);
@@ -75,7 +75,7 @@ final class StalledDirectoryTest {
                 // These requests arrive before the stall is detected.
                 var deletion = new DeleteTopicsRequest().timeoutMs(10_000);
                 deletion.topicNames().add(deleted);
-                node.ask(Apis.DELETE_TOPICS, 5, deletion);
+                node.call(Apis.DELETE_TOPICS, 5, deletion);
                 for (String topic : List.of("e", "f")) {
                     create(node, topic, 1);
                     assertThat(healthy.resolve(topic + "-0")).exists();
@@ -109,7 +109,7 @@ final class StalledDirectoryTest {
     }
 
     @Test
-    void aReplicaTakesOverAndTheShutdownLeavesTheFailedDirectoryBehind() throws Exception {
+    void replicaTakesOverAndShutdownSkipsFailedDirectory() throws Exception {
         Path healthy = root.resolve("second/data");
         Path stalled = root.resolve("second/stalled");
         var disk = new StallingDisk(stalled);
@@ -145,7 +145,7 @@ final class StalledDirectoryTest {
     }
 
     @Test
-    void aBrokerWithAStalledMetadataDirectoryFencesItselfAndRejoins() throws Exception {
+    void brokerWithStalledMetadataDirectoryFencesItselfAndRejoins() throws Exception {
         var disk = new StallingDisk(root.resolve("second/data"));
         try (var first = new RunningNode(root.resolve("first")).format().start();
                 var second = secondBroker(first).disk(disk.disk());
@@ -192,7 +192,7 @@ final class StalledDirectoryTest {
                                 .brokerIds(List.of(replicas)));
         var request = new CreateTopicsRequest().timeoutMs(10_000);
         request.topics().add(topic);
-        assertThat(leader.ask(Apis.CREATE_TOPICS, 7, request).topics().getFirst().errorCode())
+        assertThat(leader.call(Apis.CREATE_TOPICS, 7, request).topics().getFirst().errorCode())
                 .isZero();
         await("a leader of " + name, () -> produce(leader, name) == ErrorCode.NONE);
     }
@@ -235,8 +235,8 @@ final class StalledDirectoryTest {
     private static ErrorCode commit(RunningNode node, String group, String topic)
             throws IOException {
         // Creates the offsets topic.
-        node.ask(Apis.FIND_COORDINATOR, 3, new FindCoordinatorRequest().key(group));
-        var response = node.ask(Apis.OFFSET_COMMIT, 8, commit(group, topic));
+        node.call(Apis.FIND_COORDINATOR, 3, new FindCoordinatorRequest().key(group));
+        var response = node.call(Apis.OFFSET_COMMIT, 8, commit(group, topic));
         return ErrorCode.of(response.topics().getFirst().partitions().getFirst().errorCode());
     }
 
@@ -245,11 +245,11 @@ final class StalledDirectoryTest {
         var request = new MetadataRequest();
         request.topics(
                 new ArrayList<>(List.of(new MetadataRequest.MetadataRequestTopic().name(topic))));
-        return node.ask(Apis.METADATA, 12, request).topics().getFirst().partitions().getFirst();
+        return node.call(Apis.METADATA, 12, request).topics().getFirst().partitions().getFirst();
     }
 
     private static List<ErrorCode> directoryErrors(RunningNode node) throws IOException {
-        return node.ask(Apis.DESCRIBE_LOG_DIRS, 4, new DescribeLogDirsRequest()).results().stream()
+        return node.call(Apis.DESCRIBE_LOG_DIRS, 4, new DescribeLogDirsRequest()).results().stream()
                 .map(each -> ErrorCode.of(each.errorCode()))
                 .toList();
     }

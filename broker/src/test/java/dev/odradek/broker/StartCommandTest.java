@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class StartCommandTest {
     @Test
-    void aFileAndItsOverridesInBothSpellings() {
+    void parsesFileAndBothFormsOfOverride() {
         assertThat(parse("s.properties", "--override", "a=b=c", "--override=d=e"))
                 .isEqualTo(
                         new StartCommand.FromFile(
@@ -16,13 +16,13 @@ class StartCommandTest {
     }
 
     @Test
-    void aQuickStartNamesItsDirectory() {
+    void parsesQuickStartDirectory() {
         assertThat(parse("--quick-start", "data", "--override", "a=b"))
                 .isEqualTo(new StartCommand.QuickStart(Path.of("data"), List.of("a=b")));
     }
 
     @Test
-    void aFormatNamesTheCluster() {
+    void formatRequiresClusterIdAndFile() {
         assertThat(parse("--format", "id", "s.properties", "--override", "a=b"))
                 .isEqualTo(
                         new StartCommand.Formatting("id", Path.of("s.properties"), List.of("a=b")));
@@ -30,22 +30,22 @@ class StartCommandTest {
     }
 
     @Test
-    void whatIsNoOverrideIsWrong() {
+    void rejectsMalformedOverrides() {
         assertThat(parse("s.properties", "x")).isInstanceOf(StartCommand.Invalid.class);
         assertThat(parse("s.properties", "--override")).isInstanceOf(StartCommand.Invalid.class);
         assertThat(parse("--override", "a=b")).isInstanceOf(StartCommand.Invalid.class);
     }
 
     @Test
-    void aFileThatCannotBeIsWrong() {
+    void rejectsUnencodableFileName() {
         assertThat(parse("\uD800.properties"))
                 .isInstanceOfSatisfying(
                         StartCommand.Invalid.class,
-                        wrong -> assertThat(wrong.line()).contains("LC_ALL=C.UTF-8"));
+                        invalid -> assertThat(invalid.line()).contains("LC_ALL=C.UTF-8"));
     }
 
     @Test
-    void nothingAtAllAsksForHelp() {
+    void parsesHelpAndVersion() {
         assertThat(parse()).isEqualTo(new StartCommand.Help());
         assertThat(parse("s.properties", "--version")).isEqualTo(new StartCommand.Version());
     }

@@ -31,7 +31,7 @@ class StepDeadlinesTest {
     }
 
     @Test
-    void theLongestDeadlineNeverComes() {
+    void maximumDeadlineNeverExpires() {
         StepDeadlines.Deadline deadline = deadlines.within(Long.MAX_VALUE);
         tasks.runForMs(1);
         var step = deadlines.orFail("be seen", new CompletableFuture<Void>(), deadline);

@@ -7,7 +7,7 @@ import static dev.odradek.groups.GroupScenario.bytes;
 import static dev.odradek.groups.GroupScenario.joinRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.groups.GroupScenario.Reply;
+import dev.odradek.groups.GroupScenario.CapturedResponse;
 import dev.odradek.groups.consumer.MigrationPolicy;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.JoinGroupRequest;
@@ -25,13 +25,13 @@ class ClassicGroupTest {
     /// Creates a stable group of two dynamic members in generation 1. The first member is the
     /// leader.
     private List<String> stablePair() {
-        Reply<JoinGroupResponse> a = scenario.joinNew();
-        Reply<JoinGroupResponse> b = scenario.joinNew();
+        CapturedResponse<JoinGroupResponse> a = scenario.joinNew();
+        CapturedResponse<JoinGroupResponse> b = scenario.joinNew();
         scenario.advance(2 * INITIAL_DELAY_MS);
         String leader = a.get().memberId();
         String follower = b.get().memberId();
         var waiting = scenario.sync(follower, 1);
-        assertThat(waiting.isGiven()).isFalse();
+        assertThat(waiting.isDone()).isFalse();
         assertThat(scenario.sync(leader, 1, leader, "A", follower, "B").get().assignment())
                 .isEqualTo(bytes("A"));
         assertThat(waiting.get().assignment()).isEqualTo(bytes("B"));
@@ -40,7 +40,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void aDynamicMemberIsGivenAnIdBeforeItJoins() {
+    void dynamicMemberGetsMemberIdRequired() {
         JoinGroupResponse response = scenario.join("").get();
 
         assertThat(error(response)).isEqualTo(ErrorCode.MEMBER_ID_REQUIRED);
@@ -50,23 +50,23 @@ class ClassicGroupTest {
     }
 
     @Test
-    void anOldClientJoinsInOneStep() {
-        Reply<JoinGroupResponse> reply = scenario.join(joinRequest("", null), 3);
-        assertThat(reply.isGiven()).isFalse();
+    void oldClientJoinsInOneStep() {
+        CapturedResponse<JoinGroupResponse> pending = scenario.join(joinRequest("", null), 3);
+        assertThat(pending.isDone()).isFalse();
 
         scenario.advance(INITIAL_DELAY_MS);
 
-        assertThat(error(reply.get())).isEqualTo(ErrorCode.NONE);
-        assertThat(reply.get().generationId()).isEqualTo(1);
-        assertThat(reply.get().leader()).isEqualTo(reply.get().memberId());
-        assertThat(reply.get().members()).hasSize(1);
-        assertThat(reply.get().protocolName()).isEqualTo("range");
+        assertThat(error(pending.get())).isEqualTo(ErrorCode.NONE);
+        assertThat(pending.get().generationId()).isEqualTo(1);
+        assertThat(pending.get().leader()).isEqualTo(pending.get().memberId());
+        assertThat(pending.get().members()).hasSize(1);
+        assertThat(pending.get().protocolName()).isEqualTo("range");
     }
 
     @Test
-    void onlyTheLeaderIsToldOfAllMembers() {
-        Reply<JoinGroupResponse> a = scenario.joinNew();
-        Reply<JoinGroupResponse> b = scenario.joinNew();
+    void onlyLeaderReceivesMemberList() {
+        CapturedResponse<JoinGroupResponse> a = scenario.joinNew();
+        CapturedResponse<JoinGroupResponse> b = scenario.joinNew();
 
         scenario.advance(2 * INITIAL_DELAY_MS);
 
@@ -76,12 +76,12 @@ class ClassicGroupTest {
     }
 
     @Test
-    void theFirstRebalanceWaitsLongerWhileMembersCome() {
-        Reply<JoinGroupResponse> a = scenario.joinNew();
+    void newMemberExtendsInitialRebalanceDelay() {
+        CapturedResponse<JoinGroupResponse> a = scenario.joinNew();
         scenario.advance(INITIAL_DELAY_MS - 1);
         scenario.joinNew();
         scenario.advance(INITIAL_DELAY_MS);
-        assertThat(a.isGiven()).isFalse();
+        assertThat(a.isDone()).isFalse();
 
         scenario.advance(1);
 
@@ -89,22 +89,22 @@ class ClassicGroupTest {
     }
 
     @Test
-    void aNewMemberMakesTheOthersJoinAgain() {
+    void newMemberTriggersRebalance() {
         List<String> members = stablePair();
-        Reply<JoinGroupResponse> c = scenario.joinNew();
+        CapturedResponse<JoinGroupResponse> c = scenario.joinNew();
 
         assertThat(scenario.heartbeat(members.get(0), null, 1))
                 .isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
-        Reply<JoinGroupResponse> a = scenario.join(members.get(0));
-        Reply<JoinGroupResponse> b = scenario.join(members.get(1));
+        CapturedResponse<JoinGroupResponse> a = scenario.join(members.get(0));
+        CapturedResponse<JoinGroupResponse> b = scenario.join(members.get(1));
 
-        assertThat(List.of(a, b, c)).allMatch(Reply::isGiven);
+        assertThat(List.of(a, b, c)).allMatch(CapturedResponse::isDone);
         assertThat(c.get().generationId()).isEqualTo(2);
         assertThat(a.get().members()).hasSize(3);
     }
 
     @Test
-    void aMemberThatDoesNotComeBackIsOutWhenTheRebalanceTimeoutEnds() {
+    void removesMemberThatDoesNotRejoinWithinRebalanceTimeout() {
         List<String> members = stablePair();
         scenario.joinNew();
         scenario.join(members.get(0));
@@ -118,14 +118,14 @@ class ClassicGroupTest {
         assertThat(scenario.describe().members()).hasSize(2);
         assertThat(scenario.heartbeat(members.get(1), null, 1))
                 .isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
-        assertThat(scenario.news())
+        assertThat(scenario.logMessages())
                 .singleElement()
                 .asString()
                 .contains("Member " + members.get(1) + " in group g has failed and was removed", "did not rejoin within the rebalance timeout");
     }
 
     @Test
-    void aSilentMemberIsOutAfterItsSession() {
+    void removesMemberAfterSessionTimeout() {
         List<String> members = stablePair();
         scenario.advance(SESSION_MS - 1);
         scenario.heartbeat(members.get(0), null, 1);
@@ -135,28 +135,28 @@ class ClassicGroupTest {
         assertThat(scenario.heartbeat(members.get(0), null, 1))
                 .isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
         assertThat(scenario.describe().members()).hasSize(1);
-        assertThat(scenario.news())
+        assertThat(scenario.logMessages())
                 .singleElement()
                 .asString()
                 .contains("Member " + members.get(1) + " in group g has failed and was removed", "no heartbeat within the session timeout of");
     }
 
     @Test
-    void theLastMemberLeavesAnEmptyGroupInTheLog() {
+    void persistsEmptyGroupAfterLastMemberLeaves() {
         List<String> members = stablePair();
         scenario.leave(members.get(0), null);
 
         scenario.leave(members.get(1), null);
 
-        assertThat(scenario.news()).as("a member that leaves is not reported as failed").isEmpty();
+        assertThat(scenario.logMessages()).as("a member that leaves is not reported as failed").isEmpty();
         assertThat(scenario.describe().groupState()).isEqualTo("Empty");
         assertThat(scenario.failover().describe().groupState()).isEqualTo("Empty");
     }
 
     @Test
-    void aMemberThatNeverSyncsIsOut() {
-        Reply<JoinGroupResponse> a = scenario.joinNew();
-        Reply<JoinGroupResponse> b = scenario.joinNew();
+    void removesMemberThatNeverSyncs() {
+        CapturedResponse<JoinGroupResponse> a = scenario.joinNew();
+        CapturedResponse<JoinGroupResponse> b = scenario.joinNew();
         scenario.advance(2 * INITIAL_DELAY_MS);
         scenario.sync(a.get().memberId(), 1, a.get().memberId(), "A");
         for (int i = 0; i < REBALANCE_MS / 5_000; i++) {
@@ -168,14 +168,14 @@ class ClassicGroupTest {
         assertThat(scenario.describe().members()).hasSize(1);
         assertThat(scenario.heartbeat(b.get().memberId(), null, 1))
                 .isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
-        assertThat(scenario.news())
+        assertThat(scenario.logMessages())
                 .singleElement()
                 .asString()
                 .contains("Member " + b.get().memberId() + " in group g has failed and was removed", "did not send SyncGroup");
     }
 
     @Test
-    void aFollowerThatMissedItsAnswerGetsItAgain() {
+    void followerRejoinWithSameMetadataDoesNotRebalance() {
         List<String> members = stablePair();
 
         JoinGroupResponse again = scenario.join(members.get(1)).get();
@@ -185,7 +185,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void aFollowerThatFetchesItsShareLateIsAlive() {
+    void lateSyncGroupRenewsSession() {
         List<String> members = stablePair();
         scenario.advance(SESSION_MS - 1);
         scenario.sync(members.get(1), 1);
@@ -197,16 +197,16 @@ class ClassicGroupTest {
     }
 
     @Test
-    void aLeaderThatJoinsAgainBeginsARebalance() {
+    void leaderRejoinTriggersRebalance() {
         List<String> members = stablePair();
 
-        assertThat(scenario.join(members.get(0)).isGiven()).isFalse();
+        assertThat(scenario.join(members.get(0)).isDone()).isFalse();
 
         assertThat(scenario.describe().groupState()).isEqualTo("PreparingRebalance");
     }
 
     @Test
-    void nothingInCommonIsRefused() {
+    void rejectsMemberWithoutCommonProtocol() {
         stablePair();
 
         assertThat(error(scenario.join("", "sticky").get()))
@@ -214,7 +214,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void anotherProtocolTypeIsRefused() {
+    void rejectsDifferentProtocolType() {
         stablePair();
 
         JoinGroupRequest connect = joinRequest("", null).protocolType("connect");
@@ -224,7 +224,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void aRefusedJoinMakesNoGroup() {
+    void rejectedJoinCreatesNoGroup() {
         var request = joinRequest("", null);
         request.protocols().clear();
 
@@ -234,7 +234,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void anUnknownMemberIsTurnedAway() {
+    void rejectsUnknownMember() {
         assertThat(error(scenario.join("ghost").get())).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
         stablePair();
 
@@ -245,7 +245,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void anOldGenerationIsRefused() {
+    void rejectsWrongGeneration() {
         List<String> members = stablePair();
 
         assertThat(scenario.heartbeat(members.get(0), null, 0))
@@ -255,7 +255,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void aFullGroupTakesNobody() {
+    void fullGroupRejectsNewMember() {
         var small = new GroupScenario(1, List.of());
         small.joinNew();
         small.advance(INITIAL_DELAY_MS);
@@ -264,7 +264,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void staticMemberReturnsToAFullGroup() {
+    void staticMemberRejoinsFullGroup() {
         var small = new GroupScenario(1, List.of());
         small.joinStatic("", "one");
         var duringRebalance = small.joinStatic("", "one");
@@ -278,7 +278,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void rebalanceEndsOnceTheSurplusMemberIsRejected() {
+    void rebalanceCompletesOnceSurplusMemberIsRejected() {
         List<String> members = stablePair();
         GroupScenario small = scenario.failover(1, MigrationPolicy.DISABLED);
         var first = small.join(members.get(0));
@@ -289,8 +289,8 @@ class ClassicGroupTest {
     }
 
     @Test
-    void theMostVotedCommonProtocolIsChosen() {
-        Reply<JoinGroupResponse> a = scenario.joinNew("x", "y");
+    void selectsCommonProtocolWithMostVotes() {
+        CapturedResponse<JoinGroupResponse> a = scenario.joinNew("x", "y");
         scenario.joinNew("y", "x");
         scenario.joinNew("y", "x", "z");
 
@@ -300,66 +300,66 @@ class ClassicGroupTest {
     }
 
     @Test
-    void aStaticMemberComesBackWithoutARebalance() {
-        Reply<JoinGroupResponse> a = scenario.joinStatic("", "one");
-        Reply<JoinGroupResponse> b = scenario.joinStatic("", "two");
+    void staticMemberRejoinsWithoutRebalance() {
+        CapturedResponse<JoinGroupResponse> a = scenario.joinStatic("", "one");
+        CapturedResponse<JoinGroupResponse> b = scenario.joinStatic("", "two");
         scenario.advance(2 * INITIAL_DELAY_MS);
         String leader = a.get().memberId();
         String follower = b.get().memberId();
         scenario.sync(leader, 1, leader, "A", follower, "B");
         scenario.sync(follower, 1);
 
-        JoinGroupResponse back = scenario.joinStatic("", "two").get();
+        JoinGroupResponse rejoined = scenario.joinStatic("", "two").get();
 
-        assertThat(back.generationId()).isEqualTo(1);
-        assertThat(back.memberId()).isNotEqualTo(follower).startsWith("two-");
-        assertThat(scenario.sync(back.memberId(), 1).get().assignment()).isEqualTo(bytes("B"));
+        assertThat(rejoined.generationId()).isEqualTo(1);
+        assertThat(rejoined.memberId()).isNotEqualTo(follower).startsWith("two-");
+        assertThat(scenario.sync(rejoined.memberId(), 1).get().assignment()).isEqualTo(bytes("B"));
         assertThat(scenario.heartbeat(follower, "two", 1)).isEqualTo(ErrorCode.FENCED_INSTANCE_ID);
         assertThat(scenario.heartbeat(leader, "one", 1)).isEqualTo(ErrorCode.NONE);
-        assertThat(scenario.failover().heartbeat(back.memberId(), "two", 1))
+        assertThat(scenario.failover().heartbeat(rejoined.memberId(), "two", 1))
                 .isEqualTo(ErrorCode.NONE);
     }
 
     @Test
-    void aStaticLeaderThatComesBackNeedNotAssign() {
-        Reply<JoinGroupResponse> a = scenario.joinStatic("", "one");
+    void rejoiningStaticLeaderSkipsAssignment() {
+        CapturedResponse<JoinGroupResponse> a = scenario.joinStatic("", "one");
         scenario.advance(INITIAL_DELAY_MS);
         scenario.sync(a.get().memberId(), 1, a.get().memberId(), "A");
 
-        JoinGroupResponse back = scenario.joinStatic("", "one").get();
+        JoinGroupResponse rejoined = scenario.joinStatic("", "one").get();
 
-        assertThat(back.skipAssignment()).isTrue();
-        assertThat(back.leader()).isEqualTo(back.memberId());
-        assertThat(back.members()).hasSize(1);
+        assertThat(rejoined.skipAssignment()).isTrue();
+        assertThat(rejoined.leader()).isEqualTo(rejoined.memberId());
+        assertThat(rejoined.members()).hasSize(1);
     }
 
     @Test
-    void anOlderStaticLeaderIsToldThatItsOldIdLeads() {
-        Reply<JoinGroupResponse> a = scenario.joinStatic("", "one");
+    void staticLeaderOnOldVersionGetsItsOldIdAsLeader() {
+        CapturedResponse<JoinGroupResponse> a = scenario.joinStatic("", "one");
         scenario.advance(INITIAL_DELAY_MS);
         scenario.sync(a.get().memberId(), 1, a.get().memberId(), "A");
 
-        JoinGroupResponse back = scenario.join(joinRequest("", "one"), 8).get();
+        JoinGroupResponse rejoined = scenario.join(joinRequest("", "one"), 8).get();
 
-        assertThat(back.skipAssignment()).isFalse();
-        assertThat(back.leader()).isEqualTo(a.get().memberId());
+        assertThat(rejoined.skipAssignment()).isFalse();
+        assertThat(rejoined.leader()).isEqualTo(a.get().memberId());
     }
 
     @Test
-    void aTakeOverThatIsNotStoredIsTakenBack() {
-        Reply<JoinGroupResponse> a = scenario.joinStatic("", "one");
+    void revertsStaticMemberReplacementWhenAppendFails() {
+        CapturedResponse<JoinGroupResponse> a = scenario.joinStatic("", "one");
         scenario.advance(INITIAL_DELAY_MS);
         scenario.sync(a.get().memberId(), 1, a.get().memberId(), "A");
         scenario.failAppends(ErrorCode.NOT_ENOUGH_REPLICAS);
 
-        assertThat(scenario.joinStatic("", "one").refusal())
+        assertThat(scenario.joinStatic("", "one").failure())
                 .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
 
         assertThat(scenario.heartbeat(a.get().memberId(), "one", 1)).isEqualTo(ErrorCode.NONE);
     }
 
     @Test
-    void anAdministratorRemovesAStaticMemberByItsInstance() {
+    void removesStaticMemberByInstanceId() {
         scenario.joinStatic("", "one");
         scenario.advance(INITIAL_DELAY_MS);
 
@@ -369,21 +369,21 @@ class ClassicGroupTest {
     }
 
     @Test
-    void followersWaitUntilTheAssignmentIsCommitted() {
-        Reply<JoinGroupResponse> a = scenario.joinNew();
+    void syncGroupWaitsUntilAssignmentIsCommitted() {
+        CapturedResponse<JoinGroupResponse> a = scenario.joinNew();
         scenario.advance(INITIAL_DELAY_MS);
-        scenario.commits(false);
+        scenario.setAutoCommit(false);
 
         var sync = scenario.sync(a.get().memberId(), 1, a.get().memberId(), "A");
-        assertThat(sync.isGiven()).isFalse();
-        scenario.commits(true);
+        assertThat(sync.isDone()).isFalse();
+        scenario.setAutoCommit(true);
 
         assertThat(sync.get().assignment()).isEqualTo(bytes("A"));
     }
 
     @Test
-    void anAssignmentThatIsNotStoredIsTriedAgain() {
-        Reply<JoinGroupResponse> a = scenario.joinNew();
+    void failedAssignmentAppendTriggersRebalance() {
+        CapturedResponse<JoinGroupResponse> a = scenario.joinNew();
         scenario.advance(INITIAL_DELAY_MS);
         scenario.failAppends(ErrorCode.NOT_ENOUGH_REPLICAS);
 
@@ -395,19 +395,19 @@ class ClassicGroupTest {
     }
 
     @Test
-    void aGroupThatIsNotStoredDoesNotExist() {
+    void failedAppendCreatesNoGroup() {
         scenario.failAppends(ErrorCode.NOT_ENOUGH_REPLICAS);
 
-        assertThat(scenario.join("").refusal()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-        assertThat(scenario.joinStatic("", "one").refusal())
+        assertThat(scenario.join("").failure()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        assertThat(scenario.joinStatic("", "one").failure())
                 .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
 
         assertThat(scenario.list(List.of(), List.of())).isEmpty();
     }
 
     @Test
-    void whoWaitsIsSentAwayWhenTheShardMoves() {
-        Reply<JoinGroupResponse> a = scenario.joinNew();
+    void unloadFailsPendingJoinsWithNotCoordinator() {
+        CapturedResponse<JoinGroupResponse> a = scenario.joinNew();
 
         scenario.shard().unload(scenario.nowMs());
 
@@ -415,7 +415,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void afterAFailoverTheGroupGoesOn() {
+    void groupSurvivesFailover() {
         List<String> members = stablePair();
 
         GroupScenario other = scenario.failover();
@@ -428,7 +428,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void onlyEmptyGroupsAreDeleted() {
+    void deletesOnlyEmptyGroups() {
         List<String> members = stablePair();
         assertThat(scenario.delete("g")).isEqualTo(ErrorCode.NON_EMPTY_GROUP);
         members.forEach(id -> scenario.leave(id, null));
@@ -441,7 +441,7 @@ class ClassicGroupTest {
     }
 
     @Test
-    void groupsAreListedByStateAndType() {
+    void listsGroupsByStateAndType() {
         stablePair();
 
         assertThat(scenario.list(List.of(" stable"), List.of("CLASSIC"))).hasSize(1);

@@ -82,7 +82,7 @@ class CommittedOffsetsTest {
     }
 
     @Test
-    void anyoneCommitsToAnEmptyGroup() {
+    void acceptsCommitWithoutMemberIdToEmptyGroup() {
         assertThat(commit("", -1, 17)).isEqualTo(ErrorCode.NONE);
 
         assertThat(scenario.committedOffset()).isEqualTo(17);
@@ -91,48 +91,48 @@ class CommittedOffsetsTest {
     }
 
     @Test
-    void onlyMembersCommitToAGroupThatHasSome() {
+    void nonEmptyGroupAcceptsCommitsOnlyFromMembers() {
         String memberId = consumer("t");
 
-        assertThat(scenario.commit(commitRequest("", -1, 1, ""), 9).refusal())
+        assertThat(scenario.commit(commitRequest("", -1, 1, ""), 9).failure())
                 .isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
-        assertThat(scenario.commit(commitRequest("ghost", 5, 1, ""), 9).refusal())
+        assertThat(scenario.commit(commitRequest("ghost", 5, 1, ""), 9).failure())
                 .isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
-        assertThat(scenario.commit(commitRequest(memberId, 0, 1, ""), 9).refusal())
+        assertThat(scenario.commit(commitRequest(memberId, 0, 1, ""), 9).failure())
                 .isEqualTo(ErrorCode.ILLEGAL_GENERATION);
         assertThat(commit(memberId, 1, 4)).isEqualTo(ErrorCode.NONE);
     }
 
     @Test
-    void aGenerationOfNoGroupIsToldByVersion() {
-        assertThat(scenario.commit(commitRequest("m", 5, 1, ""), 8).refusal())
+    void errorForUnknownGroupDependsOnRequestVersion() {
+        assertThat(scenario.commit(commitRequest("m", 5, 1, ""), 8).failure())
                 .isEqualTo(ErrorCode.ILLEGAL_GENERATION);
-        assertThat(scenario.commit(commitRequest("m", 5, 1, ""), 9).refusal())
+        assertThat(scenario.commit(commitRequest("m", 5, 1, ""), 9).failure())
                 .isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
     }
 
     @Test
-    void aCommitOfWhichNothingIsTakenMakesTheGroup() {
-        OffsetCommitRequest refused = commitRequest("", -1, 1, "x".repeat(5000));
-        assertThat(error(scenario.commit(refused, 8).get()))
+    void commitCreatesGroupEvenIfAllPartitionsFail() {
+        OffsetCommitRequest oversized = commitRequest("", -1, 1, "x".repeat(5000));
+        assertThat(error(scenario.commit(oversized, 8).get()))
                 .isEqualTo(ErrorCode.OFFSET_METADATA_TOO_LARGE);
 
-        assertThat(scenario.commit(commitRequest("ghost", 5, 1, ""), 8).refusal())
+        assertThat(scenario.commit(commitRequest("ghost", 5, 1, ""), 8).failure())
                 .isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
         assertThat(scenario.list(List.of(), List.of())).hasSize(1);
     }
 
     @Test
-    void whoHasNotSyncedIsToldToRejoin() {
+    void rejectsCommitBeforeSyncWithRebalanceInProgress() {
         var join = scenario.join(joinRequest("", null), 3);
         scenario.advance(INITIAL_DELAY_MS);
 
-        assertThat(scenario.commit(commitRequest(join.get().memberId(), 1, 1, ""), 9).refusal())
+        assertThat(scenario.commit(commitRequest(join.get().memberId(), 1, 1, ""), 9).failure())
                 .isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
     }
 
     @Test
-    void aCommitIsASignOfLife() {
+    void commitRenewsSession() {
         String memberId = consumer("t");
         scenario.advance(GroupScenario.SESSION_MS - 1);
         commit(memberId, 1, 4);
@@ -143,7 +143,7 @@ class CommittedOffsetsTest {
     }
 
     @Test
-    void longMetadataAndImpossibleOffsetsAreRefused() {
+    void rejectsOversizedMetadataAndInvalidOffsets() {
         OffsetCommitRequest longMetadata = commitRequest("", -1, 1, "x".repeat(5000));
 
         assertThat(error(scenario.commit(longMetadata, 9).get()))
@@ -153,47 +153,47 @@ class CommittedOffsetsTest {
     }
 
     @Test
-    void aCommitIsAnsweredWhenItIsCommitted() {
-        scenario.commits(false);
-        var reply = scenario.commit(commitRequest("", -1, 1, ""), 9);
-        var read = scenario.askForOffsets(0, false);
-        assertThat(reply.isGiven()).isFalse();
-        assertThat(read.isGiven()).isFalse();
+    void respondsAfterCommitIsReplicated() {
+        scenario.setAutoCommit(false);
+        var pending = scenario.commit(commitRequest("", -1, 1, ""), 9);
+        var read = scenario.sendOffsetFetch(0, false);
+        assertThat(pending.isDone()).isFalse();
+        assertThat(read.isDone()).isFalse();
 
-        scenario.commits(true);
+        scenario.setAutoCommit(true);
 
-        assertThat(error(reply.get())).isEqualTo(ErrorCode.NONE);
+        assertThat(error(pending.get())).isEqualTo(ErrorCode.NONE);
         assertThat(read.get().groups().getFirst().topics()).hasSize(1);
     }
 
     @Test
-    void aCommitThatIsNotReplicatedInTimeIsRefused() {
-        scenario.commits(false);
-        var reply = scenario.commit(commitRequest("", -1, 1, ""), 9);
+    void commitFailsIfReplicationTimesOut() {
+        scenario.setAutoCommit(false);
+        var pending = scenario.commit(commitRequest("", -1, 1, ""), 9);
 
         scenario.advance(5_000);
 
-        assertThat(reply.refusal()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-        scenario.commits(true);
-        assertThat(reply.count()).isEqualTo(1);
+        assertThat(pending.failure()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        scenario.setAutoCommit(true);
+        assertThat(pending.count()).isEqualTo(1);
     }
 
     @Test
-    void aCommitThatIsNotStoredNeverHappened() {
+    void revertsCommitWhenAppendFails() {
         commit("", -1, 5);
         scenario.failAppends(ErrorCode.NOT_ENOUGH_REPLICAS);
 
-        assertThat(scenario.commit(commitRequest("", -1, 9, ""), 9).refusal())
+        assertThat(scenario.commit(commitRequest("", -1, 9, ""), 9).failure())
                 .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
 
         assertThat(scenario.committedOffset()).isEqualTo(5);
     }
 
     @Test
-    void aGroupOfOffsetsThatWereNotStoredDoesNotExist() {
+    void failedCommitAppendCreatesNoGroup() {
         scenario.failAppends(ErrorCode.NOT_LEADER_OR_FOLLOWER);
 
-        assertThat(scenario.commit(commitRequest("", -1, 9, ""), 9).refusal())
+        assertThat(scenario.commit(commitRequest("", -1, 9, ""), 9).failure())
                 .isEqualTo(ErrorCode.NOT_COORDINATOR);
 
         assertThat(scenario.list(List.of(), List.of())).isEmpty();
@@ -201,7 +201,7 @@ class CommittedOffsetsTest {
     }
 
     @Test
-    void allOffsetsOfAGroupAreFetchedWithoutNamingThem() {
+    void fetchesAllOffsetsWhenNoTopicsAreGiven() {
         commit("", -1, 5);
 
         var all = scenario.fetch(null, false);
@@ -211,7 +211,7 @@ class CommittedOffsetsTest {
     }
 
     @Test
-    void offsetsOfATopicThatIsReadAreNotDeleted() {
+    void rejectsDeletingOffsetsOfSubscribedTopic() {
         commit("", -1, 5);
         consumer("t");
 
@@ -228,7 +228,7 @@ class CommittedOffsetsTest {
     }
 
     @Test
-    void offsetsOfATopicThatNobodyReadsAreDeleted() {
+    void deletesOffsetsOfUnsubscribedTopic() {
         commit("", -1, 5);
         consumer("other");
 
@@ -239,7 +239,7 @@ class CommittedOffsetsTest {
     }
 
     @Test
-    void offsetsGoWithTheirTopic() {
+    void deletesOffsetsWhenTopicIsDeleted() {
         commit("", -1, 5);
 
         scenario.decide(
@@ -252,7 +252,7 @@ class CommittedOffsetsTest {
     }
 
     @Test
-    void whatComesAndGoesIsCounted() {
+    void countsCommittedDeletedAndExpiredOffsets() {
         String memberId = consumer("other");
         commit(memberId, 1, 5);
         commit(memberId, 1, 6);
@@ -260,7 +260,7 @@ class CommittedOffsetsTest {
         scenario.deleteOffset("t");
         scenario.deleteOffset("t");
         commit(memberId, 1, 7);
-        liveOn(memberId, RETENTION_MS + 1_200_000);
+        heartbeatFor(memberId, RETENTION_MS + 1_200_000);
 
         assertThat(scenario.counts())
                 .containsOnly(
@@ -273,7 +273,7 @@ class CommittedOffsetsTest {
     // KIP-211, KAFKA-8069: the offsets of an active group must not expire early.
 
     @Test
-    void offsetsOfAStandaloneConsumerExpireFromTheirCommit() {
+    void standaloneConsumerOffsetsExpireFromCommitTime() {
         commit("", -1, 5);
         scenario.advance(RETENTION_MS - 1);
         assertThat(scenario.committedOffset()).isEqualTo(5);
@@ -285,29 +285,29 @@ class CommittedOffsetsTest {
     }
 
     @Test
-    void offsetsOfAGroupDoNotExpireWhileItsTopicIsRead() {
+    void offsetsOfSubscribedTopicDoNotExpire() {
         String memberId = consumer("t");
         commit(memberId, 1, 5);
-        liveOn(memberId, RETENTION_MS + 1_200_000);
+        heartbeatFor(memberId, RETENTION_MS + 1_200_000);
 
         assertThat(scenario.committedOffset()).isEqualTo(5);
     }
 
     @Test
-    void offsetsOfATopicThatIsReadNoMoreExpireWhileTheGroupLives() {
+    void offsetsOfUnsubscribedTopicExpireInActiveGroup() {
         String memberId = consumer("other");
         commit(memberId, 1, 5);
-        liveOn(memberId, RETENTION_MS + 1_200_000);
+        heartbeatFor(memberId, RETENTION_MS + 1_200_000);
 
         assertThat(scenario.committedOffset()).isEqualTo(-1);
         assertThat(scenario.describe().groupState()).isEqualTo("Stable");
     }
 
     @Test
-    void offsetsOfAGroupExpireFromWhenItBecameEmpty() {
+    void offsetsExpireFromTimeGroupBecameEmpty() {
         String memberId = consumer("t");
         commit(memberId, 1, 5);
-        liveOn(memberId, RETENTION_MS);
+        heartbeatFor(memberId, RETENTION_MS);
         scenario.leave(memberId, null);
 
         scenario.advance(RETENTION_MS - 600_000);
@@ -319,7 +319,7 @@ class CommittedOffsetsTest {
     }
 
     @Test
-    void aRetentionInTheRequestCountsForItself() {
+    void honorsRetentionTimeInRequest() {
         OffsetCommitRequest request = commitRequest("", -1, 5, "").retentionTimeMs(1000);
         scenario.commit(request, 4);
 
@@ -330,8 +330,8 @@ class CommittedOffsetsTest {
 
     // Transactional commits that are loaded from the log.
 
-    private record Loaded(ShardCore<GroupCoordinatorShard> shard) {
-        static Loaded empty() {
+    private record LoadedShard(ShardCore<GroupCoordinatorShard> shard) {
+        static LoadedShard empty() {
             var settings =
                     new GroupCoordinatorSettings(
                             new ClassicGroupSettings(0, 100, 6_000, 60_000),
@@ -350,7 +350,7 @@ class CommittedOffsetsTest {
                         @Override
                         public void cancel(TimerKey key) {}
                     };
-            return new Loaded(
+            return new LoadedShard(
                     new ShardCore<>(
                             new GroupCoordinatorShard(
                                     settings,
@@ -403,8 +403,8 @@ class CommittedOffsetsTest {
     }
 
     @Test
-    void offsetsOfACommittedTransactionCount() {
-        Loaded log = Loaded.empty();
+    void loadsOffsetsOfCommittedTransaction() {
+        LoadedShard log = LoadedShard.empty();
         log.commit(0, 7, 10);
         log.shard().replayMarker(7, true);
         log.end();
@@ -413,8 +413,8 @@ class CommittedOffsetsTest {
     }
 
     @Test
-    void offsetsOfAnAbortedTransactionDoNot() {
-        Loaded log = Loaded.empty();
+    void discardsOffsetsOfAbortedTransaction() {
+        LoadedShard log = LoadedShard.empty();
         log.commit(0, -1, 3);
         log.commit(1, 7, 10);
         log.shard().replayMarker(7, false);
@@ -424,8 +424,8 @@ class CommittedOffsetsTest {
     }
 
     @Test
-    void offsetsOfAnOpenTransactionAreUnstable() {
-        Loaded log = Loaded.empty();
+    void offsetsOfOpenTransactionAreUnstable() {
+        LoadedShard log = LoadedShard.empty();
         log.commit(0, -1, 3);
         log.commit(1, 7, 10);
         log.end();
@@ -435,8 +435,8 @@ class CommittedOffsetsTest {
     }
 
     @Test
-    void aLaterPlainCommitOutlivesTheTransaction() {
-        Loaded log = Loaded.empty();
+    void laterNonTransactionalCommitWinsOverTransaction() {
+        LoadedShard log = LoadedShard.empty();
         log.commit(0, 7, 10);
         log.commit(1, -1, 20);
         log.shard().replayMarker(7, true);
@@ -445,7 +445,7 @@ class CommittedOffsetsTest {
         assertThat(log.fetched(true)).isEqualTo(20);
     }
 
-    private void liveOn(String memberId, long ms) {
+    private void heartbeatFor(String memberId, long ms) {
         for (long i = 0; i < ms; i += 9_000) {
             scenario.advance(9_000);
             assertThat(scenario.heartbeat(memberId, null, 1)).isEqualTo(ErrorCode.NONE);

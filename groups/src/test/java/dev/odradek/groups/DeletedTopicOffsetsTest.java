@@ -29,7 +29,7 @@ class DeletedTopicOffsetsTest {
         var topic = new TxnOffsetCommitRequestTopic().name("t").partitions(List.of(partition));
         var request = new TxnOffsetCommitRequest().groupId("g").topics(List.of(topic));
         var response =
-                scenario.askInTransaction(Apis.TXN_OFFSET_COMMIT, 3, PRODUCER, request).get();
+                scenario.sendInTransaction(Apis.TXN_OFFSET_COMMIT, 3, PRODUCER, request).get();
         return ErrorCode.of(response.topics().getFirst().partitions().getFirst().errorCode());
     }
 

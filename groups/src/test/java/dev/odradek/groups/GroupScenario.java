@@ -60,29 +60,29 @@ import org.jspecify.annotations.Nullable;
 /// One group coordinator shard with an in-memory log and a manual clock.
 public final class GroupScenario {
     /// Captures the response or error of a request.
-    public static final class Reply<R> implements ResponseFuture<R> {
+    public static final class CapturedResponse<R> implements ResponseFuture<R> {
         private @Nullable R response;
-        private @Nullable ErrorCode refusal;
+        private @Nullable ErrorCode failure;
         private int count;
 
         @Override
-        public void complete(R given) {
-            response = given;
+        public void complete(R value) {
+            response = value;
             count++;
         }
 
         @Override
         public void fail(ErrorCode error) {
-            refusal = error;
+            failure = error;
             count++;
         }
 
-        public boolean isGiven() {
+        public boolean isDone() {
             return count > 0;
         }
 
-        public boolean isRefused() {
-            return refusal != null;
+        public boolean isFailed() {
+            return failure != null;
         }
 
         public int count() {
@@ -91,16 +91,16 @@ public final class GroupScenario {
 
         public R get() {
             if (response == null || count != 1) {
-                throw new AssertionError("Expected one response, but completed " + count + " times, error " + refusal);
+                throw new AssertionError("Expected one response, but completed " + count + " times, error " + failure);
             }
             return response;
         }
 
-        public ErrorCode refusal() {
-            if (refusal == null || count != 1) {
+        public ErrorCode failure() {
+            if (failure == null || count != 1) {
                 throw new AssertionError("Expected one error, but completed " + count + " times, response " + response);
             }
-            return refusal;
+            return failure;
         }
     }
 
@@ -119,7 +119,7 @@ public final class GroupScenario {
     public static final StreamsSettings.PerGroup STREAMS =
             new StreamsSettings.PerGroup(45_000, 5_000, 1_000, 3_000, 0);
 
-    private static final long BEGINNING_MS = 1_000_000;
+    private static final long START_MS = 1_000_000;
 
     private final ScenarioTimers timers;
     private final ScenarioTopics topics;
@@ -127,12 +127,12 @@ public final class GroupScenario {
     private final List<CoordinatorRecord> log = new ArrayList<>();
     private final OperationTable<GroupCoordinatorShard> operations;
     private final ShardCore<GroupCoordinatorShard> shard;
-    private final List<String> news = new ArrayList<>();
+    private final List<String> logMessages = new ArrayList<>();
     private final Map<GroupEvent, Integer> counts = new EnumMap<>(GroupEvent.class);
     private StreamsSettings.PerGroup streams = STREAMS;
     private List<CreatableTopic> missingTopics = List.of();
-    private int membersMade;
-    private boolean commits = true;
+    private int memberCount;
+    private boolean autoCommit = true;
     private @Nullable ErrorCode appendError;
 
     public GroupScenario() {
@@ -169,7 +169,7 @@ public final class GroupScenario {
                         new CommittedOffsetSettings(4096, RETENTION_MS, 600_000));
         operations = GroupOperations.of(settings);
         var undo = new UndoLog();
-        String stem = initialLog.isEmpty() ? "uuid" : "uuid" + initialLog.size() + "-";
+        String prefix = initialLog.isEmpty() ? "uuid" : "uuid" + initialLog.size() + "-";
         var groups =
                 new GroupCoordinatorShard(
                         settings,
@@ -180,7 +180,7 @@ public final class GroupScenario {
                             missingTopics = List.copyOf(missing);
                             onBegun.accept("");
                         },
-                        () -> stem + membersMade++,
+                        () -> prefix + memberCount++,
                         (event, times) -> counts.merge(event, times, Integer::sum));
         shard =
                 new ShardCore<>(
@@ -251,18 +251,18 @@ public final class GroupScenario {
     }
 
     /// Returns the log messages that timers have produced.
-    public List<String> news() {
-        return news;
+    public List<String> logMessages() {
+        return logMessages;
     }
 
     public long nowMs() {
-        return BEGINNING_MS + timers.nowMs();
+        return START_MS + timers.nowMs();
     }
 
     /// Sets whether appended records are committed immediately.
-    public void commits(boolean value) {
-        commits = value;
-        if (commits) {
+    public void setAutoCommit(boolean value) {
+        autoCommit = value;
+        if (autoCommit) {
             shard.committed(nowMs(), log.size());
             flush();
         }
@@ -278,7 +278,7 @@ public final class GroupScenario {
         timers.advance(
                 ms,
                 timer -> {
-                    news.addAll(shard.onTimer(nowMs(), timer));
+                    logMessages.addAll(shard.onTimer(nowMs(), timer));
                     flush();
                 });
     }
@@ -289,45 +289,45 @@ public final class GroupScenario {
     }
 
     /// Sends a client request that is assumed to have passed validation.
-    public <Q extends Message, R extends Message> Reply<R> ask(
+    public <Q extends Message, R extends Message> CapturedResponse<R> send(
             Api<Q, R> api, int version, Q request) {
-        var reply = new Reply<R>();
+        var pending = new CapturedResponse<R>();
         var operation = operations.of(api);
         var client = new Client(version);
-        R atOnce = shard.tryFastPath(operation, client, request);
-        if (atOnce == null) {
-            decide((groups, result) -> operation.handle(groups, client, request, reply, result));
+        R immediate = shard.tryFastPath(operation, client, request);
+        if (immediate == null) {
+            decide((groups, result) -> operation.handle(groups, client, request, pending, result));
         } else {
-            reply.complete(atOnce);
+            pending.complete(immediate);
         }
-        return reply;
+        return pending;
     }
 
-    /// Like [#ask], but the resulting records are part of a producer's transaction.
-    public <Q extends Message, R extends Message> Reply<R> askInTransaction(
+    /// Like [#send], but the resulting records are part of a producer's transaction.
+    public <Q extends Message, R extends Message> CapturedResponse<R> sendInTransaction(
             Api<Q, R> api, int version, long producerId, Q request) {
-        var reply = new Reply<R>();
+        var pending = new CapturedResponse<R>();
         var operation = operations.of(api);
         shard.executeInTransaction(
                 nowMs(),
                 producerId,
                 (groups, result) ->
-                        operation.handle(groups, new Client(version), request, reply, result));
+                        operation.handle(groups, new Client(version), request, pending, result));
         flush();
-        return reply;
+        return pending;
     }
 
     /// Applies the marker that ends a producer's transaction.
-    public Reply<ErrorCode> endTransaction(long producerId, boolean committed) {
-        var reply = new Reply<ErrorCode>();
-        shard.endTransaction(producerId, committed, reply);
+    public CapturedResponse<ErrorCode> endTransaction(long producerId, boolean committed) {
+        var pending = new CapturedResponse<ErrorCode>();
+        shard.endTransaction(producerId, committed, pending);
         if (appendError == null) {
             shard.appended(nowMs(), log.size() - 1);
         } else {
             shard.appendFailed(nowMs(), appendError);
         }
         flush();
-        return reply;
+        return pending;
     }
 
     private record Client(int apiVersion) implements ClientContext {
@@ -342,15 +342,15 @@ public final class GroupScenario {
         }
     }
 
-    public Reply<JoinGroupResponse> join(JoinGroupRequest request, int version) {
-        return ask(Apis.JOIN_GROUP, version, request);
+    public CapturedResponse<JoinGroupResponse> join(JoinGroupRequest request, int version) {
+        return send(Apis.JOIN_GROUP, version, request);
     }
 
-    public Reply<JoinGroupResponse> join(String memberId, String... protocols) {
+    public CapturedResponse<JoinGroupResponse> join(String memberId, String... protocols) {
         return join(joinRequest(memberId, null, protocols), 9);
     }
 
-    public Reply<JoinGroupResponse> joinStatic(
+    public CapturedResponse<JoinGroupResponse> joinStatic(
             String memberId, String instanceId, String... protocols) {
         return join(joinRequest(memberId, instanceId, protocols), 9);
     }
@@ -376,11 +376,11 @@ public final class GroupScenario {
     }
 
     /// Performs both steps of a dynamic member's first join.
-    public Reply<JoinGroupResponse> joinNew(String... protocols) {
+    public CapturedResponse<JoinGroupResponse> joinNew(String... protocols) {
         return join(join("", protocols).get().memberId(), protocols);
     }
 
-    public Reply<SyncGroupResponse> sync(String memberId, int generation, String... assignments) {
+    public CapturedResponse<SyncGroupResponse> sync(String memberId, int generation, String... assignments) {
         var request =
                 new SyncGroupRequest()
                         .groupId("g")
@@ -395,7 +395,7 @@ public final class GroupScenario {
                                     .memberId(assignments[i])
                                     .assignment(bytes(assignments[i + 1])));
         }
-        return ask(Apis.SYNC_GROUP, 5, request);
+        return send(Apis.SYNC_GROUP, 5, request);
     }
 
     public ErrorCode heartbeat(String memberId, @Nullable String instanceId, int generation) {
@@ -405,7 +405,7 @@ public final class GroupScenario {
                         .memberId(memberId)
                         .groupInstanceId(instanceId)
                         .generationId(generation);
-        return ErrorCode.of(ask(Apis.HEARTBEAT, 4, request).get().errorCode());
+        return ErrorCode.of(send(Apis.HEARTBEAT, 4, request).get().errorCode());
     }
 
     public static LeaveGroupRequest leaveRequest(String memberId, @Nullable String instanceId) {
@@ -419,30 +419,30 @@ public final class GroupScenario {
     }
 
     public LeaveGroupResponse leave(String memberId, @Nullable String instanceId) {
-        return ask(Apis.LEAVE_GROUP, 5, leaveRequest(memberId, instanceId)).get();
+        return send(Apis.LEAVE_GROUP, 5, leaveRequest(memberId, instanceId)).get();
     }
 
-    public Reply<DescribeGroupsResponse> askForDescription() {
-        return ask(Apis.DESCRIBE_GROUPS, 6, new DescribeGroupsRequest().groups(List.of("g")));
+    public CapturedResponse<DescribeGroupsResponse> sendDescribe() {
+        return send(Apis.DESCRIBE_GROUPS, 6, new DescribeGroupsRequest().groups(List.of("g")));
     }
 
     public DescribedGroup describe() {
-        return askForDescription().get().groups().getFirst();
+        return sendDescribe().get().groups().getFirst();
     }
 
     public List<ListedGroup> list(List<String> states, List<String> types) {
         var request = new ListGroupsRequest().statesFilter(states).typesFilter(types);
-        return ask(Apis.LIST_GROUPS, 5, request).get().groups();
+        return send(Apis.LIST_GROUPS, 5, request).get().groups();
     }
 
     public ErrorCode delete(String groupId) {
         var request = new DeleteGroupsRequest().groupsNames(List.of(groupId));
         return ErrorCode.of(
-                ask(Apis.DELETE_GROUPS, 2, request).get().results().getFirst().errorCode());
+                send(Apis.DELETE_GROUPS, 2, request).get().results().getFirst().errorCode());
     }
 
-    public Reply<OffsetCommitResponse> commit(OffsetCommitRequest request, int version) {
-        return ask(Apis.OFFSET_COMMIT, version, request);
+    public CapturedResponse<OffsetCommitResponse> commit(OffsetCommitRequest request, int version) {
+        return send(Apis.OFFSET_COMMIT, version, request);
     }
 
     public static OffsetCommitRequest commitRequest(
@@ -467,7 +467,7 @@ public final class GroupScenario {
     }
 
     /// @param partition a partition of `t`, or null for all committed offsets
-    public Reply<OffsetFetchResponse> askForOffsets(
+    public CapturedResponse<OffsetFetchResponse> sendOffsetFetch(
             @Nullable Integer partition, boolean requireStable) {
         var group = new OffsetFetchRequestGroup().groupId("g").memberId(null).memberEpoch(-1);
         if (partition == null) {
@@ -481,11 +481,11 @@ public final class GroupScenario {
                                             .partitionIndexes(List.of(partition)))));
         }
         var request = new OffsetFetchRequest().requireStable(requireStable).groups(List.of(group));
-        return ask(Apis.OFFSET_FETCH, 9, request);
+        return send(Apis.OFFSET_FETCH, 9, request);
     }
 
     public OffsetFetchResponseGroup fetch(@Nullable Integer partition, boolean requireStable) {
-        return askForOffsets(partition, requireStable).get().groups().getFirst();
+        return sendOffsetFetch(partition, requireStable).get().groups().getFirst();
     }
 
     /// Returns the committed offset of partition `t-0`, or -1 if it has none.
@@ -495,11 +495,11 @@ public final class GroupScenario {
 
     public OffsetDeleteResponse deleteOffset(String topic) {
         var request = new OffsetDeleteRequest().groupId("g");
-        var asked = new OffsetDeleteRequest.OffsetDeleteRequestTopic().name(topic);
-        asked.partitions()
+        var requested = new OffsetDeleteRequest.OffsetDeleteRequestTopic().name(topic);
+        requested.partitions()
                 .add(new OffsetDeleteRequest.OffsetDeleteRequestPartition().partitionIndex(0));
-        request.topics().add(asked);
-        return ask(Apis.OFFSET_DELETE, 0, request).get();
+        request.topics().add(requested);
+        return send(Apis.OFFSET_DELETE, 0, request).get();
     }
 
     /// Returns a new coordinator that has loaded this scenario's log.
@@ -510,7 +510,7 @@ public final class GroupScenario {
     /// Like [#failover()], but the new coordinator has the given settings.
     public GroupScenario failover(int maxSize, MigrationPolicy migrationPolicy) {
         var next = new GroupScenario(maxSize, migrationPolicy, log, topics, timers.nowMs());
-        next.membersMade = membersMade;
+        next.memberCount = memberCount;
         return next;
     }
 
@@ -538,7 +538,7 @@ public final class GroupScenario {
             }
             shard.pending().forEach(record -> log.add(decoded(record)));
             shard.appended(nowMs(), log.size() - 1);
-            if (commits) {
+            if (autoCommit) {
                 shard.committed(nowMs(), log.size());
             }
         }

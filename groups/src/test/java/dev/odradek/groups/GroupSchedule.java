@@ -2,7 +2,7 @@ package dev.odradek.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.groups.GroupScenario.Reply;
+import dev.odradek.groups.GroupScenario.CapturedResponse;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.DescribeGroupsResponse;
@@ -31,15 +31,15 @@ final class GroupSchedule {
         String memberId = "";
         int generation = -1;
         int syncGeneration = -1;
-        List<String> roster = List.of();
-        @Nullable Reply<JoinGroupResponse> join;
-        @Nullable Reply<SyncGroupResponse> sync;
+        List<String> groupMembers = List.of();
+        @Nullable CapturedResponse<JoinGroupResponse> join;
+        @Nullable CapturedResponse<SyncGroupResponse> sync;
 
         Member(@Nullable String instanceId) {
             this.instanceId = instanceId;
         }
 
-        void forget() {
+        void reset() {
             join = null;
             sync = null;
             generation = -1;
@@ -49,12 +49,12 @@ final class GroupSchedule {
     private final Random random;
     private GroupScenario scenario = GroupScenario.withTopic();
     private final List<Member> members = new ArrayList<>();
-    private final List<Reply<?>> replies = new ArrayList<>();
+    private final List<CapturedResponse<?>> responses = new ArrayList<>();
 
     /// The partitions assigned to each member, by shard incarnation and generation.
     private final Map<String, Map<String, Set<String>>> owned = new HashMap<>();
 
-    private int life;
+    private int incarnation;
     private int highestGeneration;
 
     GroupSchedule(Random random) {
@@ -67,13 +67,13 @@ final class GroupSchedule {
     void run(int steps) {
         for (int i = 0; i < steps; i++) {
             step();
-            members.forEach(this::takeAnswers);
+            members.forEach(this::handleResponses);
             checkLog();
         }
         scenario.failAppends(null);
-        scenario.commits(true);
+        scenario.setAutoCommit(true);
         scenario.shard().unload(scenario.nowMs());
-        assertThat(replies).allMatch(reply -> reply.count() == 1);
+        assertThat(responses).allMatch(pending -> pending.count() == 1);
     }
 
     private void step() {
@@ -83,10 +83,10 @@ final class GroupSchedule {
             case 5, 6, 7, 8, 9 -> sync(member);
             case 10, 11, 12, 13 -> heartbeat(member);
             case 14 -> leave(member);
-            case 15 -> member.forget();
+            case 15 -> member.reset();
             case 16, 17, 18 -> scenario.advance(random.nextInt(4_000));
             case 19 -> scenario.advance(random.nextInt(70_000));
-            case 20 -> scenario.commits(random.nextInt(3) != 0);
+            case 20 -> scenario.setAutoCommit(random.nextInt(3) != 0);
             case 21 ->
                     scenario.failAppends(
                             random.nextInt(4) == 0 ? ErrorCode.NOT_ENOUGH_REPLICAS : null);
@@ -103,7 +103,7 @@ final class GroupSchedule {
         if (member.join == null) {
             var request = GroupScenario.joinRequest(member.memberId, member.instanceId);
             member.join = scenario.join(request, random.nextInt(3) == 0 ? 3 : 9);
-            replies.add(member.join);
+            responses.add(member.join);
         }
     }
 
@@ -112,19 +112,19 @@ final class GroupSchedule {
             return;
         }
         var assignments = new ArrayList<String>();
-        for (int i = 0; i < member.roster.size(); i++) {
+        for (int i = 0; i < member.groupMembers.size(); i++) {
             var share = new ArrayList<String>();
-            for (int p = i; p < PARTITIONS; p += member.roster.size()) {
+            for (int p = i; p < PARTITIONS; p += member.groupMembers.size()) {
                 share.add("g" + member.generation + "-p" + p);
             }
-            assignments.add(member.roster.get(i));
+            assignments.add(member.groupMembers.get(i));
             assignments.add(String.join(",", share));
         }
         member.syncGeneration = member.generation;
         member.sync =
                 scenario.sync(
                         member.memberId, member.generation, assignments.toArray(String[]::new));
-        replies.add(member.sync);
+        responses.add(member.sync);
     }
 
     private void heartbeat(Member member) {
@@ -135,39 +135,39 @@ final class GroupSchedule {
                             .memberId(member.memberId)
                             .groupInstanceId(member.instanceId)
                             .generationId(member.generation);
-            replies.add(scenario.ask(Apis.HEARTBEAT, 4, request));
+            responses.add(scenario.send(Apis.HEARTBEAT, 4, request));
         }
     }
 
     private void leave(Member member) {
         var request = GroupScenario.leaveRequest(member.memberId, member.instanceId);
-        replies.add(scenario.ask(Apis.LEAVE_GROUP, 5, request));
-        member.forget();
+        responses.add(scenario.send(Apis.LEAVE_GROUP, 5, request));
+        member.reset();
         member.memberId = "";
     }
 
     private void failover() {
         scenario.shard().unload(scenario.nowMs());
         scenario = scenario.failover();
-        life++;
+        incarnation++;
         highestGeneration = 0;
-        members.forEach(Member::forget);
+        members.forEach(Member::reset);
     }
 
-    private void takeAnswers(Member member) {
-        if (member.join != null && member.join.isGiven()) {
-            Reply<JoinGroupResponse> reply = member.join;
+    private void handleResponses(Member member) {
+        if (member.join != null && member.join.isDone()) {
+            CapturedResponse<JoinGroupResponse> pending = member.join;
             member.join = null;
             member.generation = -1;
-            if (!reply.isRefused()) {
-                joined(member, reply.get());
+            if (!pending.isFailed()) {
+                joined(member, pending.get());
             }
         }
-        if (member.sync != null && member.sync.isGiven()) {
-            Reply<SyncGroupResponse> reply = member.sync;
+        if (member.sync != null && member.sync.isDone()) {
+            CapturedResponse<SyncGroupResponse> pending = member.sync;
             member.sync = null;
-            if (!reply.isRefused() && reply.get().errorCode() == 0) {
-                synced(member, reply.get());
+            if (!pending.isFailed() && pending.get().errorCode() == 0) {
+                synced(member, pending.get());
             }
         }
     }
@@ -177,7 +177,7 @@ final class GroupSchedule {
             case NONE -> {
                 member.memberId = response.memberId();
                 member.generation = response.generationId();
-                member.roster =
+                member.groupMembers =
                         response.skipAssignment()
                                 ? List.of()
                                 : response.members().stream().map(m -> m.memberId()).toList();
@@ -191,7 +191,7 @@ final class GroupSchedule {
 
     private void synced(Member member, SyncGroupResponse response) {
         var shares =
-                owned.computeIfAbsent(life + "/" + member.syncGeneration, _ -> new HashMap<>());
+                owned.computeIfAbsent(incarnation + "/" + member.syncGeneration, _ -> new HashMap<>());
         String text = new String(response.assignment(), StandardCharsets.UTF_8);
         Set<String> share = text.isEmpty() ? Set.of() : Set.of(text.split(","));
         assertThat(share)
@@ -210,18 +210,18 @@ final class GroupSchedule {
     }
 
     private void checkLog() {
-        Reply<DescribeGroupsResponse> reply = scenario.askForDescription();
-        if (!reply.isGiven() || !described(reply).groupState().equals("Stable")) {
-            replies.add(reply);
+        CapturedResponse<DescribeGroupsResponse> pending = scenario.sendDescribe();
+        if (!pending.isDone() || !described(pending).groupState().equals("Stable")) {
+            responses.add(pending);
             return;
         }
-        var stable = assignments(described(reply).members());
+        var stable = assignments(described(pending).members());
         var replayed = assignments(scenario.failover().describe().members());
         assertThat(replayed).containsAllEntriesOf(stable);
     }
 
-    private static DescribedGroup described(Reply<DescribeGroupsResponse> reply) {
-        return reply.get().groups().getFirst();
+    private static DescribedGroup described(CapturedResponse<DescribeGroupsResponse> pending) {
+        return pending.get().groups().getFirst();
     }
 
     private static Map<String, String> assignments(List<DescribedGroupMember> members) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /// its log.
 class GroupScheduleFuzzTest {
     @Test
-    void invariantsHoldWhateverMembersDo() {
+    void invariantsHoldUnderRandomSchedules() {
         Seeds.forEach(150, seed -> new GroupSchedule(new Random(seed)).run(400));
     }
 }

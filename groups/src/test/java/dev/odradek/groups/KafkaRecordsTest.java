@@ -39,11 +39,11 @@ class KafkaRecordsTest {
 
     private static void assertSame(
             CoordinatorRecord ours,
-            org.apache.kafka.coordinator.common.runtime.CoordinatorRecord kafkas) {
+            org.apache.kafka.coordinator.common.runtime.CoordinatorRecord expected) {
         var serde = new GroupCoordinatorRecordSerde();
         EncodedRecord encoded = GroupRecordCodec.INSTANCE.encode(ours);
-        assertThat(encoded.key()).isEqualTo(serde.serializeKey(kafkas));
-        assertThat(encoded.value()).isEqualTo(serde.serializeValue(kafkas));
+        assertThat(encoded.key()).isEqualTo(serde.serializeKey(expected));
+        assertThat(encoded.value()).isEqualTo(serde.serializeValue(expected));
     }
 
     private static OffsetAndMetadata offset(long nowMs, OptionalLong expiresAtMs, int epoch) {
@@ -53,11 +53,11 @@ class KafkaRecordsTest {
                 "so far",
                 nowMs,
                 expiresAtMs,
-                KafkaShard.kafkas(ScenarioTopics.id("t")));
+                KafkaShard.toKafka(ScenarioTopics.id("t")));
     }
 
     @Test
-    void aCommittedOffset() {
+    void offsetCommitMatchesKafka() {
         var request = commitRequest("", -1, 17, "so far");
         request.topics().getFirst().partitions().getFirst().committedLeaderEpoch(3);
         scenario.commit(request, 10);
@@ -69,7 +69,7 @@ class KafkaRecordsTest {
     }
 
     @Test
-    void aCommittedOffsetThatExpires() {
+    void offsetCommitWithExpiryMatchesKafka() {
         scenario.commit(commitRequest("", -1, 17, "so far").retentionTimeMs(5000), 3);
 
         assertSame(
@@ -82,7 +82,7 @@ class KafkaRecordsTest {
     }
 
     @Test
-    void tombstones() {
+    void tombstonesMatchKafka() {
         scenario.commit(commitRequest("", -1, 17, ""), 9);
         scenario.delete("g");
 
@@ -95,7 +95,7 @@ class KafkaRecordsTest {
     }
 
     @Test
-    void aGroupThatIsAboutToBeJoined() {
+    void emptyGroupMetadataMatchesKafka() {
         scenario.join("");
 
         var group = kafkaGroup(ClassicGroupState.EMPTY, 0, Optional.empty(), Optional.empty());
@@ -105,7 +105,7 @@ class KafkaRecordsTest {
     }
 
     @Test
-    void aGroupWithItsAssignment() {
+    void groupMetadataWithAssignmentMatchesKafka() {
         var join = scenario.join(joinRequest("", "one"), 9);
         scenario.advance(INITIAL_DELAY_MS);
         String memberId = join.get().memberId();
@@ -138,7 +138,7 @@ class KafkaRecordsTest {
 
     /// A consumer group written by Kafka keeps its member until the session expires.
     @Test
-    void consumerGroupsGoOn() {
+    void loadsConsumerGroupWrittenByKafka() {
         var serde = new GroupCoordinatorRecordSerde();
         var metadata = GroupCoordinatorRecordHelpers.newConsumerGroupEpochRecord("g", 4, 0);
         var member =
@@ -149,50 +149,50 @@ class KafkaRecordsTest {
                                         .setSubscribedTopicNames(List.of("t"))
                                         .setClassicMemberMetadata(null),
                                 (short) 0));
-        var kept = new GroupScenario(100, List.of(read(serde, metadata), read(serde, member)));
+        var loaded = new GroupScenario(100, List.of(read(serde, metadata), read(serde, member)));
 
-        assertThat(kept.list(List.of(), List.of("consumer"))).hasSize(1);
-        assertThat(kept.describe().errorMessage()).isEqualTo("Group g is not a classic group.");
-        assertThat(kept.heartbeat("m", null, 4)).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
-        assertThat(kept.commit(commitRequest("", -1, 17, ""), 9).refusal())
+        assertThat(loaded.list(List.of(), List.of("consumer"))).hasSize(1);
+        assertThat(loaded.describe().errorMessage()).isEqualTo("Group g is not a classic group.");
+        assertThat(loaded.heartbeat("m", null, 4)).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
+        assertThat(loaded.commit(commitRequest("", -1, 17, ""), 9).failure())
                 .isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
-        assertThat(kept.delete("g")).isEqualTo(ErrorCode.NON_EMPTY_GROUP);
-        assertThat(kept.log()).hasSize(2);
+        assertThat(loaded.delete("g")).isEqualTo(ErrorCode.NON_EMPTY_GROUP);
+        assertThat(loaded.log()).hasSize(2);
 
-        kept.advance(GroupScenario.CONSUMER_TIMES.sessionTimeoutMs());
-        assertThat(kept.list(List.of("empty"), List.of("consumer"))).hasSize(1);
+        loaded.advance(GroupScenario.CONSUMER_TIMES.sessionTimeoutMs());
+        assertThat(loaded.list(List.of("empty"), List.of("consumer"))).hasSize(1);
     }
 
     @Test
-    void anEmptyConsumerGroupTakesCommitsAndCanBeDeleted() {
+    void emptyConsumerGroupAcceptsCommitsAndCanBeDeleted() {
         var serde = new GroupCoordinatorRecordSerde();
         var metadata = GroupCoordinatorRecordHelpers.newConsumerGroupEpochRecord("g", 4, 0);
-        var kept = new GroupScenario(100, List.of(read(serde, metadata)));
+        var loaded = new GroupScenario(100, List.of(read(serde, metadata)));
 
-        kept.commit(commitRequest("", -1, 17, ""), 9).get();
-        assertThat(kept.committedOffset()).isEqualTo(17);
-        assertThat(kept.list(List.of("empty"), List.of("consumer"))).hasSize(1);
-        assertThat(kept.delete("g")).isEqualTo(ErrorCode.NONE);
+        loaded.commit(commitRequest("", -1, 17, ""), 9).get();
+        assertThat(loaded.committedOffset()).isEqualTo(17);
+        assertThat(loaded.list(List.of("empty"), List.of("consumer"))).hasSize(1);
+        assertThat(loaded.delete("g")).isEqualTo(ErrorCode.NONE);
 
-        assertThat(kept.failover().list(List.of(), List.of())).isEmpty();
+        assertThat(loaded.failover().list(List.of(), List.of())).isEmpty();
         assertSame(
-                kept.log().getLast(),
+                loaded.log().getLast(),
                 GroupCoordinatorRecordHelpers.newConsumerGroupEpochTombstoneRecord("g"));
     }
 
     @Test
-    void aClassicMemberIsTurnedAwayFromAShareGroup() {
+    void shareGroupRejectsClassicMember() {
         var serde = new GroupCoordinatorRecordSerde();
         var share = GroupCoordinatorRecordHelpers.newShareGroupEpochRecord("g", 4, 0);
-        var kept = new GroupScenario(100, List.of(read(serde, share)));
+        var loaded = new GroupScenario(100, List.of(read(serde, share)));
 
-        assertThat(ErrorCode.of(kept.join("").get().errorCode()))
+        assertThat(ErrorCode.of(loaded.join("").get().errorCode()))
                 .isEqualTo(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
-        assertThat(kept.commit(commitRequest("", -1, 17, ""), 9).refusal())
+        assertThat(loaded.commit(commitRequest("", -1, 17, ""), 9).failure())
                 .isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
-        assertThat(kept.list(List.of(), List.of("share"))).hasSize(1);
-        assertThat(kept.list(List.of(), List.of("classic"))).isEmpty();
-        assertThat(kept.log()).hasSize(1);
+        assertThat(loaded.list(List.of(), List.of("share"))).hasSize(1);
+        assertThat(loaded.list(List.of(), List.of("classic"))).isEmpty();
+        assertThat(loaded.log()).hasSize(1);
     }
 
     private static CoordinatorRecord read(

@@ -29,22 +29,22 @@ public final class ScenarioShareStates implements ShareStates {
     /// @param partitions the start offset of each partition, or -1 if it has none, by group and
     ///   topic
     /// @param stateEpoch the highest state epoch in an initialize request
-    public record Question(
-            boolean deletes,
+    public record PendingStateRequest(
+            boolean isDelete,
             Map<String, Map<Integer, Long>> partitions,
             int stateEpoch,
-            Consumer<ErrorCode> then) {
+            Consumer<ErrorCode> callback) {
         /// @param error the error to return for every partition
-        public void answer(ErrorCode error) {
-            then.accept(error);
+        public void respond(ErrorCode error) {
+            callback.accept(error);
         }
     }
 
     private record Summary(
             ReadShareGroupStateSummaryRequest request,
-            Consumer<ReadShareGroupStateSummaryResponse> then) {}
+            Consumer<ReadShareGroupStateSummaryResponse> callback) {}
 
-    private final List<Question> questions = new ArrayList<>();
+    private final List<PendingStateRequest> pendingRequests = new ArrayList<>();
     private final List<Summary> summaries = new ArrayList<>();
 
     /// Responds to all pending ReadShareGroupStateSummary requests with the same values for every
@@ -61,27 +61,27 @@ public final class ScenarioShareStates implements ShareStates {
             for (var topic : response.results()) {
                 topic.partitions().forEach(p -> p.stateEpoch(stateEpoch).startOffset(startOffset));
             }
-            each.then().accept(response);
+            each.callback().accept(response);
         }
         return waiting.size();
     }
 
     /// Returns the pending requests, oldest first. The caller removes the requests that it handles.
-    public List<Question> questions() {
-        return questions;
+    public List<PendingStateRequest> pendingRequests() {
+        return pendingRequests;
     }
 
     /// Responds to all pending requests, including any that the responses trigger.
-    public void answerAll(ErrorCode error) {
-        while (!questions.isEmpty()) {
-            questions.removeFirst().answer(error);
+    public void respondToAll(ErrorCode error) {
+        while (!pendingRequests.isEmpty()) {
+            pendingRequests.removeFirst().respond(error);
         }
     }
 
     @Override
     public void initialize(
             InitializeShareGroupStateRequest request,
-            Consumer<InitializeShareGroupStateResponse> then) {
+            Consumer<InitializeShareGroupStateResponse> callback) {
         var partitions = new TreeMap<String, Map<Integer, Long>>();
         for (var topic : request.topics()) {
             var offsets = new TreeMap<Integer, Long>();
@@ -94,56 +94,56 @@ public final class ScenarioShareStates implements ShareStates {
                         .mapToInt(InitializeShareGroupStateRequest.PartitionData::stateEpoch)
                         .max()
                         .orElseThrow();
-        ask(false, partitions, stateEpoch, Apis.INITIALIZE_SHARE_GROUP_STATE, request, then);
+        enqueue(false, partitions, stateEpoch, Apis.INITIALIZE_SHARE_GROUP_STATE, request, callback);
     }
 
     @Override
     public void delete(
-            DeleteShareGroupStateRequest request, Consumer<DeleteShareGroupStateResponse> then) {
+            DeleteShareGroupStateRequest request, Consumer<DeleteShareGroupStateResponse> callback) {
         var partitions = new TreeMap<String, Map<Integer, Long>>();
         for (var topic : request.topics()) {
             var offsets = new TreeMap<Integer, Long>();
             topic.partitions().forEach(p -> offsets.put(p.partition(), -1L));
             partitions.put(key(request.groupId(), topic.topicId()), offsets);
         }
-        ask(true, partitions, -1, Apis.DELETE_SHARE_GROUP_STATE, request, then);
+        enqueue(true, partitions, -1, Apis.DELETE_SHARE_GROUP_STATE, request, callback);
     }
 
     public static String key(String groupId, Uuid topicId) {
         return groupId + ":" + topicId;
     }
 
-    private <Q extends Message, R extends Message> void ask(
-            boolean deletes,
+    private <Q extends Message, R extends Message> void enqueue(
+            boolean isDelete,
             Map<String, Map<Integer, Long>> partitions,
             int stateEpoch,
             Api<Q, R> api,
             Q request,
-            Consumer<R> then) {
-        questions.add(
-                new Question(
-                        deletes,
+            Consumer<R> callback) {
+        pendingRequests.add(
+                new PendingStateRequest(
+                        isDelete,
                         partitions,
                         stateEpoch,
-                        error -> then.accept(api.errorReply(request, (short) 0, error))));
+                        error -> callback.accept(api.errorReply(request, (short) 0, error))));
     }
 
     @Override
     public void read(
-            ReadShareGroupStateRequest request, Consumer<ReadShareGroupStateResponse> then) {
+            ReadShareGroupStateRequest request, Consumer<ReadShareGroupStateResponse> callback) {
         throw new AssertionError("A group coordinator must not read share state");
     }
 
     @Override
     public void write(
-            WriteShareGroupStateRequest request, Consumer<WriteShareGroupStateResponse> then) {
+            WriteShareGroupStateRequest request, Consumer<WriteShareGroupStateResponse> callback) {
         throw new AssertionError("A group coordinator must not write share state");
     }
 
     @Override
     public void summarize(
             ReadShareGroupStateSummaryRequest request,
-            Consumer<ReadShareGroupStateSummaryResponse> then) {
-        summaries.add(new Summary(request, then));
+            Consumer<ReadShareGroupStateSummaryResponse> callback) {
+        summaries.add(new Summary(request, callback));
     }
 }

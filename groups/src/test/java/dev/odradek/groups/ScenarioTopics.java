@@ -70,9 +70,9 @@ public final class ScenarioTopics implements RegexResolver {
 
     private View view = new View(1, 1, Map.of(), true);
     private final Map<String, Integer> deletions = new HashMap<>();
-    private final Set<String> hidden = new TreeSet<>();
+    private final Set<String> denied = new TreeSet<>();
     private final Queue<Runnable> lookups = new ArrayDeque<>();
-    private boolean answers = true;
+    private boolean lookupsSucceed = true;
 
     public TopicsView view() {
         return view;
@@ -120,13 +120,13 @@ public final class ScenarioTopics implements RegexResolver {
     }
 
     /// Sets whether regular expression lookups succeed.
-    public void answers(boolean value) {
-        answers = value;
+    public void lookupsSucceed(boolean value) {
+        lookupsSucceed = value;
     }
 
     /// Denies members permission to describe the topic.
-    public void hide(String name) {
-        hidden.add(name);
+    public void denyDescribe(String name) {
+        denied.add(name);
     }
 
     @Override
@@ -135,13 +135,13 @@ public final class ScenarioTopics implements RegexResolver {
         Set<String> all = Set.copyOf(regexes);
         lookups.add(() -> {
             var found = TopicRegexes.match(all, view.topics().keySet());
-            found.values().forEach(names -> names.removeAll(hidden));
-            onResolved.accept(answers ? new Resolved(view.version(), found) : null);
+            found.values().forEach(names -> names.removeAll(denied));
+            onResolved.accept(lookupsSucceed ? new Resolved(view.version(), found) : null);
         });
     }
 
     /// Completes all pending regular expression lookups.
-    public void answerLookups() {
+    public void completeLookups() {
         while (!lookups.isEmpty()) {
             lookups.remove().run();
         }

@@ -4,7 +4,7 @@ import static dev.odradek.groups.GroupScenario.INITIAL_DELAY_MS;
 import static dev.odradek.groups.GroupScenario.RETENTION_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.groups.GroupScenario.Reply;
+import dev.odradek.groups.GroupScenario.CapturedResponse;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.TxnOffsetCommitRequest;
@@ -20,8 +20,8 @@ class TransactionalOffsetsTest {
 
     private final GroupScenario scenario = GroupScenario.withTopic();
 
-    private Reply<TxnOffsetCommitResponse> commit(TxnOffsetCommitRequest request) {
-        return scenario.askInTransaction(Apis.TXN_OFFSET_COMMIT, 3, PRODUCER, request);
+    private CapturedResponse<TxnOffsetCommitResponse> commit(TxnOffsetCommitRequest request) {
+        return scenario.sendInTransaction(Apis.TXN_OFFSET_COMMIT, 3, PRODUCER, request);
     }
 
     private static TxnOffsetCommitRequest request(String memberId, int generation, long offset) {
@@ -40,8 +40,8 @@ class TransactionalOffsetsTest {
         return request;
     }
 
-    private static ErrorCode error(Reply<TxnOffsetCommitResponse> reply) {
-        return ErrorCode.of(reply.get().topics().getFirst().partitions().getFirst().errorCode());
+    private static ErrorCode error(CapturedResponse<TxnOffsetCommitResponse> pending) {
+        return ErrorCode.of(pending.get().topics().getFirst().partitions().getFirst().errorCode());
     }
 
     /// Returns the offset that a fetch with `requireStable` gets, or the negated error code.
@@ -51,7 +51,7 @@ class TransactionalOffsetsTest {
     }
 
     @Test
-    void offsetsCountOnceTheirTransactionIsCommitted() {
+    void offsetsBecomeVisibleWhenTransactionCommits() {
         assertThat(error(commit(request("", -1, 17)))).isEqualTo(ErrorCode.NONE);
         assertThat(stableOffset()).isEqualTo(-ErrorCode.UNSTABLE_OFFSET_COMMIT.code());
         assertThat(scenario.committedOffset()).isEqualTo(-1);
@@ -62,7 +62,7 @@ class TransactionalOffsetsTest {
     }
 
     @Test
-    void offsetsOfAnAbortedTransactionNeverCount() {
+    void discardsOffsetsOfAbortedTransaction() {
         scenario.commit(GroupScenario.commitRequest("", -1, 3, ""), 9);
         commit(request("", -1, 17));
 
@@ -72,11 +72,11 @@ class TransactionalOffsetsTest {
     }
 
     @Test
-    void aMarkerThatIsNotWrittenDecidesNothing() {
+    void offsetsStayPendingIfMarkerAppendFails() {
         commit(request("", -1, 17));
         scenario.failAppends(ErrorCode.NOT_ENOUGH_REPLICAS);
 
-        assertThat(scenario.endTransaction(PRODUCER, true).refusal())
+        assertThat(scenario.endTransaction(PRODUCER, true).failure())
                 .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         assertThat(stableOffset()).isEqualTo(-ErrorCode.UNSTABLE_OFFSET_COMMIT.code());
 
@@ -86,28 +86,28 @@ class TransactionalOffsetsTest {
     }
 
     @Test
-    void aMarkerIsAnsweredWhenItIsCommitted() {
+    void markerCompletesAfterItIsReplicated() {
         commit(request("", -1, 17));
-        scenario.commits(false);
+        scenario.setAutoCommit(false);
         scenario.commit(GroupScenario.commitRequest("", -1, 3, ""), 9);
 
-        Reply<ErrorCode> ended = scenario.endTransaction(PRODUCER, true);
-        assertThat(ended.isGiven()).isFalse();
+        CapturedResponse<ErrorCode> ended = scenario.endTransaction(PRODUCER, true);
+        assertThat(ended.isDone()).isFalse();
 
-        scenario.commits(true);
+        scenario.setAutoCommit(true);
         assertThat(ended.get()).isEqualTo(ErrorCode.NONE);
     }
 
     @Test
-    void whoClaimsToBeAMemberMustBeOneOfThisGeneration() {
+    void validatesMemberIdAndGenerationIfGiven() {
         var join = scenario.joinNew();
         scenario.advance(INITIAL_DELAY_MS);
         String memberId = join.get().memberId();
 
-        assertThat(commit(request("ghost", 1, 1)).refusal()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
-        assertThat(commit(request(memberId, 0, 1)).refusal())
+        assertThat(commit(request("ghost", 1, 1)).failure()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
+        assertThat(commit(request(memberId, 0, 1)).failure())
                 .isEqualTo(ErrorCode.ILLEGAL_GENERATION);
-        assertThat(commit(request(memberId, 1, 1).groupInstanceId("other")).refusal())
+        assertThat(commit(request(memberId, 1, 1).groupInstanceId("other")).failure())
                 .isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
         // A commit is accepted during a rebalance, and also without a member ID.
         assertThat(error(commit(request(memberId, 1, 1)))).isEqualTo(ErrorCode.NONE);
@@ -115,12 +115,12 @@ class TransactionalOffsetsTest {
     }
 
     @Test
-    void aGenerationOfNoGroupIsRefused() {
-        assertThat(commit(request("m", 5, 1)).refusal()).isEqualTo(ErrorCode.ILLEGAL_GENERATION);
+    void rejectsGenerationForUnknownGroup() {
+        assertThat(commit(request("m", 5, 1)).failure()).isEqualTo(ErrorCode.ILLEGAL_GENERATION);
     }
 
     @Test
-    void longMetadataIsRefused() {
+    void rejectsOversizedMetadata() {
         TxnOffsetCommitRequest request = request("", -1, 1);
         request.topics().getFirst().partitions().getFirst().committedMetadata("x".repeat(5_000));
 
@@ -129,7 +129,7 @@ class TransactionalOffsetsTest {
     }
 
     @Test
-    void aGroupIsDeletedWithItsPendingOffsets() {
+    void deletingGroupDeletesPendingOffsets() {
         commit(request("", -1, 17));
 
         assertThat(scenario.delete("g")).isEqualTo(ErrorCode.NONE);
@@ -140,7 +140,7 @@ class TransactionalOffsetsTest {
     }
 
     @Test
-    void aGroupDoesNotExpireWhileATransactionIsOpen() {
+    void groupDoesNotExpireWhileTransactionIsOpen() {
         commit(request("", -1, 17));
         scenario.advance(2 * RETENTION_MS);
         assertThat(scenario.list(List.of(), List.of())).hasSize(1);

@@ -17,7 +17,7 @@ final class ArchitectureTest {
                     .importPackages("dev.odradek.log");
 
     @Test
-    void filesAreReachedOnlyThroughTheDisk() {
+    void accessesFilesOnlyThroughDisk() {
         noClasses()
                 .should()
                 .dependOnClassesThat()
@@ -33,7 +33,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void timeThreadsAndRandomnessAreGiven() {
+    void injectsTimeThreadsAndRandomness() {
         noClasses()
                 .should()
                 .callMethod(System.class, "currentTimeMillis")
@@ -65,7 +65,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void aLogDoesNotKnowTheNode() {
+    void logDoesNotDependOnNodePackage() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage("dev.odradek.log.node")

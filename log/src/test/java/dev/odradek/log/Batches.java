@@ -46,9 +46,9 @@ public final class Batches {
         return this;
     }
 
-    public Batches producer(long id, int itsEpoch, int baseSequence) {
+    public Batches producer(long id, int newProducerEpoch, int baseSequence) {
         producerId = id;
-        producerEpoch = (short) itsEpoch;
+        producerEpoch = (short) newProducerEpoch;
         sequence = baseSequence;
         return this;
     }

@@ -47,8 +47,8 @@ public final class CleanerBench {
                             Integer.parseInt(args[3]),
                             Compression.valueOf(args[4].toUpperCase(Locale.ROOT)),
                             Integer.parseInt(args[5]));
-            case "odradek" -> cleanOurs(directory);
-            case "kafka" -> cleanTheirs(directory);
+            case "odradek" -> cleanWithOdradek(directory);
+            case "kafka" -> cleanWithKafka(directory);
             default -> throw new IllegalArgumentException(args[0]);
         }
     }
@@ -89,7 +89,7 @@ public final class CleanerBench {
         }
     }
 
-    private static void cleanOurs(Path directory) throws IOException {
+    private static void cleanWithOdradek(Path directory) throws IOException {
         try (var node = new TestNode(directory)) {
             node.config = CONFIG;
             PartitionLog log = node.start();
@@ -100,7 +100,7 @@ public final class CleanerBench {
                     .start(
                             new CleanerLimits(
                                     true, 0, DEDUPE_BYTES, 0.9, 512 * 1024, Double.MAX_VALUE, 1));
-            var watch = new Watch();
+            var watch = new Stopwatch();
             while (node.directories.cleaner().cleanOne()) {
                 watch.rounds++;
             }
@@ -108,20 +108,20 @@ public final class CleanerBench {
         }
     }
 
-    private static void cleanTheirs(Path directory) throws IOException {
+    private static void cleanWithKafka(Path directory) throws IOException {
         Path partition = directory.resolve("orders-0");
         try (var kafka = new KafkaLog(partition, CONFIG, true, 0, Long.MAX_VALUE)) {
             kafka.log.updateHighWatermark(kafka.log.logEndOffset());
             long before = kafka.log.size();
             var cleaner = new KafkaCleaner(kafka.log, DEDUPE_BYTES, 256 * 1024);
-            var watch = new Watch();
+            var watch = new Stopwatch();
             watch.rounds = cleaner.clean(System.currentTimeMillis()).size();
             watch.print("kafka", before, kafka.log.size());
         }
     }
 
     /// Measures the elapsed time and the CPU time since its creation.
-    private static final class Watch {
+    private static final class Stopwatch {
         private final long startNs = System.nanoTime();
         private final long cpuStartNs = cpuNs();
         int rounds;
@@ -131,12 +131,12 @@ public final class CleanerBench {
                     .getProcessCpuTime();
         }
 
-        void print(String who, long bytesBefore, long bytesAfter) {
+        void print(String name, long bytesBefore, long bytesAfter) {
             double seconds = (System.nanoTime() - startNs) / 1e9;
             double cpuSeconds = (cpuNs() - cpuStartNs) / 1e9;
             System.out.printf(
                     "%s: %d rounds, %d MiB -> %d MiB in %.2f s, %.0f MiB/s, CPU %.2f s%n",
-                    who,
+                    name,
                     rounds,
                     bytesBefore >> 20,
                     bytesAfter >> 20,

@@ -78,7 +78,7 @@ final class CleanerCrashTest {
     }
 
     @Test
-    void processThatDiesAnywhereLosesNothing() throws IOException {
+    void crashAtAnyPointLosesNoData() throws IOException {
         Path origin = path.resolve("origin");
         fill(origin);
         int changes = 0;
@@ -104,7 +104,7 @@ final class CleanerCrashTest {
 
     /// Crashes a second time during the recovery from the first crash.
     @Test
-    void processThatDiesAgainWhileItRecoversLosesNothing() throws IOException {
+    void secondCrashDuringRecoveryLosesNoData() throws IOException {
         Path origin = path.resolve("origin");
         fill(origin);
         int first = 0;
@@ -137,7 +137,7 @@ final class CleanerCrashTest {
                 if (!again.isDead()) {
                     break;
                 }
-                assertIsWhole(
+                assertRecovers(
                         directory, "crashed after " + disk.changes + " and after " + again.changes);
             }
             first += 4 * STRIDE;
@@ -145,7 +145,7 @@ final class CleanerCrashTest {
     }
 
     @Test
-    void diskThatFailsAnywhereLosesNothing() throws IOException {
+    void diskFailureAtAnyPointLosesNoData() throws IOException {
         Path origin = path.resolve("origin");
         fill(origin);
         for (int changes = 0; ; changes += STRIDE) {
@@ -158,50 +158,50 @@ final class CleanerCrashTest {
             disk.changes.clear();
             disk.failAfter(changes);
             clean(node);
-            if (!disk.hasStruck()) {
+            if (!disk.hasFailed()) {
                 node.kill();
                 break;
             }
-            String how = "failed after " + disk.changes;
+            String scenario = "failed after " + disk.changes;
             if (log.failure() == null) {
-                assertThat(node.directories.cleaner().status().uncleanable()).as(how).hasSize(1);
+                assertThat(node.directories.cleaner().status().uncleanable()).as(scenario).hasSize(1);
                 // The log stays online, and a later cleaning succeeds.
-                assertThat(committed(log)).as(how).isEqualTo(expectedTable);
+                assertThat(committed(log)).as(scenario).isEqualTo(expectedTable);
                 append(log, batch().pairs("more=1"));
                 log.truncateTo(expectedEnd);
             }
             node.kill();
-            assertNothingIsLost(directory, how);
+            assertNothingIsLost(directory, scenario);
         }
     }
 
-    private void assertNothingIsLost(Path directory, String how) throws IOException {
+    private void assertNothingIsLost(Path directory, String scenario) throws IOException {
         Path forKafka = path.resolve("kafka");
         copy(directory, forKafka);
         try (var kafka = new KafkaLog(forKafka.resolve("orders-0"), CONFIG, false, 0, 0)) {
-            assertThat(kafka.log.logEndOffset()).as(how).isEqualTo(expectedEnd);
+            assertThat(kafka.log.logEndOffset()).as(scenario).isEqualTo(expectedEnd);
         }
         delete(forKafka);
-        assertIsWhole(directory, how);
+        assertRecovers(directory, scenario);
     }
 
-    private void assertIsWhole(Path directory, String how) throws IOException {
+    private void assertRecovers(Path directory, String scenario) throws IOException {
         TestNode node = nodeAt(directory, new HaltingDisk());
         PartitionLog log = node.start();
         log.highWatermark(log.logEndOffset());
-        assertThat(log.logEndOffset()).as(how).isEqualTo(expectedEnd);
-        assertThat(committed(log)).as(how).isEqualTo(expectedTable);
-        assertThat(files(node.partitionPath(), ".cleaned")).as(how).isEmpty();
-        assertThat(files(node.partitionPath(), ".swap")).as(how).isEmpty();
+        assertThat(log.logEndOffset()).as(scenario).isEqualTo(expectedEnd);
+        assertThat(committed(log)).as(scenario).isEqualTo(expectedTable);
+        assertThat(files(node.partitionPath(), ".cleaned")).as(scenario).isEmpty();
+        assertThat(files(node.partitionPath(), ".swap")).as(scenario).isEmpty();
         List<String> once = CleanedLog.dump(node.partitionPath());
         node.kill();
         log = node.start();
         log.highWatermark(log.logEndOffset());
-        assertThat(CleanedLog.dump(node.partitionPath())).as(how).isEqualTo(once);
+        assertThat(CleanedLog.dump(node.partitionPath())).as(scenario).isEqualTo(once);
 
         clean(node);
 
-        assertThat(pairs(log)).as(how).isEqualTo(expectedPairs);
+        assertThat(pairs(log)).as(scenario).isEqualTo(expectedPairs);
         node.stop();
         delete(directory);
     }

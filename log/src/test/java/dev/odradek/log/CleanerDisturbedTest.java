@@ -63,7 +63,7 @@ final class CleanerDisturbedTest {
 
     /// Runs `disturbance` once, at the first file system change whose description ends with
     /// `change`.
-    private void at(String change, Runnable disturbance) {
+    private void onChange(String change, Runnable disturbance) {
         var done = new AtomicBoolean();
         disk.listener =
                 what -> {
@@ -73,7 +73,7 @@ final class CleanerDisturbedTest {
                 };
     }
 
-    private void assertNothingIsLeft() throws IOException {
+    private void assertNoLeftovers() throws IOException {
         assertThat(files(node.partitionPath(), ".cleaned")).isEmpty();
         assertThat(files(node.partitionPath(), ".swap")).isEmpty();
         assertThat(node.directories.cleaner().status().uncleanable()).isEmpty();
@@ -85,8 +85,8 @@ final class CleanerDisturbedTest {
                 "write 00000000000000000000.log.cleaned",
                 "force 00000000000000000000.log.cleaned"
             })
-    void truncationEndsTheCleaning(String when) throws IOException {
-        at(when, () -> log.truncateTo(4));
+    void truncationAbortsCleaning(String when) throws IOException {
+        onChange(when, () -> log.truncateTo(4));
 
         clean(node);
 
@@ -94,7 +94,7 @@ final class CleanerDisturbedTest {
         // cleanable now.
         assertThat(pairs(log)).containsExactly("b=1", "a=2", "a=3");
         assertThat(cleanedUpTo(node, ORDERS)).isEqualTo(3);
-        assertNothingIsLeft();
+        assertNoLeftovers();
         append(log, batch().pairs("a=5"));
         log.roll();
         clean(node);
@@ -102,8 +102,8 @@ final class CleanerDisturbedTest {
     }
 
     @Test
-    void deletedTopicIsNotCleanedAndANewOneOfItsNameIs() throws IOException {
-        at(
+    void skipsDeletedTopicAndCleansRecreatedOne() throws IOException {
+        onChange(
                 "write 00000000000000000000.log.cleaned",
                 () -> {
                     node.directories.delete(ORDERS);
@@ -115,12 +115,12 @@ final class CleanerDisturbedTest {
         clean(node);
 
         assertThat(pairs(log)).containsExactly("n=2");
-        assertNothingIsLeft();
+        assertNoLeftovers();
     }
 
     @Test
-    void retentionMayTakeWhatIsBeingCleaned() throws IOException {
-        at(
+    void retentionCanDeleteSegmentsBeingCleaned() throws IOException {
+        onChange(
                 "write 00000000000000000000.log.cleaned",
                 () -> {
                     log.deleteRecordsBefore(3);
@@ -132,29 +132,29 @@ final class CleanerDisturbedTest {
         assertThat(log.logStartOffset()).isEqualTo(3);
         assertThat(pairs(log)).containsExactly("a=3", "c=3", "d=4");
         assertThat(cleanedUpTo(node, ORDERS)).isEqualTo(5);
-        assertNothingIsLeft();
+        assertNoLeftovers();
     }
 
     @Test
-    void appendsAndReadsGoOnWhileALogIsCleaned() throws IOException {
-        at("write 00000000000000000000.log.cleaned", () -> append(log, batch().pairs("e=5")));
+    void appendsAndReadsContinueDuringCleaning() throws IOException {
+        onChange("write 00000000000000000000.log.cleaned", () -> append(log, batch().pairs("e=5")));
 
         clean(node);
 
         assertThat(pairs(log)).containsExactly("b=1", "a=3", "c=3", "d=4", "e=5");
-        assertNothingIsLeft();
+        assertNoLeftovers();
     }
 
     @Test
-    void stopDoesNotWaitForACleaningToEnd() throws Exception {
+    void shutdownDoesNotWaitForCleaningToFinish() throws Exception {
         var begun = new CountDownLatch(1);
-        var goOn = new CountDownLatch(1);
-        at(
+        var resume = new CountDownLatch(1);
+        onChange(
                 "write 00000000000000000000.log.cleaned",
                 () -> {
                     begun.countDown();
                     try {
-                        assertThat(goOn.await(10, TimeUnit.SECONDS)).isTrue();
+                        assertThat(resume.await(10, TimeUnit.SECONDS)).isTrue();
                     } catch (InterruptedException e) {
                         throw new AssertionError(e);
                     }
@@ -165,7 +165,7 @@ final class CleanerDisturbedTest {
         assertThat(begun.await(10, TimeUnit.SECONDS)).isTrue();
         var stopping = new Thread(() -> node.directories.close(1));
         stopping.start();
-        goOn.countDown();
+        resume.countDown();
         stopping.join(10_000);
 
         assertThat(stopping.isAlive()).isFalse();
@@ -177,7 +177,7 @@ final class CleanerDisturbedTest {
     }
 
     @Test
-    void threadsCleanSeveralLogsAndAThrottlePausesThem() throws Exception {
+    void throttledThreadsCleanSeveralLogs() throws Exception {
         PartitionLog other = node.directories.create(OTHER, new Uuid(9, 9), COMPACT);
         append(other, batch().pairs("x=1"), batch().pairs("x=2"));
         other.roll();
@@ -195,12 +195,12 @@ final class CleanerDisturbedTest {
     }
 
     @Test
-    void logWithADamagedBatchIsSetAsideAndTheOthersGoOn() throws IOException {
+    void corruptBatchMarksOnlyItsLogUncleanable() throws IOException {
         Path segment = files(node.partitionPath(), "0.log").getFirst();
-        byte[] sound = Files.readAllBytes(segment);
-        byte[] damaged = sound.clone();
-        damaged[damaged.length - 3] ^= 1;
-        Files.write(segment, damaged);
+        byte[] intact = Files.readAllBytes(segment);
+        byte[] corrupt = intact.clone();
+        corrupt[corrupt.length - 3] ^= 1;
+        Files.write(segment, corrupt);
         PartitionLog other = node.directories.create(OTHER, new Uuid(9, 9), COMPACT);
         append(other, batch().pairs("x=1"), batch().pairs("x=2"));
         other.roll();
@@ -216,23 +216,23 @@ final class CleanerDisturbedTest {
                 .extracting(UncleanableLog::reason)
                 .asString()
                 .contains("00000000000000000000.log is corrupt at byte ", "CRC_MISMATCH");
-        assertThat(Files.readAllBytes(segment)).isEqualTo(damaged);
+        assertThat(Files.readAllBytes(segment)).isEqualTo(corrupt);
 
-        Files.write(segment, sound);
+        Files.write(segment, intact);
         assertThat(clean(node)).isZero();
         node.monotonicAheadMs.addAndGet(60_000);
         assertThat(clean(node)).isEqualTo(1);
         assertThat(pairs(log)).containsExactly("b=1", "a=3", "c=3", "d=4");
-        assertNothingIsLeft();
+        assertNoLeftovers();
     }
 
     /// Such an error occurs when a codec's native library cannot be loaded.
     @Test
-    void logWhoseCleaningEndsInAnErrorIsSetAsideAndTheOthersGoOn() throws IOException {
+    void errorDuringCleaningMarksOnlyItsLogUncleanable() throws IOException {
         PartitionLog other = node.directories.create(OTHER, new Uuid(9, 9), COMPACT);
         append(other, batch().pairs("x=1"), batch().pairs("x=2"));
         other.roll();
-        at(
+        onChange(
                 "write 00000000000000000000.log.cleaned",
                 () -> {
                     throw new NoClassDefFoundError("planted");
@@ -243,17 +243,17 @@ final class CleanerDisturbedTest {
 
         assertThat(node.directories.cleaner().status().uncleanable())
                 .singleElement()
-                .satisfies(aside -> assertThat(aside.reason()).contains("planted"));
+                .satisfies(uncleanable -> assertThat(uncleanable.reason()).contains("planted"));
         node.monotonicAheadMs.addAndGet(60_000);
         assertThat(clean(node)).isEqualTo(1);
         assertThat(pairs(other)).containsExactly("x=2");
         assertThat(pairs(log)).containsExactly("b=1", "a=3", "c=3", "d=4");
-        assertNothingIsLeft();
+        assertNoLeftovers();
     }
 
     /// In Apache Kafka 4.3.1, 33 KB that decompress to 1 GiB kill the only cleaner thread.
     @Test
-    void batchThatDecompressesToTooMuchSetsItsLogAsideWithinLittleMemory() throws IOException {
+    void decompressionBombMarksLogUncleanableWithBoundedMemory() throws IOException {
         PartitionLog other = node.directories.create(OTHER, new Uuid(9, 9), COMPACT);
         byte[] zeros = new byte[1 << 20];
         ByteBuf bomb = Unpooled.buffer();
@@ -270,9 +270,9 @@ final class CleanerDisturbedTest {
 
         assertThat(node.directories.cleaner().status().uncleanable())
                 .singleElement()
-                .satisfies(aside -> {
-                    assertThat(aside.partition()).isEqualTo(OTHER);
-                    assertThat(aside.reason()).contains("zstd data decompresses to more than 134217728 bytes");
+                .satisfies(uncleanable -> {
+                    assertThat(uncleanable.partition()).isEqualTo(OTHER);
+                    assertThat(uncleanable.reason()).contains("zstd data decompresses to more than 134217728 bytes");
                 });
         assertThat(pairs(log)).containsExactly("b=1", "a=3", "c=3", "d=4");
     }

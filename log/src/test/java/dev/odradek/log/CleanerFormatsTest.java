@@ -43,7 +43,7 @@ final class CleanerFormatsTest {
         "2, LOG_APPEND_TIME, gzip, 8",
         "2, LOG_APPEND_TIME, lz4, 9"
     })
-    void weLeaveWhatKafkaLeaves(byte magic, TimestampType type, String codecName, long seed)
+    void matchesKafkaCleanerOutput(byte magic, TimestampType type, String codecName, long seed)
             throws IOException {
         Compression codec =
                 switch (codecName) {

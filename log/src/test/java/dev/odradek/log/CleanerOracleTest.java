@@ -150,7 +150,7 @@ final class CleanerOracleTest {
     }
 
     @Test
-    void weLeaveTheFilesThatKafkaLeaves() {
+    void producesSameFilesAsKafka() {
         Seeds.forEach(2, seed -> compare(seed, 1 << 20, 8, Compression.NONE));
     }
 
@@ -158,13 +158,13 @@ final class CleanerOracleTest {
     /// producer's transactions as aborted if the producer aborted one earlier in that segment, and
     /// does not map their keys.
     @Test
-    void weLeaveTheFilesThatKafkaLeavesWithTooSmallAMap() {
+    void producesSameFilesAsKafkaWithSmallOffsetMap() {
         Seeds.forEach(1, seed -> compare(seed, 24 * 12, 4, Compression.NONE));
     }
 
     /// Compressed sizes differ between the implementations, so the segment boundaries differ too.
     @Test
-    void weLeaveTheBatchesThatKafkaLeavesWhateverTheCodec() {
+    void producesSameBatchesAsKafkaWithAllCodecs() {
         Seeds.forEach(1, seed -> compare(seed, 1 << 20, 8, Compression.values()));
     }
 
@@ -210,7 +210,7 @@ final class CleanerOracleTest {
             }
             long end = log.logEndOffset();
             node.stop();
-            assertThat(KafkaLog.dumpComplaints(node.partitionPath(), "--index-sanity-check"))
+            assertThat(KafkaLog.dumpLogErrors(node.partitionPath(), "--index-sanity-check"))
                     .isEmpty();
             try (var theirsOnOurs = new KafkaLog(node.partitionPath(), CONFIG, true, 0, end)) {
                 assertThat(theirsOnOurs.facts()).isEqualTo(kafka.facts());

@@ -48,7 +48,7 @@ final class CleanerTest {
 
     @ParameterizedTest
     @EnumSource(Compression.class)
-    void newestRecordOfEachKeyStaysAtItsOffset(Compression codec) throws IOException {
+    void retainsLatestRecordOfEachKeyAtItsOffset(Compression codec) throws IOException {
         append(
                 log,
                 batch().compressed(codec).pairs("a=1", "b=1", "c=1"),
@@ -69,7 +69,7 @@ final class CleanerTest {
     }
 
     @Test
-    void cleanedLogIsTheSameAfterAnyStop() throws IOException {
+    void cleanedLogSurvivesCleanAndUncleanShutdown() throws IOException {
         append(log, batch().pairs("a=1", "b=1"), batch().pairs("a=2"), batch().pairs("b=2"));
         log.roll();
         append(log, batch().pairs("c=3"));
@@ -83,7 +83,7 @@ final class CleanerTest {
     }
 
     @Test
-    void tombstoneStaysUntilItsDeleteHorizonThenGoes() throws IOException {
+    void retainsTombstoneUntilDeleteHorizon() throws IOException {
         node.wallMs.set(50_000);
         append(log, batch().at(40_000).pairs("a=1", "b=1"), batch().at(40_001).pairs("a"));
         log.roll();
@@ -134,7 +134,7 @@ final class CleanerTest {
     }
 
     @Test
-    void abortedRecordsGoAtOnceAndTheirMarkerAtItsHorizon() throws IOException {
+    void removesAbortedRecordsImmediatelyAndMarkerAtDeleteHorizon() throws IOException {
         node.wallMs.set(50_000);
         append(
                 log,
@@ -167,7 +167,7 @@ final class CleanerTest {
     }
 
     @Test
-    void openTransactionIsNotCleanedNorWhatLiesBehindIt() throws IOException {
+    void doesNotCleanPastOpenTransaction() throws IOException {
         append(log, batch().pairs("a=1"), batch().pairs("a=2"));
         log.roll();
         append(log, batch().producer(7, 0, 0).transactional().pairs("a=3"));
@@ -182,7 +182,7 @@ final class CleanerTest {
     }
 
     @Test
-    void lastBatchOfALiveProducerLeavesItsSequence() throws IOException {
+    void retainsEmptyLastBatchOfActiveProducer() throws IOException {
         append(log, batch().producer(7, 3, 0).pairs("a=1", "b=1"), batch().pairs("a=2", "b=2"));
         log.roll();
         append(log, batch().pairs("z=1"));
@@ -206,7 +206,7 @@ final class CleanerTest {
     }
 
     @Test
-    void segmentsThatFitAreMadeOne() throws IOException {
+    void mergesSegmentsThatFitInOne() throws IOException {
         for (int i = 0; i < 10; i++) {
             append(log, batch().pairs("key" + i + "=1", "same=" + i));
             log.roll();
@@ -238,13 +238,13 @@ final class CleanerTest {
         assertThat(pairs(log)).containsExactly("a=1", large, "a=2");
 
         log.reconfigure(COMPACT);
-        node.pass(3_600_000);
+        node.advanceMs(3_600_000);
         clean(node);
         assertThat(pairs(log)).containsExactly(large, "a=2");
     }
 
     @Test
-    void recordsYoungerThanTheLeastLagAreLeftAlone() throws IOException {
+    void skipsRecordsWithinMinCompactionLag() throws IOException {
         log.reconfigure(COMPACT.with(new CompactionConfig(true, 1_000, 1_000, Long.MAX_VALUE, 0)));
         append(log, batch().at(1_000).pairs("a=1"), batch().at(1_000).pairs("a=2"));
         log.roll();
@@ -259,7 +259,7 @@ final class CleanerTest {
     }
 
     @Test
-    void logIsCleanedWhenItIsDirtyEnoughOrDirtyForTooLong() throws IOException {
+    void cleansAtMinDirtyRatioOrMaxCompactionLag() throws IOException {
         log.reconfigure(COMPACT.with(new CompactionConfig(true, 1_000, 0, 10_000, 0.5)));
         append(log, batch().at(100).pairs("a=1", "b=1", "c=1"));
         log.roll();
@@ -275,7 +275,7 @@ final class CleanerTest {
     }
 
     @Test
-    void mapThatIsTooSmallCleansInSeveralRounds() throws IOException {
+    void cleansInSeveralRoundsWithSmallOffsetMap() throws IOException {
         for (int round = 0; round < 3; round++) {
             for (int i = 0; i < 30; i++) {
                 append(log, batch().pairs("key" + i + "=" + round));
@@ -293,7 +293,7 @@ final class CleanerTest {
     }
 
     @Test
-    void compactAndDeleteDoesBoth() throws IOException {
+    void appliesBothCompactAndDeletePolicies() throws IOException {
         log.reconfigure(COMPACT.with(new RetentionConfig(true, 10_000, -1, 3_600_000)));
         append(log, batch().at(1_000).pairs("a=1", "b=1"), batch().at(1_000).pairs("a=2"));
         log.roll();
@@ -312,7 +312,7 @@ final class CleanerTest {
     }
 
     @Test
-    void truncationMakesDirtyWhatIsWrittenAgain() throws IOException {
+    void truncationLowersCleanerCheckpoint() throws IOException {
         append(log, batch().pairs("a=1"), batch().pairs("b=1"), batch().pairs("c=1"));
         log.roll();
         clean(node);
@@ -328,7 +328,7 @@ final class CleanerTest {
     }
 
     @Test
-    void topicOfTheSameNameIsDirtyFromItsStart() throws IOException {
+    void recreatedTopicIsDirtyFromLogStart() throws IOException {
         append(log, batch().pairs("a=1"), batch().pairs("a=2"));
         log.roll();
         clean(node);
@@ -343,7 +343,7 @@ final class CleanerTest {
     }
 
     @Test
-    void recordsWithoutAKeyGo() throws IOException {
+    void removesRecordsWithoutKey() throws IOException {
         append(log, batch().of("no key"), batch().pairs("a=1"));
         log.roll();
 
@@ -353,7 +353,7 @@ final class CleanerTest {
     }
 
     @Test
-    void headersAndTimestampsSurvive() throws IOException {
+    void preservesHeadersAndTimestamps() throws IOException {
         var target = io.netty.buffer.Unpooled.buffer();
         try (var builder =
                 new dev.odradek.wire.record.RecordBatchBuilder(
@@ -376,7 +376,7 @@ final class CleanerTest {
     }
 
     @Test
-    void readersThatHoldAReplacedSegmentReadOn() throws IOException {
+    void readerCanFinishReadingReplacedSegment() throws IOException {
         append(log, batch().pairs("a=1"), batch().pairs("a=2"));
         log.roll();
         var slice = (LogSlice) log.read(0, 10_000, ReadBound.LOG_END, true);

@@ -30,7 +30,7 @@ final class ConcurrentReadsTest {
     @TempDir Path path;
 
     @Test
-    void readersNeverSeeAnythingButSoundBatchesInOrder() throws InterruptedException {
+    void readersSeeOnlyValidBatchesInOrder() throws InterruptedException {
         try (var node = new TestNode(path)) {
             node.config =
                     node.config

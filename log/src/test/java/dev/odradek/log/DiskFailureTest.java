@@ -33,7 +33,7 @@ final class DiskFailureTest {
     }
 
     @Test
-    void aFullDiskTearsNothingAndTakesAppendsAgainWhenThereIsSpace() throws IOException {
+    void fullDiskLeavesNoPartialBatchAndRecoversWhenSpaceIsFreed() throws IOException {
         int batchBytes = batch().of("b").readableBytes();
         for (int space = 0; space < batchBytes; space += 5) {
             SimDisk disk = disk();
@@ -52,7 +52,7 @@ final class DiskFailureTest {
             disk.capacityBytes(Long.MAX_VALUE);
             // Appends are still rejected until the retry backoff has passed.
             assertThatThrownBy(() -> append(log, "c")).isInstanceOf(LogFailureException.class);
-            node.pass(100);
+            node.advanceMs(100);
             assertThat(append(log, "d")).isEqualTo(new AppendOutcome.Appended(1, 1, -1, 0));
             assertThat(append(log, "e")).isEqualTo(new AppendOutcome.Appended(2, 2, -1, 0));
 
@@ -63,7 +63,7 @@ final class DiskFailureTest {
     }
 
     @Test
-    void aFullDirectoryRefusesTheAppendsOfAllItsLogs() {
+    void fullDirectoryRejectsAppendsToAllItsLogs() {
         SimDisk disk = disk();
         try (var node = new TestNode(path, disk.mount())) {
             PartitionLog log = node.start();
@@ -78,14 +78,14 @@ final class DiskFailureTest {
             // Any log may retry. If only the log that first failed could, an idle log would block
             // all others.
             disk.capacityBytes(Long.MAX_VALUE);
-            node.pass(100);
+            node.advanceMs(100);
             append(other, "a");
             append(log, "a");
         }
     }
 
     @Test
-    void nothingIsAppendedBehindATailThatCouldNotBeCut() throws IOException {
+    void rejectsAppendsUntilPartialTailIsTruncated() throws IOException {
         SimDisk disk = disk();
         try (var node = new TestNode(path, disk.mount())) {
             PartitionLog log = node.start();
@@ -96,11 +96,11 @@ final class DiskFailureTest {
             disk.fail(DiskCall.TRUNCATE, isLog, 1, DiskError.NO_DESCRIPTORS);
             assertThatThrownBy(() -> append(log, "b")).isInstanceOf(LogFailureException.class);
             disk.capacityBytes(Long.MAX_VALUE);
-            node.pass(100);
+            node.advanceMs(100);
 
             assertThatThrownBy(() -> append(log, "c")).isInstanceOf(LogFailureException.class);
 
-            node.pass(100);
+            node.advanceMs(100);
             append(log, "d");
             assertThat(TestNode.values(log)).containsExactly("a", "d");
             assertThat(TestNode.values(node.killAndRestart())).containsExactly("a", "d");
@@ -108,7 +108,7 @@ final class DiskFailureTest {
     }
 
     @Test
-    void aCutThatFailsForGoodFailsTheDirectory() {
+    void permanentTruncationFailureFailsDirectory() {
         SimDisk disk = disk();
         try (var node = new TestNode(path, disk.mount())) {
             PartitionLog log = node.start();
@@ -122,7 +122,7 @@ final class DiskFailureTest {
     }
 
     @Test
-    void whereverARollMeetsAFullDiskItIsMadeUpFor() throws IOException {
+    void recoversFromFullDiskAtEveryStepOfRoll() throws IOException {
         for (int nth = 1; ; nth++) {
             SimDisk disk = disk();
             try (var node = new TestNode(path, disk.mount())) {
@@ -144,8 +144,8 @@ final class DiskFailureTest {
                     failed[0] = true;
                     assertThat(log.failure()).as("failing call %d", nth).isNull();
                 }
-                disk.failNever();
-                node.pass(100);
+                disk.cancelFailures();
+                node.advanceMs(100);
                 if (failed[0]) {
                     log.appendAsLeader(batch().producer(1, 0, 1).of("b"), 0, AppendOrigin.CLIENT);
                 }
@@ -162,7 +162,7 @@ final class DiskFailureTest {
     }
 
     @Test
-    void aNewLeadersEpochIsWrittenOnceThereIsSpace() throws IOException {
+    void writesLeaderEpochCheckpointOnceSpaceIsFreed() throws IOException {
         SimDisk disk = disk();
         try (var node = new TestNode(path, disk.mount())) {
             PartitionLog log = node.start();
@@ -173,7 +173,7 @@ final class DiskFailureTest {
 
             assertThat(TestNode.values(log)).containsExactly("a");
             disk.capacityBytes(Long.MAX_VALUE);
-            node.pass(100);
+            node.advanceMs(100);
             log.appendAsLeader(batch().of("b"), 7, AppendOrigin.CLIENT);
             log.maintenance().flush();
             Path file = node.partitionPath().resolve("leader-epoch-checkpoint");
@@ -182,7 +182,7 @@ final class DiskFailureTest {
     }
 
     @Test
-    void anAbortIsInTheIndexOrNotInTheLog() throws IOException {
+    void abortMarkerAndTransactionIndexEntryAreAtomic() throws IOException {
         SimDisk disk = disk();
         try (var node = new TestNode(path, disk.mount())) {
             PartitionLog log = node.start();
@@ -198,7 +198,7 @@ final class DiskFailureTest {
             assertThat(log.logEndOffset()).isEqualTo(1);
             assertThat(log.activeProducers().getFirst().transactionFirstOffset()).isZero();
             disk.capacityBytes(Long.MAX_VALUE);
-            node.pass(100);
+            node.advanceMs(100);
             log.appendAsLeader(
                     batch().producer(1, 0, -1).transactional().marker(false, 0),
                     0,
@@ -216,7 +216,7 @@ final class DiskFailureTest {
     }
 
     @Test
-    void wantOfDescriptorsIsNoFailedDisk() throws IOException {
+    void descriptorExhaustionDoesNotFailDirectory() throws IOException {
         SimDisk disk = disk();
         try (var node = new TestNode(path, disk.mount())) {
             PartitionLog log = node.start();
@@ -239,7 +239,7 @@ final class DiskFailureTest {
     }
 
     @Test
-    void afterAFailedFlushNothingIsAcknowledged() throws IOException {
+    void rejectsAppendsAfterFailedFlush() throws IOException {
         SimDisk disk = disk();
         try (var node = new TestNode(path, disk.mount())) {
             PartitionLog log = node.start();
@@ -252,7 +252,7 @@ final class DiskFailureTest {
     }
 
     @Test
-    void aRefusedAppendChangesNoProducer() {
+    void failedAppendLeavesProducerStateUnchanged() {
         SimDisk disk = disk();
         try (var node = new TestNode(path, disk.mount())) {
             PartitionLog log = node.start();

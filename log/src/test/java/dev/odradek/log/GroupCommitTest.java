@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class GroupCommitTest {
     private SimulatedNode node;
     private PartitionLog log;
-    private int settled;
+    private int flushCallbacks;
 
     @BeforeEach
     void start() {
@@ -33,11 +33,11 @@ final class GroupCommitTest {
 
     private void start(LogConfig config) {
         node = new SimulatedNode(new SplittableRandom(1), MetadataOrder.JOURNALLED, config);
-        node.makeDirectory();
+        node.createDirectory();
         node.boot();
         log = node.directories.create(SimulatedNode.ORDERS, new Uuid(1, 2), config);
         node.tasks.runDue();
-        log.onRequiredFlush(() -> settled++);
+        log.onRequiredFlush(() -> flushCallbacks++);
     }
 
     private void append(int batches) {
@@ -53,7 +53,7 @@ final class GroupCommitTest {
     }
 
     @Test
-    void appendsDoNotWaitForTheFlushAndCountAfterIt() {
+    void appendReturnsBeforeFlushAndIsCommittableAfterIt() {
         append(1);
 
         assertThat(log.logEndOffset()).isEqualTo(1);
@@ -64,11 +64,11 @@ final class GroupCommitTest {
         assertThat(log.committableOffset()).isEqualTo(1);
         assertThat(log.recoveryPoint()).isEqualTo(1);
         assertThat(log.awaitsFlush(1)).isFalse();
-        assertThat(settled).isEqualTo(1);
+        assertThat(flushCallbacks).isEqualTo(1);
     }
 
     @Test
-    void oneFlushServesAllThatCameBeforeItBegan() {
+    void oneFlushCoversAllEarlierAppends() {
         node.disk.keepTrace();
         append(100);
 
@@ -79,7 +79,7 @@ final class GroupCommitTest {
     }
 
     @Test
-    void whatWasAcknowledgedSurvivesAPowerCut() {
+    void flushedRecordsSurvivePowerLoss() {
         append(3);
         node.tasks.runDue();
         node.disk.cutPower();
@@ -90,7 +90,7 @@ final class GroupCommitTest {
     }
 
     @Test
-    void belowTheNumberOfMessagesNothingWaits() {
+    void needsNoFlushBelowFlushMessages() {
         start(3);
 
         append(2);
@@ -104,7 +104,7 @@ final class GroupCommitTest {
     }
 
     @Test
-    void whereTheLastFlushIsTooLongAgoTheNextRecordWaitsForOne() {
+    void appendAwaitsFlushAfterFlushInterval() {
         start(LogConfig.defaults().with(new FlushConfig(Long.MAX_VALUE, 50)));
         append(1);
         assertThat(log.awaitsFlush(1)).isFalse();
@@ -117,7 +117,7 @@ final class GroupCommitTest {
     }
 
     @Test
-    void afterAFlushThatFailedNothingCounts() {
+    void nothingIsCommittableAfterFailedFlush() {
         append(2);
         node.disk.fail(
                 DiskCall.FORCE,
@@ -129,11 +129,11 @@ final class GroupCommitTest {
 
         assertThat(log.failure()).contains("flush failed");
         assertThat(log.committableOffset()).isZero();
-        assertThat(settled).isEqualTo(1);
+        assertThat(flushCallbacks).isEqualTo(1);
     }
 
     @Test
-    void whatIsTruncatedNeedsNoFlush() {
+    void truncatedRecordsNeedNoFlush() {
         append(2);
         log.truncateTo(0);
 

@@ -50,14 +50,14 @@ public final class HaltingDisk implements Disk {
         return dead;
     }
 
-    public synchronized boolean hasStruck() {
+    public synchronized boolean hasFailed() {
         return dead || changesLeft < 0;
     }
 
     private void change(String what) throws IOException {
-        Consumer<String> told = listener;
-        if (told != null) {
-            told.accept(what);
+        Consumer<String> current = listener;
+        if (current != null) {
+            current.accept(what);
         }
         count(what);
     }
@@ -95,8 +95,8 @@ public final class HaltingDisk implements Disk {
     @Override
     public DiskFile open(Path path, Access access) throws IOException {
         checkAlive();
-        boolean makes = access == Access.CREATE || access == Access.WRITE;
-        if (makes && !disk.exists(path)) {
+        boolean creates = access == Access.CREATE || access == Access.WRITE;
+        if (creates && !disk.exists(path)) {
             change("make " + path.getFileName());
         }
         return new HaltingFile(disk.open(path, access));

@@ -175,16 +175,16 @@ public final class KafkaLog implements AutoCloseable {
     public void close() throws IOException {
         log.prepareActiveSegmentForClose();
         log.close();
-        end();
+        stopScheduler();
     }
 
     /// Closes the log without a clean shutdown, leaving the files unchanged.
     public void kill() throws IOException {
         log.closeQuietly();
-        end();
+        stopScheduler();
     }
 
-    private void end() throws IOException {
+    private void stopScheduler() throws IOException {
         try {
             scheduler.shutdown();
         } catch (InterruptedException e) {
@@ -194,7 +194,7 @@ public final class KafkaLog implements AutoCloseable {
     }
 
     /// Returns the errors that `kafka-dump-log` reports for the files of a directory.
-    public static String dumpComplaints(Path directory, String... options) throws IOException {
+    public static String dumpLogErrors(Path directory, String... options) throws IOException {
         List<String> files;
         try (var list = Files.list(directory)) {
             files =
@@ -210,10 +210,10 @@ public final class KafkaLog implements AutoCloseable {
         arguments.add(String.join(",", files));
         PrintStream out = System.out;
         PrintStream err = System.err;
-        var complaints = new ByteArrayOutputStream();
+        var errors = new ByteArrayOutputStream();
         var printed = new ByteArrayOutputStream();
         System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
-        System.setErr(new PrintStream(complaints, true, StandardCharsets.UTF_8));
+        System.setErr(new PrintStream(errors, true, StandardCharsets.UTF_8));
         try {
             DumpLogSegments.main(arguments.toArray(new String[0]));
         } finally {
@@ -223,7 +223,7 @@ public final class KafkaLog implements AutoCloseable {
         String text = printed.toString(StandardCharsets.UTF_8);
         // The tool reports this for every file that does not start at offset 0.
         String quirk = "Non-consecutive offsets in [^\\n]*\\n {2}-1 is followed by \\d+\\n(?! )";
-        return complaints.toString(StandardCharsets.UTF_8).replaceAll(quirk, "")
+        return errors.toString(StandardCharsets.UTF_8).replaceAll(quirk, "")
                 + (text.contains("isvalid: false") ? "invalid batch" : "");
     }
 }

@@ -80,7 +80,7 @@ final class KafkaOracleTest {
         return steps;
     }
 
-    private TestNode fillOurs(long seed) {
+    private TestNode fillOdradekLog(long seed) {
         var node = new TestNode(ours);
         node.config = CONFIG;
         node.wallMs.set(NOW_MS);
@@ -93,7 +93,7 @@ final class KafkaOracleTest {
         return node;
     }
 
-    private KafkaLog fillTheirs(long seed) throws IOException {
+    private KafkaLog fillKafkaLog(long seed) throws IOException {
         Path directory = theirs.resolve("orders-0");
         Files.createDirectories(directory);
         var kafka = new KafkaLog(directory, CONFIG, true, 0, 0);
@@ -187,21 +187,21 @@ final class KafkaOracleTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void kafkaOpensWhatWeClosed(long seed) throws IOException {
-        TestNode node = fillOurs(seed);
+    void kafkaOpensLogAfterCleanShutdown(long seed) throws IOException {
+        TestNode node = fillOdradekLog(seed);
         PartitionLog log = node.directories.get(TestNode.ORDERS);
         List<String> before = facts(log);
         node.stop();
 
-        assertThat(KafkaLog.dumpComplaints(node.partitionPath(), "--deep-iteration")).isEmpty();
+        assertThat(KafkaLog.dumpLogErrors(node.partitionPath(), "--deep-iteration")).isEmpty();
         assertThatCode(() ->
                         assertThat(
-                                        KafkaLog.dumpComplaints(
+                                        KafkaLog.dumpLogErrors(
                                                 node.partitionPath(), "--index-sanity-check"))
                                 .isEmpty())
                 .doesNotThrowAnyException();
         try (var kafka = new KafkaLog(node.partitionPath(), CONFIG, true, 0, log.logEndOffset());
-                var same = fillTheirs(seed)) {
+                var same = fillKafkaLog(seed)) {
             assertThat(kafka.facts()).as("seed %d", seed).containsAll(before);
             assertThat(kafka.facts()).isEqualTo(same.facts());
             assertThat(kafka.readAll()).isEqualTo(same.readAll());
@@ -213,21 +213,21 @@ final class KafkaOracleTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void kafkaRecoversWhatWeLeft(long seed) throws IOException {
-        TestNode node = fillOurs(seed);
+    void kafkaRecoversLogAfterCrash(long seed) throws IOException {
+        TestNode node = fillOdradekLog(seed);
         List<String> before = facts(node.directories.get(TestNode.ORDERS));
         node.kill();
 
         try (var kafka = new KafkaLog(node.partitionPath(), CONFIG, false, 0, 0)) {
             assertThat(kafka.facts()).as("seed %d", seed).containsAll(before);
         }
-        assertThat(KafkaLog.dumpComplaints(node.partitionPath(), "--deep-iteration")).isEmpty();
+        assertThat(KafkaLog.dumpLogErrors(node.partitionPath(), "--deep-iteration")).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void weOpenWhatKafkaClosed(long seed) throws IOException {
-        KafkaLog kafka = fillTheirs(seed);
+    void opensKafkaLogAfterCleanShutdown(long seed) throws IOException {
+        KafkaLog kafka = fillKafkaLog(seed);
         try (var node = new TestNode(theirs)) {
             node.config = CONFIG;
             node.wallMs.set(NOW_MS);
@@ -247,8 +247,8 @@ final class KafkaOracleTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void weRecoverWhatKafkaLeft(long seed) throws IOException {
-        KafkaLog kafka = fillTheirs(seed);
+    void recoversKafkaLogAfterCrash(long seed) throws IOException {
+        KafkaLog kafka = fillKafkaLog(seed);
         Path left = copy(theirs.resolve("orders-0"), ours.resolve("orders-0"));
         try (var node = new TestNode(ours)) {
             node.config = CONFIG;
@@ -259,14 +259,14 @@ final class KafkaOracleTest {
             node.open();
             assertSame(node.directories.get(TestNode.ORDERS), kafka);
         }
-        assertThat(KafkaLog.dumpComplaints(left, "--deep-iteration")).isEmpty();
+        assertThat(KafkaLog.dumpLogErrors(left, "--deep-iteration")).isEmpty();
         kafka.close();
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void aTrimmedAndTruncatedLogGoesThereAndBack(long seed) throws IOException {
-        TestNode node = fillOurs(seed);
+    void trimmedAndTruncatedLogRoundTripsThroughKafka(long seed) throws IOException {
+        TestNode node = fillOdradekLog(seed);
         PartitionLog log = node.directories.get(TestNode.ORDERS);
         log.highWatermark(log.logEndOffset() / 2);
         log.deleteRecordsBefore(log.logEndOffset() / 4);

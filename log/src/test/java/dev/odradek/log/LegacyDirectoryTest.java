@@ -40,7 +40,7 @@ final class LegacyDirectoryTest {
 
     @ParameterizedTest
     @CsvSource({"0,none", "0,gzip", "1,none", "1,gzip", "1,snappy"})
-    void oldSegmentsAreRecoveredFoundAndContinued(byte magic, String codecName) throws IOException {
+    void recoversReadsAndAppendsToLegacySegments(byte magic, String codecName) throws IOException {
         Compression codec =
                 switch (codecName) {
                     case "gzip" -> Compression.gzip().build();
@@ -87,6 +87,6 @@ final class LegacyDirectoryTest {
                 assertThat(kafka.offsetFor(10_017)).isEqualTo("10017 17");
             }
         }
-        assertThat(KafkaLog.dumpComplaints(directory, "--deep-iteration")).isEmpty();
+        assertThat(KafkaLog.dumpLogErrors(directory, "--deep-iteration")).isEmpty();
     }
 }

@@ -63,7 +63,7 @@ final class LogLifecycleTest {
     }
 
     @Test
-    void oldSegmentsGoAndTheLogStartsBehindThem() throws IOException {
+    void retentionDeletesOldSegmentsAndAdvancesLogStartOffset() throws IOException {
         fill(10, 1_000);
         int segments = log.segmentCount();
         retain(5_000, -1);
@@ -83,7 +83,7 @@ final class LogLifecycleTest {
     }
 
     @Test
-    void whenEverySegmentIsTooOldAnEmptyOneStays() throws IOException {
+    void keepsEmptySegmentWhenAllSegmentsExpire() throws IOException {
         fill(10, 1_000);
         retain(5_000, -1);
         node.wallMs.set(100_000);
@@ -100,7 +100,7 @@ final class LogLifecycleTest {
     }
 
     @Test
-    void theLogIsKeptAtLeastAsLongAsRetentionBytes() {
+    void retainsAtLeastRetentionBytes() {
         fill(20, 1_000);
         retain(-1, 1_000);
         log.maintenance().applyRetention();
@@ -109,7 +109,7 @@ final class LogLifecycleTest {
     }
 
     @Test
-    void nothingAboveTheHighWatermarkGoes() {
+    void retentionKeepsRecordsAboveHighWatermark() {
         for (int i = 0; i < 10; i++) {
             log.appendAsLeader(batch().at(1).ofSize(1, 100), 0, AppendOrigin.CLIENT);
         }
@@ -119,7 +119,7 @@ final class LogLifecycleTest {
     }
 
     @Test
-    void aDeletedRecordDoesNotHideALaterOneFromALookUpByTime() {
+    void timestampLookupSkipsDeletedRecords() {
         log.appendAsLeader(batch().at(9_000).of("late"), 0, AppendOrigin.CLIENT);
         log.appendAsLeader(batch().at(1_000).of("early"), 0, AppendOrigin.CLIENT);
         log.roll();
@@ -131,7 +131,7 @@ final class LogLifecycleTest {
     }
 
     @Test
-    void anOffsetHasTheTimeOfItsBatch() {
+    void timestampAtReturnsBatchTimestamp() {
         log.appendAsLeader(batch().at(1_000).of("a", "b"), 0, AppendOrigin.CLIENT);
         log.appendAsLeader(batch().at(2_000).of("c"), 0, AppendOrigin.CLIENT);
         log.roll();
@@ -144,7 +144,7 @@ final class LogLifecycleTest {
     }
 
     @Test
-    void aCompactedLogKeepsWhatIsOld() {
+    void compactedLogIgnoresTimeRetention() {
         fill(10, 1_000);
         configure(
                 node.config
@@ -155,7 +155,7 @@ final class LogLifecycleTest {
     }
 
     @Test
-    void deletedRecordsAreGoneAtOnceAndTheirSegmentsWithTheNextCheck() {
+    void deleteRecordsHidesRecordsImmediatelyAndRetentionDeletesSegments() {
         fill(10, 1_000);
 
         assertThat(log.deleteRecordsBefore(11)).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
@@ -171,7 +171,7 @@ final class LogLifecycleTest {
     }
 
     @Test
-    void aSegmentRollsByTheTimeOfItsRecords() {
+    void rollsSegmentByRecordTimestamps() {
         configure(node.config.with(SegmentConfig.DEFAULTS.withSegmentMs(1_000)));
         log.appendAsLeader(batch().at(10_000).of("a"), 0, AppendOrigin.CLIENT);
         log.appendAsLeader(batch().at(11_000).of("b"), 0, AppendOrigin.CLIENT);
@@ -181,7 +181,7 @@ final class LogLifecycleTest {
     }
 
     @Test
-    void aSegmentRollsBeforeItsOffsetsNoLongerFit() throws IOException {
+    void rollsSegmentBeforeRelativeOffsetOverflows() throws IOException {
         log.appendAsFollower(batch().offset(0).epoch(0).of("a"));
         long far = Integer.MAX_VALUE + 10L;
         assertThat(log.appendAsFollower(batch().offset(far).epoch(0).of("b")))
@@ -195,7 +195,7 @@ final class LogLifecycleTest {
     }
 
     @Test
-    void aRequestLongerThanASegmentIsRefused() {
+    void rejectsAppendLargerThanSegment() {
         assertThat(log.appendAsLeader(batch().ofSize(1, 400), 0, AppendOrigin.CLIENT))
                 .isInstanceOfSatisfying(
                         AppendOutcome.Rejected.class,
@@ -205,7 +205,7 @@ final class LogLifecycleTest {
     }
 
     @Test
-    void truncationForgetsRecordsEpochsAndProducers() {
+    void truncationRemovesRecordsEpochsAndProducers() {
         log.appendAsLeader(batch().producer(1, 0, 0).of("a"), 1, AppendOrigin.CLIENT);
         log.appendAsLeader(batch().producer(1, 0, 1).of("b"), 2, AppendOrigin.CLIENT);
         log.appendAsLeader(batch().producer(2, 0, 0).of("c"), 3, AppendOrigin.CLIENT);
@@ -226,7 +226,7 @@ final class LogLifecycleTest {
     /// Otherwise an earlier epoch would appear to extend to this offset, and a truncation based on
     /// that epoch would go too far.
     @Test
-    void anEpochInWhichNothingWasWrittenLeavesThoseBeforeItAlone() {
+    void emptyEpochDoesNotAffectEarlierEpochs() {
         log.appendAsFollower(batch().epoch(0).of("a"));
         log.appendAsFollower(batch().offset(1).epoch(1).of("b"));
         log.assignEpoch(2, 2);
@@ -238,7 +238,7 @@ final class LogLifecycleTest {
     }
 
     @Test
-    void aFollowerStartsOverWhereTheLeaderDoes() throws IOException {
+    void followerTruncatesFullyToLeaderStartOffset() throws IOException {
         fill(10, 1_000);
         log.truncateFullyAndStartAt(500);
 
@@ -256,14 +256,14 @@ final class LogLifecycleTest {
     }
 
     @Test
-    void aFollowerTakesWholeBatchesAndRefusesDamagedOnes() {
+    void followerAppendsCompleteBatchesAndRejectsCorruptOnes() {
         ByteBuf two = Batches.join(batch().epoch(0).of("a"), batch().offset(1).epoch(0).of("b"));
-        ByteBuf cut = two.slice(0, two.readableBytes() - 1);
-        assertThat(log.appendAsFollower(cut)).isEqualTo(new AppendOutcome.Appended(0, 0, -1, 0));
+        ByteBuf truncated = two.slice(0, two.readableBytes() - 1);
+        assertThat(log.appendAsFollower(truncated)).isEqualTo(new AppendOutcome.Appended(0, 0, -1, 0));
 
-        ByteBuf damaged = batch().offset(1).epoch(0).of("b");
-        damaged.setByte(damaged.writerIndex() - 2, 'z');
-        assertThat(log.appendAsFollower(damaged))
+        ByteBuf corrupt = batch().offset(1).epoch(0).of("b");
+        corrupt.setByte(corrupt.writerIndex() - 2, 'z');
+        assertThat(log.appendAsFollower(corrupt))
                 .isInstanceOfSatisfying(
                         AppendOutcome.Rejected.class,
                         rejected ->
@@ -272,7 +272,7 @@ final class LogLifecycleTest {
     }
 
     @Test
-    void flushedRecordsMoveTheRecoveryPoint() {
+    void flushAdvancesRecoveryPoint() {
         fill(3, 1_000);
         long before = log.recoveryPoint();
         log.maintenance().flush();
@@ -281,7 +281,7 @@ final class LogLifecycleTest {
     }
 
     @Test
-    void producersThatWereIdleTooLongAreForgotten() {
+    void expiresIdleProducers() {
         log.appendAsLeader(batch().at(1_000).producer(1, 0, 0).of("a"), 0, AppendOrigin.CLIENT);
         node.wallMs.set(1_000 + 86_400_000);
         log.maintenance().expireProducers();

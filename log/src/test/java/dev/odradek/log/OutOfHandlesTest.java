@@ -38,13 +38,13 @@ final class OutOfHandlesTest {
 
     @AfterEach
     void stop() {
-        disk.failNever();
+        disk.cancelFailures();
         node.close();
     }
 
     @Test
-    void theCacheLetsGoOfFilesAndTriesOnceMore() throws IOException {
-        lackHandles(1);
+    void handleCacheClosesFilesAndRetriesOpen() throws IOException {
+        failOpens(1);
 
         append("b");
 
@@ -52,8 +52,8 @@ final class OutOfHandlesTest {
     }
 
     @Test
-    void anAppendThatCannotOpenItsFileFailsAndTheLogDoesNot() throws IOException {
-        lackHandles(2);
+    void failedOpenFailsAppendButNotLog() throws IOException {
+        failOpens(2);
 
         assertThatThrownBy(() -> append("lost"))
                 .isInstanceOf(LogFailureException.class)
@@ -67,8 +67,8 @@ final class OutOfHandlesTest {
     }
 
     @Test
-    void aReadThatCannotOpenItsFileFailsAndTheLogDoesNot() throws IOException {
-        lackHandles(2);
+    void failedOpenFailsReadButNotLog() throws IOException {
+        failOpens(2);
 
         assertThatThrownBy(() -> log.read(0, 1000, ReadBound.LOG_END, true))
                 .isInstanceOf(LogFailureException.class);
@@ -77,10 +77,10 @@ final class OutOfHandlesTest {
     }
 
     @Test
-    void aFlushThatCannotOpenItsFileIsDoneLater() {
+    void flushSucceedsLaterAfterFailedOpen() {
         append("b");
         node.handles.close();
-        lackHandles(2);
+        failOpens(2);
 
         assertThatThrownBy(() -> log.maintenance().flush()).isInstanceOf(LogFailureException.class);
 
@@ -91,19 +91,19 @@ final class OutOfHandlesTest {
     }
 
     @Test
-    void aRollThatCannotOpenItsFilesIsDoneLater() throws IOException {
+    void rollSucceedsLaterAfterFailedOpen() throws IOException {
         for (int nth = 1; nth <= 8; nth++) {
             String value = nth + "x".repeat(300);
             node.handles.close();
-            lackHandles(nth, nth + 1);
+            failOpens(nth, nth + 1);
             try {
                 append(value);
             } catch (LogFailureException e) {
                 assertThat(log.failure()).isNull();
-                disk.failNever();
+                disk.cancelFailures();
                 append(value);
             }
-            disk.failNever();
+            disk.cancelFailures();
             assertThat(TestNode.values(log)).hasSize(nth + 1).endsWith(value);
         }
         assertThat(log.segmentCount()).isGreaterThan(7);
@@ -112,14 +112,14 @@ final class OutOfHandlesTest {
         assertThat(TestNode.values(log)).isEqualTo(values);
     }
 
-    private void lackHandles(int times) {
+    private void failOpens(int times) {
         for (int i = 1; i <= times; i++) {
-            lackHandles(1, 1);
+            failOpens(1, 1);
         }
     }
 
     /// Makes the n-th and the m-th open from now fail for lack of file descriptors.
-    private void lackHandles(int nth, int mth) {
+    private void failOpens(int nth, int mth) {
         disk.fail(DiskCall.OPEN, _ -> true, nth, DiskError.NO_DESCRIPTORS);
         if (mth != nth) {
             disk.fail(DiskCall.OPEN, _ -> true, mth, DiskError.NO_DESCRIPTORS);

@@ -50,7 +50,7 @@ final class PartitionLogTest {
     }
 
     @Test
-    void consumersSeeOnlyWhatIsBelowTheHighWatermark() throws IOException {
+    void consumersReadOnlyBelowHighWatermark() throws IOException {
         append(batch().of("a", "b"));
         append(batch().of("c"));
 
@@ -65,7 +65,7 @@ final class PartitionLogTest {
     /// The log caches the positions at which reads end. After a truncation, other records may be at
     /// such a position.
     @Test
-    void aReaderGoesOnWhereOneEnded() throws IOException {
+    void sequentialReadsStayCorrectAfterTruncation() throws IOException {
         append(batch().of("a", "b"));
         append(batch().of("c"));
         assertThat(readFrom(0)).containsExactly("a", "b", "c");
@@ -89,7 +89,7 @@ final class PartitionLogTest {
     }
 
     @Test
-    void aReadBeyondTheEndIsOutOfRange() {
+    void readPastLogEndIsOutOfRange() {
         append(batch().of("a"));
 
         assertThat(log.read(2, 100, ReadBound.LOG_END, true))
@@ -98,18 +98,18 @@ final class PartitionLogTest {
     }
 
     @Test
-    void theFirstBatchIsGivenWholeOnlyIfAskedFor() {
+    void returnsOversizedFirstBatchOnlyOnRequest() {
         append(batch().ofSize(1, 1000));
 
-        var refused = (LogSlice) log.read(0, 100, ReadBound.LOG_END, false);
-        assertThat(refused.firstBatchTooLarge()).isTrue();
-        var given = (LogSlice) log.read(0, 100, ReadBound.LOG_END, true);
-        assertThat(given.sizeBytes()).isGreaterThan(1000);
-        given.release();
+        var tooLarge = (LogSlice) log.read(0, 100, ReadBound.LOG_END, false);
+        assertThat(tooLarge.firstBatchTooLarge()).isTrue();
+        var complete = (LogSlice) log.read(0, 100, ReadBound.LOG_END, true);
+        assertThat(complete.sizeBytes()).isGreaterThan(1000);
+        complete.release();
     }
 
     @Test
-    void everyCodecSurvivesStopsOfBothKindsOverSeveralSegments() throws IOException {
+    void allCodecsSurviveCleanAndUncleanRestartAcrossSegments() throws IOException {
         node.config =
                 node.config.with(
                         node.config.segments().withSegmentBytes(2000).withIndexIntervalBytes(100));
@@ -136,7 +136,7 @@ final class PartitionLogTest {
     }
 
     @Test
-    void aRepeatedBatchIsAnsweredWithItsFirstOffsets() {
+    void duplicateBatchReturnsOriginalOffsets() {
         append(batch().producer(7, 0, 0).of("a", "b"));
         append(batch().producer(7, 0, 2).of("c"));
 
@@ -146,7 +146,7 @@ final class PartitionLogTest {
     }
 
     @Test
-    void aGapInTheSequenceIsRefused() {
+    void rejectsSequenceGap() {
         append(batch().producer(7, 0, 0).of("a", "b"));
 
         assertThat(append(batch().producer(7, 0, 3).of("d")))
@@ -159,7 +159,7 @@ final class PartitionLogTest {
     }
 
     @Test
-    void producersAreKnownAfterStopsOfBothKinds() {
+    void producerStateSurvivesCleanAndUncleanRestart() {
         append(batch().producer(7, 0, 0).of("a", "b"));
         log = node.restart();
         assertThat(append(batch().producer(7, 0, 0).of("a", "b")))

@@ -29,13 +29,13 @@ final class PreallocateTest {
     }
 
     private static SegmentConfig segments(boolean preallocates) {
-        SegmentConfig by = SegmentConfig.DEFAULTS;
+        SegmentConfig defaults = SegmentConfig.DEFAULTS;
         return new SegmentConfig(
                 SEGMENT_BYTES,
-                by.segmentMs(),
+                defaults.segmentMs(),
                 0,
-                by.indexBytes(),
-                by.indexIntervalBytes(),
+                defaults.indexBytes(),
+                defaults.indexIntervalBytes(),
                 preallocates);
     }
 
@@ -51,7 +51,7 @@ final class PreallocateTest {
     }
 
     @Test
-    void aSegmentHasItsSpaceFromTheBeginningAndGivesTheRestBack() throws IOException {
+    void preallocatesSegmentAndReleasesUnusedSpace() throws IOException {
         try (TestNode node = node(true)) {
             PartitionLog log = node.start();
             append(log);
@@ -73,7 +73,7 @@ final class PreallocateTest {
     }
 
     @Test
-    void theSettingChangesWithTheNextSegment() {
+    void configChangeAppliesToNextSegment() {
         try (TestNode node = node(false)) {
             PartitionLog log = node.start();
             append(log);
@@ -87,7 +87,7 @@ final class PreallocateTest {
     }
 
     @Test
-    void nothingOfItIsMetAfterACrash() throws IOException {
+    void preallocatedSpaceIsInvisibleAfterCrash() throws IOException {
         try (TestNode node = node(true)) {
             PartitionLog log = node.start();
             append(log);
@@ -96,13 +96,13 @@ final class PreallocateTest {
             try (var kafka = new KafkaLog(node.partitionPath(), node.config, false, 0, 0)) {
                 assertThat(kafka.log.logEndOffset()).isEqualTo(2);
             }
-            assertThat(KafkaLog.dumpComplaints(node.partitionPath(), "--deep-iteration")).isEmpty();
+            assertThat(KafkaLog.dumpLogErrors(node.partitionPath(), "--deep-iteration")).isEmpty();
             assertThat(TestNode.values(node.start())).containsExactly("a", "b");
         }
     }
 
     @Test
-    void whatKafkaPreallocatedAndLeftIsCutOff() throws IOException {
+    void trimsSegmentPreallocatedByKafka() throws IOException {
         Path directory = Files.createDirectories(path.resolve("orders-0"));
         try (TestNode node = node(true)) {
             var kafka = new KafkaLog(directory, node.config, true, 0, 0);
@@ -122,7 +122,7 @@ final class PreallocateTest {
     }
 
     @Test
-    void aDiskThatCannotIsNoReasonToFail() throws IOException {
+    void toleratesDiskWithoutPreallocation() throws IOException {
         disk.reserves = false;
         try (TestNode node = node(true)) {
             PartitionLog log = node.start();

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ProducersAgreeWithKafkaTest {
     private static final int STEPS = 500;
     private static final int PRODUCERS = 5;
-    private static final int KAFKA_KNOWS = 5;
+    private static final int KAFKA_RETAINED_BATCHES = 5;
     private static final int EXPIRATION_MS = 10_000;
     private static final LogConfig CONFIG =
             LogConfig.defaults()
@@ -96,7 +96,7 @@ final class ProducersAgreeWithKafkaTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void theSameAnswersAndTheSameState(long seed) throws IOException {
+    void appendResultsAndProducerStateMatchKafka(long seed) throws IOException {
         random = new Random(seed);
         boolean verifies = seed % 2 == 0;
         nowMs = System.currentTimeMillis();
@@ -110,7 +110,7 @@ final class ProducersAgreeWithKafkaTest {
             for (int i = 0; i < STEPS; i++) {
                 step(verifies);
                 ends.add(log.logEndOffset());
-                assertThat(state()).as(this::story).isEqualTo(kafkaState());
+                assertThat(state()).as(this::describeTrace).isEqualTo(kafkaState());
             }
         } finally {
             node.close();
@@ -132,35 +132,35 @@ final class ProducersAgreeWithKafkaTest {
 
     private void step(boolean verifies) throws IOException {
         nowMs += random.nextInt(20);
-        int dice = random.nextInt(100);
-        if (dice < 45) {
+        int roll = random.nextInt(100);
+        if (roll < 45) {
             write();
-        } else if (dice < 60) {
+        } else if (roll < 60) {
             end();
-        } else if (dice < 68) {
+        } else if (roll < 68) {
             verify();
-        } else if (dice < 76) {
+        } else if (roll < 76) {
             replicate();
-        } else if (dice < 88) {
+        } else if (roll < 88) {
             long offset = boundary();
             trace.add("high watermark " + offset);
             log.highWatermark(offset);
             kafka.log.updateHighWatermark(offset);
-        } else if (dice < 90) {
+        } else if (roll < 90) {
             truncate();
-        } else if (dice < 92) {
+        } else if (roll < 92) {
             trim();
-        } else if (dice < 94) {
+        } else if (roll < 94) {
             nowMs += random.nextInt(EXPIRATION_MS / 2);
             trace.add("expire");
             node.wallMs.set(nowMs);
             log.maintenance().expireProducers();
             kafka.log.removeExpiredProducers(nowMs);
-        } else if (dice < 96) {
+        } else if (roll < 96) {
             trace.add("roll");
             log.roll();
             kafka.log.roll();
-        } else if (dice < 97) {
+        } else if (roll < 97) {
             restart(verifies);
         }
         node.wallMs.set(nowMs);
@@ -205,8 +205,8 @@ final class ProducersAgreeWithKafkaTest {
 
     private int epochOf(long producer) {
         int known = knownEpochOf(producer);
-        int dice = random.nextInt(20);
-        return dice == 0 ? known + 1 : dice == 1 ? Math.max(0, known - 1) : known;
+        int roll = random.nextInt(20);
+        return roll == 0 ? known + 1 : roll == 1 ? Math.max(0, known - 1) : known;
     }
 
     private int sequenceOf(long producer, int step) {
@@ -216,17 +216,17 @@ final class ProducersAgreeWithKafkaTest {
                 last = active.lastSequence();
             }
         }
-        int dice = random.nextInt(20);
+        int roll = random.nextInt(20);
         if (last < 0) {
             // Some producers start at an arbitrary sequence, and some just before the sequence
             // wraps.
-            return dice < 2 ? step : dice < 4 ? Integer.MAX_VALUE - 2 : 0;
+            return roll < 2 ? step : roll < 4 ? Integer.MAX_VALUE - 2 : 0;
         }
         int next = last == Integer.MAX_VALUE ? 0 : last + 1;
-        if (dice < 5) {
+        if (roll < 5) {
             return Math.max(0, next - random.nextInt(8));
         }
-        return dice == 5 ? next + 1 : dice == 6 ? 0 : next;
+        return roll == 5 ? next + 1 : roll == 6 ? 0 : next;
     }
 
     private void end() {
@@ -248,7 +248,7 @@ final class ProducersAgreeWithKafkaTest {
         int sequence = sequenceOf(producer, trace.size());
         boolean epochBumps = random.nextBoolean();
         trace.add("verify " + producer + " epoch " + epoch + " sequence " + sequence);
-        String answer =
+        String actual =
                 switch (log.startVerification(producer, (short) epoch, sequence, epochBumps)) {
                     case VerificationStart.NotNeeded _ -> {
                         guards.put(producer, VerificationGuard.NONE);
@@ -258,7 +258,7 @@ final class ProducersAgreeWithKafkaTest {
                         guards.put(producer, guard);
                         yield "asked";
                     }
-                    case VerificationStart.Rejected(var refusal) -> refusal.error().name();
+                    case VerificationStart.Rejected(var rejection) -> rejection.error().name();
                 };
         String expected;
         try {
@@ -272,19 +272,19 @@ final class ProducersAgreeWithKafkaTest {
         } catch (ApiException e) {
             expected = Errors.forException(e).name();
         }
-        assertThat(answer).as(this::story).isEqualTo(expected);
+        assertThat(actual).as(this::describeTrace).isEqualTo(expected);
     }
 
     private void append(ByteBuf records, AppendOrigin origin, int version) {
         var batch = new dev.odradek.wire.record.RecordBatchView().wrap(records, 0);
         long producer = batch.producerId();
-        String who = "%d epoch %d".formatted(producer, batch.producerEpoch());
-        String what =
+        String producerAndEpoch = "%d epoch %d".formatted(producer, batch.producerEpoch());
+        String batchDescription =
                 "producer %s sequence %d+%d "
-                        .formatted(who, batch.baseSequence(), batch.recordCount());
+                        .formatted(producerAndEpoch, batch.baseSequence(), batch.recordCount());
         trace.add(
                 "append %s: %stransactional %s control %s"
-                        .formatted(origin, what, batch.isTransactional(), batch.isControl()));
+                        .formatted(origin, batchDescription, batch.isTransactional(), batch.isControl()));
         var theirCopy = KafkaLog.memoryRecords(records);
         String expected;
         try {
@@ -305,10 +305,10 @@ final class ProducersAgreeWithKafkaTest {
             expected = Errors.forException(e).name();
         }
         VerificationGuard guard = guards.getOrDefault(producer, VerificationGuard.NONE);
-        String answer = text(log.appendAsLeader(records, 0, origin, guard, version));
+        String actual = text(log.appendAsLeader(records, 0, origin, guard, version));
         trace.add("  " + expected);
-        if (!isKnownToUsAlone(answer, who, what, expected)) {
-            assertThat(answer).as(this::story).isEqualTo(expected);
+        if (!isDuplicateOnlyForOdradek(actual, producerAndEpoch, batchDescription, expected)) {
+            assertThat(actual).as(this::describeTrace).isEqualTo(expected);
         }
     }
 
@@ -316,23 +316,23 @@ final class ProducersAgreeWithKafkaTest {
     /// producer's last five batches, and only the last one after it loads a snapshot, and rejects a
     /// retry of a batch that it has forgotten. Odradek may still recognize the retry, but the trace
     /// must show that it is the same batch.
-    private boolean isKnownToUsAlone(String answer, String who, String what, String expected) {
-        int at = answer.indexOf(" at ");
+    private boolean isDuplicateOnlyForOdradek(String actual, String producerAndEpoch, String batchDescription, String expected) {
+        int at = actual.indexOf(" at ");
         if (at < 0 || expected.contains("..")) {
             return false;
         }
-        String offsets = answer.substring(0, at);
+        String offsets = actual.substring(0, at);
         String copied =
-                "replicate of " + who + " at " + offsets.substring(0, offsets.indexOf(".."));
-        String producer = who.substring(0, who.indexOf(' ') + 1);
+                "replicate of " + producerAndEpoch + " at " + offsets.substring(0, offsets.indexOf(".."));
+        String producer = producerAndEpoch.substring(0, producerAndEpoch.indexOf(' ') + 1);
         boolean reloaded = false;
         int newer = 0;
         for (int i = trace.size() - 3; i >= 0; i--) {
             String line = trace.get(i);
             reloaded |= line.equals("restart") || line.startsWith("truncate");
-            boolean appended = line.contains(what) && trace.get(i + 1).equals("  " + offsets);
+            boolean appended = line.contains(batchDescription) && trace.get(i + 1).equals("  " + offsets);
             if (appended || line.equals(copied)) {
-                return reloaded || newer >= KAFKA_KNOWS;
+                return reloaded || newer >= KAFKA_RETAINED_BATCHES;
             }
             boolean another =
                     line.contains(": producer " + producer) && trace.get(i + 1).contains("..");
@@ -369,7 +369,7 @@ final class ProducersAgreeWithKafkaTest {
         }
         kafka.log.appendAsFollower(KafkaLog.memoryRecords(records), 0);
         assertThat(log.appendAsFollower(records))
-                .as(this::story)
+                .as(this::describeTrace)
                 .isInstanceOf(AppendOutcome.Appended.class);
     }
 
@@ -525,7 +525,7 @@ final class ProducersAgreeWithKafkaTest {
         }
     }
 
-    private String story() {
+    private String describeTrace() {
         return String.join("\n", trace.subList(Math.max(0, trace.size() - 40), trace.size()))
                 + "\nguards "
                 + Arrays.toString(guards.keySet().toArray());

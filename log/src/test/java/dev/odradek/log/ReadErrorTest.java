@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 final class ReadErrorTest {
     @Test
-    void failsTheDirectoryOnlyWhereTheReaderMayWaitForIt() {
+    void failsDirectoryOnlyOnBlockingRead() {
         var disk = new SimDisk(new SplittableRandom(1), new SimClock(), MetadataOrder.JOURNALLED);
         try (var node = new TestNode(Path.of("/data"), disk.mount())) {
             PartitionLog log = node.start();
@@ -42,7 +42,7 @@ final class ReadErrorTest {
     }
 
     @Test
-    void failedLookupByTimeReleasesItsSegment() throws IOException {
+    void failedTimestampLookupReleasesSegment() throws IOException {
         var disk = new SimDisk(new SplittableRandom(1), new SimClock(), MetadataOrder.JOURNALLED);
         try (var node = new TestNode(Path.of("/data"), disk.mount())) {
             node.config = LogConfig.defaults();

@@ -65,7 +65,7 @@ final class StandaloneLogTest {
     /// The seed determines how much data of the failed flush reaches the device.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void whatTheDeviceRefusedWhenTheProcessDiedIsWrittenAgain(long seed) throws IOException {
+    void rewritesDataOfFailedFlushAfterCrash(long seed) throws IOException {
         disk = disk(seed);
         PartitionLog log = open();
         append(log);
@@ -90,7 +90,7 @@ final class StandaloneLogTest {
     }
 
     @Test
-    void afterACleanStopNothingIsWrittenAgain() throws IOException {
+    void rewritesNothingAfterCleanShutdown() throws IOException {
         PartitionLog log = open();
         append(log);
         assertThat(PageCacheMark.mayHideFailedWrites(disk.mount(), DIRECTORY)).isTrue();

@@ -52,7 +52,7 @@ final class TransactionsTest {
         return slice.abortedTransactions();
     }
 
-    private static void assertRefused(AppendOutcome outcome, ErrorCode error) {
+    private static void assertRejected(AppendOutcome outcome, ErrorCode error) {
         assertThat(outcome)
                 .isInstanceOfSatisfying(
                         AppendOutcome.Rejected.class,
@@ -60,7 +60,7 @@ final class TransactionsTest {
     }
 
     @Test
-    void anOpenTransactionHoldsTheLastStableOffset() {
+    void openTransactionHoldsLastStableOffset() {
         append(batch().of("a"));
         append(batch().producer(1, 0, 0).transactional().of("b"));
         append(batch().of("c"));
@@ -73,7 +73,7 @@ final class TransactionsTest {
     }
 
     @Test
-    void aMarkerDecidesOnlyOnceItIsReplicated() {
+    void markerTakesEffectOnceReplicated() {
         append(batch().producer(1, 0, 0).transactional().of("b"));
         ByteBuf marker = batch().producer(1, 0, -1).marker(true, 5);
         log.appendAsLeader(marker, 0, AppendOrigin.COORDINATOR);
@@ -84,7 +84,7 @@ final class TransactionsTest {
     }
 
     @Test
-    void readersOfCommittedDataAreToldWhatWasAborted() {
+    void readCommittedReturnsAbortedTransactions() {
         append(batch().producer(1, 0, 0).transactional().of("a"));
         append(batch().producer(2, 0, 0).transactional().of("b"));
         end(1, 0, false, 5);
@@ -96,7 +96,7 @@ final class TransactionsTest {
     }
 
     @Test
-    void openAndAbortedTransactionsOutliveStopsOfBothKinds() {
+    void transactionStateSurvivesCleanAndUncleanRestart() {
         append(batch().producer(1, 0, 0).transactional().of("a"));
         end(1, 0, false, 5);
         append(batch().producer(2, 0, 0).transactional().of("b"));
@@ -115,35 +115,35 @@ final class TransactionsTest {
     }
 
     @Test
-    void aZombieCoordinatorIsFenced() {
+    void fencesZombieCoordinator() {
         append(batch().producer(1, 0, 0).transactional().of("a"));
         end(1, 0, true, 5);
 
-        assertRefused(end(1, 0, true, 4), ErrorCode.TRANSACTION_COORDINATOR_FENCED);
+        assertRejected(end(1, 0, true, 4), ErrorCode.TRANSACTION_COORDINATOR_FENCED);
     }
 
     @Test
-    void aZombieProducerIsFenced() {
+    void fencesZombieProducer() {
         append(batch().producer(1, 3, 0).transactional().of("a"));
 
-        assertRefused(
+        assertRejected(
                 append(batch().producer(1, 2, 0).transactional().of("b")),
                 ErrorCode.INVALID_PRODUCER_EPOCH);
-        assertRefused(end(1, 2, true, 5), ErrorCode.INVALID_PRODUCER_EPOCH);
+        assertRejected(end(1, 2, true, 5), ErrorCode.INVALID_PRODUCER_EPOCH);
     }
 
     @Test
-    void aPlainBatchDoesNotMixWithAnOpenTransaction() {
+    void rejectsNonTransactionalBatchInOpenTransaction() {
         append(batch().producer(1, 0, 0).transactional().of("a"));
 
-        assertRefused(append(batch().producer(1, 0, 1).of("b")), ErrorCode.INVALID_TXN_STATE);
+        assertRejected(append(batch().producer(1, 0, 1).of("b")), ErrorCode.INVALID_TXN_STATE);
     }
 
     @Test
-    void withTheNewerProtocolAMarkerNeedsAHigherEpoch() {
+    void transactionV2MarkerRequiresHigherEpoch() {
         append(batch().producer(1, 0, 0).transactional().of("a"));
         ByteBuf same = batch().producer(1, 0, -1).marker(true, 5);
-        assertRefused(
+        assertRejected(
                 log.appendAsLeader(same, 0, AppendOrigin.COORDINATOR, VerificationGuard.NONE, 2),
                 ErrorCode.INVALID_PRODUCER_EPOCH);
 
@@ -157,7 +157,7 @@ final class TransactionsTest {
     }
 
     @Test
-    void aFollowerKnowsWhatIsOpenWhenItLeads() {
+    void followerTracksOpenTransactionsForLeadership() {
         log.appendAsFollower(batch().epoch(0).producer(1, 0, 0).transactional().of("a"));
         log.appendAsFollower(batch().epoch(0).offset(1).producer(2, 0, 0).transactional().of("b"));
         log.appendAsFollower(batch().epoch(0).offset(2).producer(1, 0, -1).marker(false, 5));
@@ -168,12 +168,12 @@ final class TransactionsTest {
 
         assertThat(log.lastStableOffset()).isEqualTo(4);
         assertThat(abortedFrom(0)).containsExactly(new AbortedTransaction(1, 0, 2, 1));
-        assertRefused(end(1, 0, true, 4), ErrorCode.TRANSACTION_COORDINATOR_FENCED);
+        assertRejected(end(1, 0, true, 4), ErrorCode.TRANSACTION_COORDINATOR_FENCED);
     }
 
     /// The new leader never received the marker, and the coordinator sends it a different one.
     @Test
-    void aTruncationOpensTheTransactionWhoseMarkerItTakes() {
+    void truncatingMarkerReopensTransaction() {
         append(batch().producer(1, 0, 0).transactional().of("a"));
         end(1, 0, false, 5);
         assertThat(log.lastStableOffset()).isEqualTo(2);
@@ -187,7 +187,7 @@ final class TransactionsTest {
     }
 
     @Test
-    void aTransactionBelowTheNewLogStartNoLongerCounts() {
+    void transactionBelowLogStartOffsetDoesNotHoldLastStableOffset() {
         append(batch().producer(1, 0, 0).transactional().of("a"));
         append(batch().of("b"));
 

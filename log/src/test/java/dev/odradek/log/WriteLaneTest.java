@@ -145,7 +145,7 @@ class WriteLaneTest {
     }
 
     @Test
-    void aFastDirectoryNeedsNoWorkerEvenAfterSingleLateWrites() {
+    void isolatedSlowWritesStayOnEventLoop() {
         for (int durationMs : List.of(0, 5, 5, 0, 5, 5)) {
             write(durationMs);
         }
@@ -157,7 +157,7 @@ class WriteLaneTest {
     }
 
     @Test
-    void aSeriesOfLateWritesMovesWritesToTheWorkersForASecond() {
+    void consecutiveSlowWritesMoveWritesToWorkersForOneSecond() {
         write(5);
         write(5);
         write(5);
@@ -171,7 +171,7 @@ class WriteLaneTest {
     }
 
     @Test
-    void aBlockedWriteKeepsTheOthersOffTheLoopUntilItReturns() {
+    void blockedWriteKeepsOtherWritesOffLoopUntilItReturns() {
         Write blocked = submit(1, 0, false);
         Write sameTurn = submit(1, 0, false);
         BlockingCall call = calls.remove();
@@ -190,7 +190,7 @@ class WriteLaneTest {
     }
 
     @Test
-    void costlyWritesGoToTheWorkersAndDoNotMakeTheDirectorySlow() {
+    void costlyWritesUseWorkersWithoutMarkingDirectorySlow() {
         for (int i = 0; i < 5; i++) {
             submit(1, 50, true);
             runWorker();
@@ -201,7 +201,7 @@ class WriteLaneTest {
     }
 
     @Test
-    void aQueueThatStandsStillKeepsOnlyWhatFitsItsLimit() {
+    void stalledQueueRejectsWritesAboveLimit() {
         Write within = submit(LIMIT, 0, true);
         Write above = submit(1, 0, true);
         tasks.runForMs(1000);
@@ -218,7 +218,7 @@ class WriteLaneTest {
     }
 
     @Test
-    void writesAboveTheLimitWaitInAMovingQueueForFiveSeconds() {
+    void writesAboveLimitWaitFiveSecondsInProgressingQueue() {
         var writes = new ArrayList<Write>();
         for (int i = 0; i < 20; i++) {
             writes.add(submit(LIMIT, 0, true));
@@ -234,7 +234,7 @@ class WriteLaneTest {
     }
 
     @Test
-    void aWriteIsRejectedIfItsWorkerCannotBeStarted() {
+    void rejectsWriteIfWorkerCannotStart() {
         var withoutThreads =
                 new WriteLane(
                         clock,
@@ -251,7 +251,7 @@ class WriteLaneTest {
     }
 
     @Test
-    void aClosedLaneRejectsWritesThatNeedAWorker() {
+    void closedLaneRejectsWritesThatNeedWorker() {
         var closed =
                 new WriteLane(
                         clock,

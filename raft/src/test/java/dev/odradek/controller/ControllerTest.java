@@ -34,7 +34,7 @@ class ControllerTest {
     }
 
     @Test
-    void aFreshLogBeginsWithTheBootstrapRecordsInOneTransaction() {
+    void writesBootstrapRecordsInOneTransaction() {
         var cluster = TestCluster.fresh();
 
         var records = cluster.log.records;
@@ -55,14 +55,14 @@ class ControllerTest {
     }
 
     @Test
-    void anOldFreshLogBeginsWithoutATransaction() {
+    void bootstrapsWithoutTransactionAtOldMetadataVersion() {
         var cluster = TestCluster.at(MetadataVersion.MINIMUM);
 
         assertThat(cluster.log.records).isEqualTo(TestCluster.bootstrap(MetadataVersion.MINIMUM));
     }
 
     @Test
-    void aLogThatIsInUseGetsNothingWhenAControllerBecomesActive() {
+    void activationAppendsNothingToExistingLog() {
         var cluster = TestCluster.fresh();
         int before = cluster.log.records.size();
 
@@ -74,9 +74,9 @@ class ControllerTest {
     }
 
     @Test
-    void aRequestIsAnsweredWhenItsRecordsAreCommitted() {
+    void respondsAfterRecordsAreCommitted() {
         var cluster = TestCluster.fresh().brokers(1);
-        cluster.commitsAtOnce = false;
+        cluster.autoCommit = false;
         var request = new CreateTopicsRequest();
         request.topics()
                 .add(
@@ -85,20 +85,20 @@ class ControllerTest {
                                 .numPartitions(1)
                                 .replicationFactor((short) 1));
 
-        var answer = cluster.begin(Apis.CREATE_TOPICS, 7, request);
-        assertThat(answer.get()).isNull();
+        var pending = cluster.submit(Apis.CREATE_TOPICS, 7, request);
+        assertThat(pending.get()).isNull();
         assertThat(cluster.image().topics().topic("t")).isNull();
 
-        cluster.commitsAtOnce = true;
+        cluster.autoCommit = true;
         cluster.settle();
-        assertThat(answer.get()).isNotNull();
+        assertThat(pending.get()).isNotNull();
         assertThat(cluster.image().topics().topic("t")).isNotNull();
     }
 
     @Test
-    void whoCannotTakeHisAnswerKeepsNobodyElseFromTheirs() {
+    void failingResponseCallbackDoesNotBlockOtherResponses() {
         var cluster = TestCluster.fresh().brokers(1);
-        cluster.commitsAtOnce = false;
+        cluster.autoCommit = false;
         var request = new CreateTopicsRequest();
         request.topics()
                 .add(
@@ -114,36 +114,36 @@ class ControllerTest {
                     throw new IllegalStateException("callback failed");
                 });
         cluster.settle();
-        var answer = cluster.begin(Apis.DELETE_TOPICS, 6, new DeleteTopicsRequest());
+        var pending = cluster.submit(Apis.DELETE_TOPICS, 6, new DeleteTopicsRequest());
 
-        cluster.commitsAtOnce = true;
+        cluster.autoCommit = true;
         cluster.settle();
-        assertThat(answer.get()).isNotNull();
+        assertThat(pending.get()).isNotNull();
     }
 
     @Test
-    void whatIsNotCommittedWhenTheLeadershipIsLostGetsNotController() {
+    void uncommittedRequestFailsWithNotControllerOnLeadershipLoss() {
         var cluster = TestCluster.fresh().brokers(1);
-        cluster.commitsAtOnce = false;
+        cluster.autoCommit = false;
         var request = new CreateTopicsRequest();
         request.topics().add(new CreateTopicsRequest.CreatableTopic().name("t"));
         request.topics().getFirst().numPartitions(1).replicationFactor((short) 1);
-        var answer = cluster.begin(Apis.CREATE_TOPICS, 7, request);
+        var pending = cluster.submit(Apis.CREATE_TOPICS, 7, request);
 
         cluster.loseLeadership(2);
 
-        var response = Objects.requireNonNull(answer.get());
+        var response = Objects.requireNonNull(pending.get());
         assertThat(response.topics().getFirst().errorCode())
                 .isEqualTo(code(ErrorCode.NOT_CONTROLLER));
         assertThat(cluster.create("u", 1, 1).errorCode()).isEqualTo(code(ErrorCode.NOT_CONTROLLER));
     }
 
     @Test
-    void theImageOfTheControllerIsThatOfItsLog() {
+    void imageMatchesReplayedLog() {
         var cluster = TestCluster.fresh().brokers(1, 2, 3);
         cluster.create("a", 6, 3);
         cluster.create("b", 2, 2);
-        cluster.beat(1, q -> q.wantShutDown(true));
+        cluster.heartbeat(1, q -> q.wantShutDown(true));
 
         var delta = new dev.odradek.metadata.ImageDelta(dev.odradek.metadata.ClusterImage.EMPTY);
         for (VersionedRecord record : cluster.log.records) {
@@ -157,35 +157,35 @@ class ControllerTest {
     }
 
     @Test
-    void aBrokerIsFencedUntilItHasReadItsRegistration() {
+    void brokerStaysFencedUntilCaughtUpToItsRegistration() {
         var cluster = TestCluster.fresh();
         var registered = cluster.register(1);
         assertThat(registered.errorCode()).isZero();
         assertThat(cluster.image().broker(1)).matches(b -> b != null && b.fenced());
 
-        var early = cluster.beat(1, q -> q.currentMetadataOffset(registered.brokerEpoch() - 1));
+        var early = cluster.heartbeat(1, q -> q.currentMetadataOffset(registered.brokerEpoch() - 1));
         assertThat(early.isFenced()).isTrue();
         assertThat(early.isCaughtUp()).isFalse();
 
-        var later = cluster.beat(1, _ -> {});
+        var later = cluster.heartbeat(1, _ -> {});
         assertThat(later.isFenced()).isFalse();
         assertThat(cluster.image().broker(1)).matches(b -> b != null && b.isActive());
     }
 
     @Test
-    void aSecondProcessWithALiveBrokersIdIsRefusedUntilTheSessionEnds() {
+    void rejectsDuplicateRegistrationUntilSessionExpires() {
         var cluster = TestCluster.fresh().brokers(1);
         var other = cluster.registration(1, new Uuid(99, 99));
 
-        assertThat(cluster.ask(Apis.BROKER_REGISTRATION, other).errorCode())
+        assertThat(cluster.call(Apis.BROKER_REGISTRATION, other).errorCode())
                 .isEqualTo(code(ErrorCode.DUPLICATE_BROKER_REGISTRATION));
 
         cluster.advance(9_500);
-        assertThat(cluster.ask(Apis.BROKER_REGISTRATION, other).errorCode()).isZero();
+        assertThat(cluster.call(Apis.BROKER_REGISTRATION, other).errorCode()).isZero();
     }
 
     @Test
-    void aBrokerThatIsNotHeardOfIsFencedAndLosesItsLeaderships() {
+    void fencesBrokerWithExpiredSessionAndMovesLeadership() {
         var cluster = TestCluster.fresh().brokers(1, 2);
         cluster.create("t", 4, 2);
 
@@ -198,21 +198,21 @@ class ControllerTest {
     }
 
     @Test
-    void aBrokerThatWantsToGoMovesItsLeadershipsFirst() {
+    void controlledShutdownMovesLeadershipFirst() {
         var cluster = TestCluster.fresh().brokers(1, 2);
         cluster.create("t", 4, 2);
 
-        var first = cluster.beat(1, q -> q.wantShutDown(true));
+        var first = cluster.heartbeat(1, q -> q.wantShutDown(true));
         assertThat(first.shouldShutDown()).isFalse();
-        cluster.beat(2, _ -> {});
-        var second = cluster.beat(1, q -> q.wantShutDown(true));
+        cluster.heartbeat(2, _ -> {});
+        var second = cluster.heartbeat(1, q -> q.wantShutDown(true));
 
         assertThat(second.shouldShutDown()).isTrue();
         var topic = Objects.requireNonNull(cluster.image().topics().topic("t"));
         assertThat(topic.partitions().values()).allMatch(p -> p.leader() == 2);
         // A new incarnation can register without waiting for the session to expire.
         assertThat(
-                        cluster.ask(
+                        cluster.call(
                                         Apis.BROKER_REGISTRATION,
                                         cluster.registration(1, new Uuid(98, 98)))
                                 .errorCode())
@@ -220,7 +220,7 @@ class ControllerTest {
     }
 
     @Test
-    void theLastReplicaStaysEligibleWhenItsBrokerIsFencedAndLeadsAgainWhenItComesBack() {
+    void fencedLastReplicaJoinsElrAndLeadsAfterUnfencing() {
         var cluster = TestCluster.fresh().brokers(1);
         cluster.create("t", 1, 1);
         cluster.advance(11_000);
@@ -228,7 +228,7 @@ class ControllerTest {
         assertThat(lost.leader()).isEqualTo(-1);
         assertThat(lost.elr()).containsExactly(1);
 
-        cluster.beat(1, _ -> {});
+        cluster.heartbeat(1, _ -> {});
 
         var back = Objects.requireNonNull(cluster.image().topics().partition("t", 0));
         assertThat(back.leader()).isEqualTo(1);
@@ -237,7 +237,7 @@ class ControllerTest {
     }
 
     @Test
-    void timeInWhichTheControllerDidNotRunFencesNobody() {
+    void controllerPauseDoesNotExpireSessions() {
         var cluster = TestCluster.fresh().brokers(1);
         var sessions = new BrokerSessions(9_000);
         sessions.reset(cluster.image(), 0);
@@ -254,17 +254,17 @@ class ControllerTest {
     }
 
     @Test
-    void producerIdsComeInBlocksOfAThousand() {
+    void allocatesProducerIdsInBlocksOfOneThousand() {
         var cluster = TestCluster.fresh().brokers(1);
         var request =
                 new AllocateProducerIdsRequest()
                         .brokerId(1)
                         .brokerEpoch(cluster.epochs.getOrDefault(1, -1L));
 
-        assertThat(cluster.ask(Apis.ALLOCATE_PRODUCER_IDS, request).producerIdStart()).isZero();
-        assertThat(cluster.ask(Apis.ALLOCATE_PRODUCER_IDS, request).producerIdStart())
+        assertThat(cluster.call(Apis.ALLOCATE_PRODUCER_IDS, request).producerIdStart()).isZero();
+        assertThat(cluster.call(Apis.ALLOCATE_PRODUCER_IDS, request).producerIdStart())
                 .isEqualTo(1000);
-        assertThat(cluster.ask(Apis.ALLOCATE_PRODUCER_IDS, request.brokerEpoch(77)).errorCode())
+        assertThat(cluster.call(Apis.ALLOCATE_PRODUCER_IDS, request.brokerEpoch(77)).errorCode())
                 .isEqualTo(code(ErrorCode.STALE_BROKER_EPOCH));
     }
 
@@ -281,12 +281,12 @@ class ControllerTest {
     }
 
     @Test
-    void aControllerIsKnownByItsLastRegistration() {
+    void latestControllerRegistrationWins() {
         var cluster = TestCluster.fresh();
 
-        for (int life = 1; life <= 2; life++) {
-            var request = controller(new Uuid(80, life), 9000 + life);
-            assertThat(cluster.ask(Apis.CONTROLLER_REGISTRATION, request).errorCode()).isZero();
+        for (int incarnation = 1; incarnation <= 2; incarnation++) {
+            var request = controller(new Uuid(80, incarnation), 9000 + incarnation);
+            assertThat(cluster.call(Apis.CONTROLLER_REGISTRATION, request).errorCode()).isZero();
         }
 
         var known = Objects.requireNonNull(cluster.image().controllers().get(10));
@@ -296,25 +296,25 @@ class ControllerTest {
     }
 
     @Test
-    void noControllerRegistersWhileTheMetadataVersionHasNoRecordForIt() {
+    void rejectsControllerRegistrationAtOldMetadataVersion() {
         var cluster = TestCluster.at(MetadataVersion.MINIMUM);
 
-        var response = cluster.ask(Apis.CONTROLLER_REGISTRATION, controller(new Uuid(80, 1), 9001));
+        var response = cluster.call(Apis.CONTROLLER_REGISTRATION, controller(new Uuid(80, 1), 9001));
 
         assertThat(response.errorCode()).isEqualTo(code(ErrorCode.UNSUPPORTED_VERSION));
         assertThat(cluster.image().controllers()).isEmpty();
     }
 
     @Test
-    void anUnregisteredBrokerIsForgotten() {
+    void unregisterRemovesBroker() {
         var cluster = TestCluster.fresh().brokers(1, 2);
         cluster.create("t", 2, 2);
 
-        cluster.ask(Apis.UNREGISTER_BROKER, new UnregisterBrokerRequest().brokerId(1));
+        cluster.call(Apis.UNREGISTER_BROKER, new UnregisterBrokerRequest().brokerId(1));
 
         assertThat(cluster.image().broker(1)).isNull();
         assertThat(
-                        cluster.ask(
+                        cluster.call(
                                         Apis.UNREGISTER_BROKER,
                                         new UnregisterBrokerRequest().brokerId(1))
                                 .errorCode())
@@ -322,7 +322,7 @@ class ControllerTest {
     }
 
     @Test
-    void anIdleSoleNodeWritesNothing() {
+    void writesNoOpRecordsOnlyWithOtherNodes() {
         var cluster = TestCluster.fresh();
         int before = cluster.log.records.size();
         cluster.advance(5_000);
@@ -339,7 +339,7 @@ class ControllerTest {
     }
 
     @Test
-    void metadataVersionGoesUpWhenEveryNodeKnowsItAndNotDownAcrossRecords() {
+    void upgradesMetadataVersionAndRejectsUnsupportedChanges() {
         var cluster = TestCluster.at(MetadataVersion.V3_9_IV0).brokers(1);
 
         assertThat(update(cluster, "metadata.version", 30, 1)).isZero();
@@ -366,23 +366,23 @@ class ControllerTest {
                                 .feature(feature)
                                 .maxVersionLevel((short) level)
                                 .upgradeType((byte) type));
-        return cluster.ask(Apis.UPDATE_FEATURES, request).errorCode();
+        return cluster.call(Apis.UPDATE_FEATURES, request).errorCode();
     }
 
     @Test
-    void snapshotsAreWrittenWhenTheLastOneIsOld() {
+    void writesSnapshotAfterMaxInterval() {
         var cluster = TestCluster.fresh().brokers(1);
         assertThat(cluster.log.snapshots).isEmpty();
 
         cluster.advance(3_600_000);
-        cluster.beat(1, _ -> {});
+        cluster.heartbeat(1, _ -> {});
         cluster.create("t", 1, 1);
 
         assertThat(cluster.log.snapshots).hasSize(1);
     }
 
     @Test
-    void snapshotsAreWrittenAfterSoManyBytesOfRecords() {
+    void writesSnapshotAfterMaxBytes() {
         // The bootstrap records count as the first batch.
         var cluster = TestCluster.withSnapshotAfter(3 * TestCluster.BATCH_BYTES);
         cluster.register(1);

@@ -29,10 +29,10 @@ final class FailoverMeasurement {
                 });
         for (int round = 0; round < 5; round++) {
             cluster.log.records.clear();
-            time("fence one broker", () -> cluster.beat(1, q -> q.wantFence(true)));
+            time("fence one broker", () -> cluster.heartbeat(1, q -> q.wantFence(true)));
             System.out.println("  records " + cluster.log.records.size());
             cluster.log.records.clear();
-            time("unfence one broker", () -> cluster.beat(1, _ -> {}));
+            time("unfence one broker", () -> cluster.heartbeat(1, _ -> {}));
             System.out.println("  records " + cluster.log.records.size());
             join(cluster);
             int epoch = 2 * round + 2;
@@ -47,14 +47,14 @@ final class FailoverMeasurement {
                     "1000 heartbeats",
                     () -> {
                         for (int i = 0; i < 1000; i++) {
-                            cluster.beat(2, _ -> {});
+                            cluster.heartbeat(2, _ -> {});
                         }
                     });
             time(
                     "10 controlled shutdown heartbeats",
                     () -> {
                         for (int i = 0; i < 10; i++) {
-                            cluster.begin(
+                            cluster.submit(
                                     Apis.BROKER_HEARTBEAT,
                                     1,
                                     new BrokerHeartbeatRequest()
@@ -85,19 +85,19 @@ final class FailoverMeasurement {
         if (partition.isr().size() == partition.replicas().size()) {
             return;
         }
-        cluster.expand(topic, id, partition);
+        cluster.expandIsr(topic, id, partition);
     }
 
-    private static int argument(String[] arguments, int index, int other) {
-        return arguments.length > index ? Integer.parseInt(arguments[index]) : other;
+    private static int argument(String[] arguments, int index, int defaultValue) {
+        return arguments.length > index ? Integer.parseInt(arguments[index]) : defaultValue;
     }
 
     @SuppressWarnings("SystemOut")
-    private static void time(String what, Runnable work) {
+    private static void time(String label, Runnable work) {
         var threads = ManagementFactory.getThreadMXBean();
         long startNs = threads.getCurrentThreadCpuTime();
         work.run();
         double ms = (threads.getCurrentThreadCpuTime() - startNs) / 1e6;
-        System.out.println(String.format(Locale.ROOT, "%-40s %9.1f ms", what, ms));
+        System.out.println(String.format(Locale.ROOT, "%-40s %9.1f ms", label, ms));
     }
 }

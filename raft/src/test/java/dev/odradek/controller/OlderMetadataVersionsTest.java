@@ -31,7 +31,7 @@ class OlderMetadataVersionsTest {
 
     @ParameterizedTest
     @EnumSource(value = MetadataVersion.class, mode = EnumSource.Mode.EXCLUDE, names = "V4_4_IV0")
-    void logAndSnapshotHoldOnlyRecordsOfTheLevel(MetadataVersion version) {
+    void logAndSnapshotContainOnlySupportedRecords(MetadataVersion version) {
         var cluster = TestCluster.at(version).brokers(2, 3);
         useDirectories(cluster);
         useOptionalRecords(cluster);
@@ -58,9 +58,9 @@ class OlderMetadataVersionsTest {
         var registration =
                 cluster.registration(1, new Uuid(50, 1))
                         .logDirs(List.of(TestCluster.directory(1), SECOND_DIRECTORY));
-        long epoch = cluster.ask(Apis.BROKER_REGISTRATION, registration).brokerEpoch();
+        long epoch = cluster.call(Apis.BROKER_REGISTRATION, registration).brokerEpoch();
         cluster.epochs.put(1, epoch);
-        cluster.beat(1, request -> request.cordonedLogDirs(List.of(SECOND_DIRECTORY)));
+        cluster.heartbeat(1, request -> request.cordonedLogDirs(List.of(SECOND_DIRECTORY)));
         Uuid topicId = cluster.create("t", 3, 3).topicId();
         var topic =
                 new AssignReplicasToDirsRequest.TopicData()
@@ -70,25 +70,25 @@ class OlderMetadataVersionsTest {
                 new AssignReplicasToDirsRequest.DirectoryData()
                         .id(SECOND_DIRECTORY)
                         .topics(List.of(topic));
-        cluster.ask(
+        cluster.call(
                 Apis.ASSIGN_REPLICAS_TO_DIRS,
                 new AssignReplicasToDirsRequest()
                         .brokerId(1)
                         .brokerEpoch(epoch)
                         .directories(List.of(directory)));
-        cluster.beat(1, request -> request.offlineLogDirs(List.of(SECOND_DIRECTORY)));
+        cluster.heartbeat(1, request -> request.offlineLogDirs(List.of(SECOND_DIRECTORY)));
     }
 
     private static void useOptionalRecords(TestCluster cluster) {
-        cluster.ask(
+        cluster.call(
                 Apis.CONTROLLER_REGISTRATION,
                 new ControllerRegistrationRequest().controllerId(TestCluster.CONTROLLER));
-        cluster.ask(
+        cluster.call(
                 Apis.ALLOCATE_PRODUCER_IDS,
                 new AllocateProducerIdsRequest()
                         .brokerId(2)
                         .brokerEpoch(cluster.broker(2).epoch()));
-        cluster.ask(Apis.CREATE_DELEGATION_TOKEN, new CreateDelegationTokenRequest());
+        cluster.call(Apis.CREATE_DELEGATION_TOKEN, new CreateDelegationTokenRequest());
         var credential =
                 new AlterUserScramCredentialsRequest.ScramCredentialUpsertion()
                         .name("alice")
@@ -96,19 +96,19 @@ class OlderMetadataVersionsTest {
                         .iterations(4096)
                         .salt(new byte[16])
                         .saltedPassword(new byte[32]);
-        cluster.ask(
+        cluster.call(
                 Apis.ALTER_USER_SCRAM_CREDENTIALS,
                 new AlterUserScramCredentialsRequest().upsertions(List.of(credential)));
     }
 
     private static void restartAndRemoveBrokers(TestCluster cluster) {
         cluster.alterConfig(ConfigResource.Type.TOPIC, "t", "min.insync.replicas", 0, "3");
-        cluster.beat(2, request -> request.wantShutDown(true));
+        cluster.heartbeat(2, request -> request.wantShutDown(true));
         cluster.advanceWith(10_000, 1, 3);
         cluster.alterConfig(ConfigResource.Type.TOPIC, "t", "min.insync.replicas", 0, "1");
         cluster.restart(2, -1);
         cluster.reassign("t", List.of(2, 3));
-        cluster.ask(Apis.UNREGISTER_BROKER, new UnregisterBrokerRequest().brokerId(3));
+        cluster.call(Apis.UNREGISTER_BROKER, new UnregisterBrokerRequest().brokerId(3));
         cluster.loseLeadership(2);
         cluster.lead(3);
     }

@@ -22,16 +22,16 @@ import org.junit.jupiter.api.Test;
 /// Tests when the topic and config policies are called, which arguments they receive, and how their
 /// results are applied.
 class PolicyTest {
-    private static final ApiError NO = new ApiError(ErrorCode.POLICY_VIOLATION, "no");
+    private static final ApiError VIOLATION = new ApiError(ErrorCode.POLICY_VIOLATION, "no");
     private static final byte TOPIC = ConfigResource.Type.TOPIC.code();
 
-    private record AskedConfigs(ConfigResource resource, Map<String, Optional<String>> changes) {}
+    private record ConfigPolicyCall(ConfigResource resource, Map<String, Optional<String>> changes) {}
 
     private final TestCluster cluster = TestCluster.fresh().brokers(1, 2);
     private final List<NewTopic> topics = new ArrayList<>();
-    private final List<AskedConfigs> configs = new ArrayList<>();
+    private final List<ConfigPolicyCall> configs = new ArrayList<>();
 
-    private void answer(ApiError error) {
+    private void installPolicies(ApiError error) {
         cluster.topicPolicy =
                 topic -> {
                     topics.add(topic);
@@ -39,7 +39,7 @@ class PolicyTest {
                 };
         cluster.configPolicy =
                 (resource, changes) -> {
-                    configs.add(new AskedConfigs(resource, Map.copyOf(changes)));
+                    configs.add(new ConfigPolicyCall(resource, Map.copyOf(changes)));
                     return error;
                 };
     }
@@ -51,8 +51,8 @@ class PolicyTest {
     }
 
     @Test
-    void aPolicyIsToldTheNumbersOrTheBrokersThatTheClientChose() {
-        answer(ApiError.NONE);
+    void passesPartitionCountsOrAssignmentsToPolicy() {
+        installPolicies(ApiError.NONE);
 
         assertThat(cluster.create(topic("t", "k", "v")).errorCode()).isZero();
         assertThat(cluster.create(assigned("a", assignment(0, 2, 1))).errorCode()).isZero();
@@ -63,12 +63,12 @@ class PolicyTest {
                         new NewTopic("a", 1, (short) 2, Map.of(0, List.of(2, 1)), Map.of()));
         assertThat(configs)
                 .containsExactly(
-                        new AskedConfigs(ConfigResource.topic("t"), Map.of("k", Optional.of("v"))));
+                        new ConfigPolicyCall(ConfigResource.topic("t"), Map.of("k", Optional.of("v"))));
     }
 
     @Test
-    void aRefusalIsThePolicysOwnAndLeavesNothingBehind() {
-        answer(NO);
+    void returnsPolicyErrorAndCreatesNothing() {
+        installPolicies(VIOLATION);
 
         var result = cluster.create("t", 1, 1);
 
@@ -78,18 +78,18 @@ class PolicyTest {
     }
 
     @Test
-    void aPolicyIsAskedWhenTheClientOnlyWantsToKnow() {
-        answer(NO);
+    void callsPolicyForValidateOnlyRequest() {
+        installPolicies(VIOLATION);
         var request = new CreateTopicsRequest().validateOnly(true);
         request.topics().add(topic("t", "k", "v"));
 
-        assertThat(cluster.ask(Apis.CREATE_TOPICS, request).topics().getFirst().errorCode())
+        assertThat(cluster.call(Apis.CREATE_TOPICS, request).topics().getFirst().errorCode())
                 .isEqualTo(ErrorCode.POLICY_VIOLATION.code());
     }
 
     @Test
-    void whatIsWrongAnywayIsNoMatterForAPolicy() {
-        answer(NO);
+    void doesNotCallPolicyForInvalidRequest() {
+        installPolicies(VIOLATION);
 
         cluster.create("t", 1, 3);
         cluster.alterConfig(ConfigResource.Type.TOPIC, "nobody", "k", 0, "v");
@@ -100,25 +100,25 @@ class PolicyTest {
     }
 
     @Test
-    void aPolicyIsToldWhatChangesButNotWhatIsLeftOut() {
+    void passesExplicitChangesButNotImplicitDeletionsToPolicy() {
         cluster.create(topic("t", "old", "1"));
         cluster.alterConfig(ConfigResource.Type.TOPIC, "t", "same", 0, "2");
-        answer(ApiError.NONE);
-        var asked = new AlterConfigsRequest.AlterConfigsResource();
-        asked.resourceType(TOPIC).resourceName("t");
-        asked.configs().add(new AlterConfigsRequest.AlterableConfig().name("same").value("2"));
-        asked.configs().add(new AlterConfigsRequest.AlterableConfig().name("new").value("3"));
+        installPolicies(ApiError.NONE);
+        var requested = new AlterConfigsRequest.AlterConfigsResource();
+        requested.resourceType(TOPIC).resourceName("t");
+        requested.configs().add(new AlterConfigsRequest.AlterableConfig().name("same").value("2"));
+        requested.configs().add(new AlterConfigsRequest.AlterableConfig().name("new").value("3"));
         var request = new AlterConfigsRequest();
-        request.resources().add(asked);
+        request.resources().add(requested);
 
-        cluster.ask(Apis.ALTER_CONFIGS, request);
+        cluster.call(Apis.ALTER_CONFIGS, request);
         cluster.alterConfig(ConfigResource.Type.TOPIC, "t", "new", 1, "");
 
         var topic = ConfigResource.topic("t");
         assertThat(configs)
                 .containsExactly(
-                        new AskedConfigs(topic, Map.of("new", Optional.of("3"))),
-                        new AskedConfigs(topic, Map.of("new", Optional.empty())));
+                        new ConfigPolicyCall(topic, Map.of("new", Optional.of("3"))),
+                        new ConfigPolicyCall(topic, Map.of("new", Optional.empty())));
         assertThat(cluster.image().configs().ofTopic("t")).containsOnlyKeys("same");
     }
 }

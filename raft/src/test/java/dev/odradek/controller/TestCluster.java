@@ -78,7 +78,7 @@ public final class TestCluster {
     public final TestConfigs configs = new TestConfigs();
     public final Map<Integer, Long> epochs = new HashMap<>();
     public final Controller controller;
-    boolean commitsAtOnce = true;
+    boolean autoCommit = true;
     TopicPolicy topicPolicy = TopicPolicy.NONE;
     ConfigPolicy configPolicy = ConfigPolicy.NONE;
 
@@ -183,7 +183,7 @@ public final class TestCluster {
 
     public void settle() {
         tasks.runDue();
-        while (commitsAtOnce && log.commitAll(controller)) {
+        while (autoCommit && log.commitAll(controller)) {
             tasks.runDue();
         }
     }
@@ -200,7 +200,7 @@ public final class TestCluster {
         for (long left = ms; left > 0; left -= 1_000) {
             advance(Math.min(left, 1_000));
             for (int id : alive) {
-                beat(id, _ -> {});
+                heartbeat(id, _ -> {});
             }
         }
     }
@@ -209,34 +209,34 @@ public final class TestCluster {
         return controller.committedImage();
     }
 
-    <Q extends Message, R extends Message> AtomicReference<@Nullable R> begin(
+    <Q extends Message, R extends Message> AtomicReference<@Nullable R> submit(
             Api<Q, R> api, int version, Q request) {
-        var answer = new AtomicReference<@Nullable R>();
+        var response = new AtomicReference<@Nullable R>();
         controller.submit(
                 api,
                 new ControllerContext(
                         (short) version, new Principal("User", "test"), "", true, false),
                 request,
-                answer::set);
+                response::set);
         settle();
-        return answer;
+        return response;
     }
 
-    public <Q extends Message, R extends Message> R ask(Api<Q, R> api, Q request) {
-        R answer = begin(api, api.highestStableVersion(), request).get();
-        if (answer == null) {
+    public <Q extends Message, R extends Message> R call(Api<Q, R> api, Q request) {
+        R response = submit(api, api.highestStableVersion(), request).get();
+        if (response == null) {
             throw new AssertionError("No response to " + api);
         }
-        return answer;
+        return response;
     }
 
     /// Sends a request from the controller's own process.
-    public <Q extends Message, R extends Message> R askLocally(Api<Q, R> api, Q request) {
-        var answer = new AtomicReference<@Nullable R>();
+    public <Q extends Message, R extends Message> R callLocally(Api<Q, R> api, Q request) {
+        var response = new AtomicReference<@Nullable R>();
         controller.submit(
-                api, ControllerContext.local(api.highestStableVersion()), request, answer::set);
+                api, ControllerContext.local(api.highestStableVersion()), request, response::set);
         settle();
-        return Objects.requireNonNull(answer.get());
+        return Objects.requireNonNull(response.get());
     }
 
     public PartitionRegistration partition(String topic, int id) {
@@ -258,13 +258,13 @@ public final class TestCluster {
     public void restart(int id, long previousEpoch, Uuid directory) {
         controller.onBrokerUnreachable(id, broker(id).epoch(), clock.monotonicMs());
         var response =
-                ask(
+                call(
                         Apis.BROKER_REGISTRATION,
                         registration(id, new Uuid(60, log.end))
                                 .previousBrokerEpoch(previousEpoch)
                                 .logDirs(new ArrayList<>(List.of(directory))));
         epochs.put(id, response.brokerEpoch());
-        beat(id, _ -> {});
+        heartbeat(id, _ -> {});
     }
 
     public static Uuid directory(int broker) {
@@ -298,26 +298,26 @@ public final class TestCluster {
     }
 
     public BrokerRegistrationResponse register(int id) {
-        var response = ask(Apis.BROKER_REGISTRATION, registration(id, new Uuid(50, id)));
+        var response = call(Apis.BROKER_REGISTRATION, registration(id, new Uuid(50, id)));
         epochs.put(id, response.brokerEpoch());
         return response;
     }
 
-    public BrokerHeartbeatResponse beat(int id, Consumer<BrokerHeartbeatRequest> wish) {
+    public BrokerHeartbeatResponse heartbeat(int id, Consumer<BrokerHeartbeatRequest> customizer) {
         var request =
                 new BrokerHeartbeatRequest()
                         .brokerId(id)
                         .brokerEpoch(epochs.getOrDefault(id, -1L))
                         .currentMetadataOffset(log.end - 1);
-        wish.accept(request);
-        return ask(Apis.BROKER_HEARTBEAT, request);
+        customizer.accept(request);
+        return call(Apis.BROKER_HEARTBEAT, request);
     }
 
     /// Registers and unfences the brokers.
     public TestCluster brokers(int... ids) {
         for (int id : ids) {
             register(id);
-            beat(id, _ -> {});
+            heartbeat(id, _ -> {});
         }
         return this;
     }
@@ -325,7 +325,7 @@ public final class TestCluster {
     public CreateTopicsResponse.CreatableTopicResult create(CreatableTopic topic) {
         var request = new CreateTopicsRequest();
         request.topics().add(topic);
-        return ask(Apis.CREATE_TOPICS, request).topics().getFirst();
+        return call(Apis.CREATE_TOPICS, request).topics().getFirst();
     }
 
     public CreateTopicsResponse.CreatableTopicResult create(
@@ -363,7 +363,7 @@ public final class TestCluster {
                                 .replicas(replicas == null ? null : new ArrayList<>(replicas)));
         var request = new AlterPartitionReassignmentsRequest();
         request.topics().add(topic);
-        return ask(Apis.ALTER_PARTITION_REASSIGNMENTS, request)
+        return call(Apis.ALTER_PARTITION_REASSIGNMENTS, request)
                 .responses()
                 .getFirst()
                 .partitions()
@@ -380,7 +380,7 @@ public final class TestCluster {
                 new ElectLeadersRequest()
                         .electionType((byte) type)
                         .topicPartitions(new ArrayList<>(List.of(wanted)));
-        return ask(Apis.ELECT_LEADERS, request)
+        return call(Apis.ELECT_LEADERS, request)
                 .replicaElectionResults()
                 .getFirst()
                 .partitionResult()
@@ -404,12 +404,12 @@ public final class TestCluster {
                                 .value(value));
         var request = new IncrementalAlterConfigsRequest();
         request.resources().add(resource);
-        return ask(Apis.INCREMENTAL_ALTER_CONFIGS, request).responses().getFirst().errorCode();
+        return call(Apis.INCREMENTAL_ALTER_CONFIGS, request).responses().getFirst().errorCode();
     }
 
     /// Sends an AlterPartition request from the leader that adds all replicas to the ISR.
-    public AlterPartitionResponse expand(Uuid topicId, int id, PartitionRegistration partition) {
-        var asked =
+    public AlterPartitionResponse expandIsr(Uuid topicId, int id, PartitionRegistration partition) {
+        var requested =
                 new AlterPartitionRequest.PartitionData()
                         .partitionIndex(id)
                         .leaderEpoch(partition.leaderEpoch())
@@ -417,19 +417,19 @@ public final class TestCluster {
         partition
                 .replicas()
                 .forEach(replica ->
-                        asked.newIsrWithEpochs()
+                        requested.newIsrWithEpochs()
                                 .add(
                                         new AlterPartitionRequest.BrokerState()
                                                 .brokerId(replica)
                                                 .brokerEpoch(epochs.getOrDefault(replica, -1L))));
         var topic = new AlterPartitionRequest.TopicData().topicId(topicId);
-        topic.partitions().add(asked);
+        topic.partitions().add(requested);
         var request =
                 new AlterPartitionRequest()
                         .brokerId(partition.leader())
                         .brokerEpoch(epochs.getOrDefault(partition.leader(), -1L));
         request.topics().add(topic);
-        return ask(Apis.ALTER_PARTITION, request);
+        return call(Apis.ALTER_PARTITION, request);
     }
 
     /// An in-memory log that commits on demand.
@@ -442,7 +442,7 @@ public final class TestCluster {
         public ApiError kraftUpgrade = ApiError.NONE;
         int epoch = -1;
         // If set, every append throws this error. Failed appends are still counted.
-        public @Nullable Error broken;
+        public @Nullable Error appendFailure;
         public int appends;
         // Offset 0 holds the epoch's leader change record.
         public long end = 1;
@@ -450,8 +450,8 @@ public final class TestCluster {
         @Override
         public long append(int inEpoch, List<VersionedRecord> batch) {
             appends++;
-            if (broken != null) {
-                throw broken;
+            if (appendFailure != null) {
+                throw appendFailure;
             }
             if (inEpoch != epoch) {
                 throw new NotLeaderException(LeaderAndEpoch.unknown(inEpoch));

@@ -15,8 +15,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ImageLoaderTest {
-    private final List<ClusterImage> seen = new ArrayList<>();
-    private final ImageLoader loader = new ImageLoader((_, image) -> seen.add(image));
+    private final List<ClusterImage> published = new ArrayList<>();
+    private final ImageLoader loader = new ImageLoader((_, image) -> published.add(image));
     private long offset;
 
     private void batch(VersionedRecord... records) {
@@ -34,12 +34,12 @@ class ImageLoaderTest {
     }
 
     @Test
-    void aTransactionIsSeenAsAWholeAtItsEnd() {
+    void publishesTransactionAtomicallyAtItsEnd() {
         batch(topic("a"), begin(), topic("b"));
         batch(topic("c"));
 
-        assertThat(seen).hasSize(1);
-        assertThat(seen.getFirst().topics().byName()).containsOnlyKeys("a");
+        assertThat(published).hasSize(1);
+        assertThat(published.getFirst().topics().byName()).containsOnlyKeys("a");
         assertThat(loader.transactionStartOffset()).isEqualTo(1);
 
         batch(VersionedRecord.of(new EndTransactionRecord(), 0));
@@ -49,7 +49,7 @@ class ImageLoaderTest {
     }
 
     @Test
-    void anAbortedTransactionLeavesNothing() {
+    void discardsAbortedTransaction() {
         batch(begin(), topic("b"));
         batch(VersionedRecord.of(new AbortTransactionRecord(), 0), topic("d"));
 
@@ -57,27 +57,27 @@ class ImageLoaderTest {
     }
 
     @Test
-    void aTransactionWithinATransactionIsRefused() {
+    void rejectsNestedTransaction() {
         batch(begin());
 
         assertThatThrownBy(() -> batch(begin())).isInstanceOf(MetadataReplayException.class);
     }
 
     @Test
-    void whatWasReplayedWhileHeldComesAsOneChange() {
+    void publishesHeldBatchesAsOneDelta() {
         loader.hold();
         batch(topic("a"));
         batch(topic("b"));
-        assertThat(seen).isEmpty();
+        assertThat(published).isEmpty();
 
         loader.release();
 
-        assertThat(seen).hasSize(1);
-        assertThat(seen.getFirst().topics().byName()).containsOnlyKeys("a", "b");
+        assertThat(published).hasSize(1);
+        assertThat(published.getFirst().topics().byName()).containsOnlyKeys("a", "b");
     }
 
     @Test
-    void aPartitionOfAnUnknownTopicIsRefused() {
+    void rejectsPartitionOfUnknownTopic() {
         assertThatThrownBy(() ->
                         batch(VersionedRecord.of(new PartitionRecord().topicId(new Uuid(9, 9)), 0)))
                 .isInstanceOf(MetadataReplayException.class);

@@ -25,7 +25,7 @@ class KafkaImageOracleTest {
     }
 
     @Test
-    void bothImagesSayTheSameAfterAnyRecords() {
+    void imageMatchesKafkaAfterRandomRecords() {
         for (long seed = 0; seed < 150; seed++) {
             var source = new RandomMetadata(seed);
             var records = new ArrayList<>(source.first());
@@ -70,7 +70,7 @@ class KafkaImageOracleTest {
     }
 
     @Test
-    void aSnapshotReplacesWhateverWasKnownBefore() {
+    void snapshotReplacesPreviousImage() {
         for (long seed = 0; seed < 40; seed++) {
             var before = random(seed, 60);
             var after = random(seed + 1000, 60);
@@ -104,7 +104,7 @@ class KafkaImageOracleTest {
 
     @ParameterizedTest
     @ValueSource(ints = {7, 8, 11, 17, 23, 30})
-    void levelsMeanWhatTheyMeanToKafka(int level) {
+    void metadataVersionLevelsMatchKafka(int level) {
         var ours = MetadataVersion.ofLevel(level).orElseThrow();
         var theirs = org.apache.kafka.server.common.MetadataVersion.fromFeatureLevel((short) level);
 
@@ -115,7 +115,7 @@ class KafkaImageOracleTest {
     }
 
     @Test
-    void allLevelsAndFeaturesAreKafkas() {
+    void allVersionsAndFeatureDefaultsMatchKafka() {
         var theirs = org.apache.kafka.server.common.MetadataVersion.VERSIONS;
         assertThat(MetadataVersion.values()).hasSameSizeAs(theirs);
         for (var version : theirs) {

@@ -38,7 +38,7 @@ public final class RandomMetadata {
     private static final int KINDS = 24;
 
     private final SplittableRandom random;
-    private int names;
+    private int topicCount;
 
     public RandomMetadata(long seed) {
         random = new SplittableRandom(seed);
@@ -85,7 +85,7 @@ public final class RandomMetadata {
             case 3 -> fencing(image);
             case 4, 5 -> registrationChange(image, version);
             case 6 -> controller(version);
-            case 7, 8 -> v0(new TopicRecord().name("topic-" + names++).topicId(uuid()));
+            case 7, 8 -> v0(new TopicRecord().name("topic-" + topicCount++).topicId(uuid()));
             case 9, 10, 11 -> partition(image, version);
             case 12, 13, 14 -> partitionChange(image, version);
             case 15 -> removedTopic(image);
@@ -112,7 +112,7 @@ public final class RandomMetadata {
         return new Uuid(random.nextLong(), random.nextLong());
     }
 
-    private <T> T any(Collection<T> all) {
+    private <T> T pick(Collection<T> all) {
         return all.stream().skip(random.nextInt(all.size())).findFirst().orElseThrow();
     }
 
@@ -165,7 +165,7 @@ public final class RandomMetadata {
         if (image.brokers().isEmpty()) {
             return List.of();
         }
-        var broker = any(image.brokers().values());
+        var broker = pick(image.brokers().values());
         return v0(new UnregisterBrokerRecord().brokerId(broker.id()).brokerEpoch(broker.epoch()));
     }
 
@@ -173,7 +173,7 @@ public final class RandomMetadata {
         if (image.brokers().isEmpty()) {
             return List.of();
         }
-        var broker = any(image.brokers().values());
+        var broker = pick(image.brokers().values());
         return random.nextBoolean()
                 ? v0(new FenceBrokerRecord().id(broker.id()).epoch(broker.epoch()))
                 : v0(new UnfenceBrokerRecord().id(broker.id()).epoch(broker.epoch()));
@@ -183,7 +183,7 @@ public final class RandomMetadata {
         if (image.brokers().isEmpty()) {
             return List.of();
         }
-        var broker = any(image.brokers().values());
+        var broker = pick(image.brokers().values());
         var record =
                 new BrokerRegistrationChangeRecord()
                         .brokerId(broker.id())
@@ -234,7 +234,7 @@ public final class RandomMetadata {
         if (image.topics().size() == 0) {
             return List.of();
         }
-        var topic = any(image.topics().byId().values());
+        var topic = pick(image.topics().byId().values());
         var replicas = ids(1, 4);
         var record =
                 new PartitionRecord()
@@ -260,11 +260,11 @@ public final class RandomMetadata {
         if (image.topics().size() == 0) {
             return List.of();
         }
-        var topic = any(image.topics().byId().values());
+        var topic = pick(image.topics().byId().values());
         if (topic.partitions().isEmpty()) {
             return List.of();
         }
-        var partition = any(topic.partitions().entrySet());
+        var partition = pick(topic.partitions().entrySet());
         var record =
                 new PartitionChangeRecord().topicId(topic.id()).partitionId(partition.getKey());
         int replicaCount = partition.getValue().replicas().size();
@@ -298,7 +298,7 @@ public final class RandomMetadata {
     private List<VersionedRecord> removedTopic(ClusterImage image) {
         return image.topics().size() < 3
                 ? List.of()
-                : v0(new RemoveTopicRecord().topicId(any(image.topics().byId().keySet())));
+                : v0(new RemoveTopicRecord().topicId(pick(image.topics().byId().keySet())));
     }
 
     private List<VersionedRecord> config(ClusterImage image) {
@@ -315,7 +315,7 @@ public final class RandomMetadata {
                 if (image.topics().size() == 0) {
                     return List.of();
                 }
-                record.resourceType((byte) 2).resourceName(any(image.topics().byName().keySet()));
+                record.resourceType((byte) 2).resourceName(pick(image.topics().byName().keySet()));
             }
         }
         return v0(record);
@@ -344,7 +344,7 @@ public final class RandomMetadata {
 
     private List<VersionedRecord> acl(ClusterImage image) {
         if (!image.acls().isEmpty() && random.nextInt(3) == 0) {
-            return v0(new RemoveAccessControlEntryRecord().id(any(image.acls().keySet())));
+            return v0(new RemoveAccessControlEntryRecord().id(pick(image.acls().keySet())));
         }
         return v0(
                 new AccessControlEntryRecord()
@@ -360,7 +360,7 @@ public final class RandomMetadata {
 
     private List<VersionedRecord> scram(ClusterImage image) {
         if (!image.scram().isEmpty() && random.nextInt(3) == 0) {
-            var key = any(image.scram().keySet());
+            var key = pick(image.scram().keySet());
             return v0(
                     new RemoveUserScramCredentialRecord()
                             .name(key.user())
@@ -378,7 +378,7 @@ public final class RandomMetadata {
 
     private List<VersionedRecord> token(ClusterImage image) {
         if (!image.tokens().isEmpty() && random.nextInt(3) == 0) {
-            return v0(new RemoveDelegationTokenRecord().tokenId(any(image.tokens().keySet())));
+            return v0(new RemoveDelegationTokenRecord().tokenId(pick(image.tokens().keySet())));
         }
         return v0(
                 new DelegationTokenRecord()
@@ -399,7 +399,7 @@ public final class RandomMetadata {
                 if (!image.features().isElrEnabled() || image.topics().size() == 0) {
                     yield List.of();
                 }
-                String name = random.nextBoolean() ? "" : any(image.topics().byName().keySet());
+                String name = random.nextBoolean() ? "" : pick(image.topics().byName().keySet());
                 yield v0(new ClearElrRecord().topicName(name));
             }
         };

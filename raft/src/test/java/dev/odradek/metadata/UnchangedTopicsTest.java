@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class UnchangedTopicsTest {
     @Test
-    void theNextImageHasTheSameObject() {
+    void emptyDeltaReusesTopicsImage() {
         var creation = new ImageDelta(ClusterImage.EMPTY);
         var topic = new TopicRecord().name("orders").topicId(new Uuid(1, 2));
         creation.replay(new VersionedRecord(topic, (short) 0));

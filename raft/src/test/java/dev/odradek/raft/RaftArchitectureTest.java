@@ -16,7 +16,7 @@ class RaftArchitectureTest {
                     .importPackages("dev.odradek.raft");
 
     @Test
-    void theCoreIsPure() {
+    void coreHasNoIoOrConcurrencyDependencies() {
         noClasses()
                 .that()
                 .resideInAPackage("..raft.core")
@@ -39,7 +39,7 @@ class RaftArchitectureTest {
     }
 
     @Test
-    void onlyTheStoreSeesTheLog() {
+    void onlyStoreDependsOnLogModule() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage("..raft.store")
@@ -51,7 +51,7 @@ class RaftArchitectureTest {
     }
 
     @Test
-    void nobodyTakesTheTimeOrAThreadByHimself() {
+    void doesNotUseSystemTimeThreadsOrRandomDirectly() {
         noClasses()
                 .should()
                 .callMethod(System.class, "currentTimeMillis")
@@ -67,7 +67,7 @@ class RaftArchitectureTest {
     }
 
     @Test
-    void packagesFormNoCycles() {
+    void packagesHaveNoCycles() {
         slices().matching("dev.odradek.raft.(*)..").should().beFreeOfCycles().check(CLASSES);
     }
 }

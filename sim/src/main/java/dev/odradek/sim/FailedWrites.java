@@ -5,28 +5,28 @@ package dev.odradek.sim;
 /// reported to another.
 final class FailedWrites {
     private int count;
-    private boolean told = true;
+    private boolean reported = true;
 
     void add() {
         count++;
-        told = false;
+        reported = false;
     }
 
     /// Returns the failure count that a descriptor opened now is considered to have seen.
-    int toldAtOpening() {
-        return told ? count : count - 1;
+    int seenAtOpen() {
+        return reported ? count : count - 1;
     }
 
     /// Returns whether there is a failure that a descriptor has not seen.
-    boolean isNews(int toldBefore) {
-        return toldBefore != count;
+    boolean hasUnseen(int seen) {
+        return seen != count;
     }
 
     /// Marks the failures as reported to a descriptor.
     ///
     /// @return the failure count that the descriptor has now seen
-    int tell() {
-        told = true;
+    int report() {
+        reported = true;
         return count;
     }
 }

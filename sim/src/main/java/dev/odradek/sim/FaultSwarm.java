@@ -25,15 +25,15 @@ public final class FaultSwarm {
     private final List<SimMachine> machines;
     private final Nodes nodes;
     // Machines that are subject only to network faults.
-    private List<SimMachine> bystanders = List.of();
+    private List<SimMachine> clientMachines = List.of();
     private final RandomGenerator random;
     private final TaskQueue queue;
     private final List<FaultKind> kinds;
     private final double meanGapMs;
     private final double meanDurationMs;
-    private boolean over;
+    private boolean healed;
     // Whether one machine has lost data that all others must keep.
-    private boolean truce;
+    private boolean awaitingCatchUp;
     private Consumer<String> notes = _ -> {};
 
     /// The nodes that run on the machines.
@@ -47,7 +47,7 @@ public final class FaultSwarm {
         }
 
         /// Returns whether any single machine can safely lose its unflushed data.
-        default boolean isWhole() {
+        default boolean isFullyReplicated() {
             return false;
         }
     }
@@ -100,8 +100,8 @@ public final class FaultSwarm {
     }
 
     /// Sets the client machines. They keep running, but their links are subject to faults.
-    public void bystanders(List<SimMachine> clients) {
-        bystanders = List.copyOf(clients);
+    public void clientMachines(List<SimMachine> clients) {
+        clientMachines = List.copyOf(clients);
     }
 
     public void begin() {
@@ -112,16 +112,16 @@ public final class FaultSwarm {
 
     /// Ends all faults: restores all links and disks, and restarts or resumes all nodes.
     public void heal() {
-        over = true;
+        healed = true;
         network.unblockAll();
         network.quality(LinkQuality.GOOD);
         for (SimMachine machine : machines) {
-            machine.disk().crashNever();
-            machine.disk().failNever();
+            machine.disk().cancelCrash();
+            machine.disk().cancelFailures();
             machine.recoverDevices();
             recover(machine);
         }
-        everybody().forEach(machine -> machine.host().readDelayMs(0));
+        allMachines().forEach(machine -> machine.host().readDelayMs(0));
         notes.accept("healed");
     }
 
@@ -129,8 +129,8 @@ public final class FaultSwarm {
         queue.schedule(
                 drawMs(meanGapMs),
                 () -> {
-                    if (!over) {
-                        strike(kinds.get(random.nextInt(kinds.size())));
+                    if (!healed) {
+                        inject(kinds.get(random.nextInt(kinds.size())));
                         next();
                     }
                 });
@@ -140,10 +140,10 @@ public final class FaultSwarm {
         return (long) (-Math.log(1 - random.nextDouble()) * mean);
     }
 
-    private void strike(FaultKind kind) {
+    private void inject(FaultKind kind) {
         SimMachine victim = machines.get(random.nextInt(machines.size()));
-        truce &= !nodes.isWhole();
-        if (truce && endsProcesses(kind)) {
+        awaitingCatchUp &= !nodes.isFullyReplicated();
+        if (awaitingCatchUp && endsProcesses(kind)) {
             return;
         }
         notes.accept(kind + " " + victim);
@@ -175,9 +175,9 @@ public final class FaultSwarm {
                 recoverLater(victim);
             }
             case LONE_POWER_CUT -> {
-                if (nodes.isWhole()) {
-                    truce = true;
-                    machines.forEach(machine -> machine.disk().crashNever());
+                if (nodes.isFullyReplicated()) {
+                    awaitingCatchUp = true;
+                    machines.forEach(machine -> machine.disk().cancelCrash());
                     victim.cutPower();
                     recoverLater(victim);
                 }
@@ -195,18 +195,18 @@ public final class FaultSwarm {
                 recoverLater(victim);
             }
             case ISOLATE -> {
-                List<SimMachine> others = everybody();
+                List<SimMachine> others = allMachines();
                 others.remove(victim);
                 blockBoth(List.of(victim), others);
             }
             case SPLIT -> {
                 List<SimMachine> one = new ArrayList<>();
                 List<SimMachine> two = new ArrayList<>();
-                everybody().forEach(machine -> (random.nextBoolean() ? one : two).add(machine));
+                allMachines().forEach(machine -> (random.nextBoolean() ? one : two).add(machine));
                 blockBoth(one, two);
             }
             case ONE_WAY -> {
-                List<SimMachine> others = everybody();
+                List<SimMachine> others = allMachines();
                 blockForAWhile(victim, others.get(random.nextInt(others.size())));
             }
             case CLOCK_JUMP -> victim.skewWallMs(random.nextLong(-JUMP_MS_MAX, JUMP_MS_MAX));
@@ -223,7 +223,7 @@ public final class FaultSwarm {
                 queue.schedule(Math.min(drawMs(meanDurationMs), STALL_MS_MAX), device::resume);
             }
             case SLOW_READER -> {
-                List<SimMachine> all = everybody();
+                List<SimMachine> all = allMachines();
                 SimHost reader = all.get(random.nextInt(all.size())).host();
                 reader.readDelayMs(random.nextLong(1, READ_DELAY_MS_MAX));
                 queue.schedule(drawMs(meanDurationMs), () -> reader.readDelayMs(0));
@@ -246,9 +246,9 @@ public final class FaultSwarm {
         };
     }
 
-    private List<SimMachine> everybody() {
+    private List<SimMachine> allMachines() {
         List<SimMachine> all = new ArrayList<>(machines);
-        all.addAll(bystanders);
+        all.addAll(clientMachines);
         return all;
     }
 
@@ -273,7 +273,7 @@ public final class FaultSwarm {
         queue.schedule(
                 drawMs(meanDurationMs),
                 () -> {
-                    if (!over) {
+                    if (!healed) {
                         recover(machine);
                     }
                 });

@@ -48,7 +48,7 @@ final class SimDevices {
                                     call,
                                     path));
         }
-        SimDevice device = task.canBlock() ? holding(path) : null;
+        SimDevice device = task.canBlock() ? deviceOf(path) : null;
         if (device != null) {
             device.awaitStall(task);
         }
@@ -57,14 +57,14 @@ final class SimDevices {
     void afterAccess(DiskCall call, Path path) {
         StartedTask task = tasks.runner().running();
         if (task != null && task.canBlock()) {
-            SimDevice device = holding(path);
+            SimDevice device = deviceOf(path);
             if (device != null) {
                 device.awaitLatency(task, call);
             }
         }
     }
 
-    private @Nullable SimDevice holding(Path path) {
+    private @Nullable SimDevice deviceOf(Path path) {
         for (Map.Entry<Path, SimDevice> each : byDirectory.entrySet()) {
             if (path.startsWith(each.getKey())) {
                 return each.getValue();

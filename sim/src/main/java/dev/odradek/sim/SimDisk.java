@@ -50,7 +50,7 @@ public final class SimDisk {
     private long traceHash = 1;
     private int powerCuts;
     private long ids;
-    private boolean tellsIncarnation = true;
+    private boolean reportsIncarnation = true;
     private final FailedWrites failedWrites = new FailedWrites();
     private boolean reportsFailedWrites = true;
     private BooleanSupplier waitsForbidden = () -> false;
@@ -99,7 +99,7 @@ public final class SimDisk {
     }
 
     /// Cancels the crash scheduled by [#crashIn].
-    public synchronized void crashNever() {
+    public synchronized void cancelCrash() {
         crashAtCall = UNLIMITED;
     }
 
@@ -132,13 +132,13 @@ public final class SimDisk {
 
     /// Sets whether a node can detect that only its process died, not the machine. The default is
     /// true.
-    public synchronized void tellsIncarnation(boolean tells) {
-        tellsIncarnation = tells;
+    public synchronized void reportsIncarnation(boolean reports) {
+        reportsIncarnation = reports;
     }
 
     /// Returns an identifier of the current boot, or null if it is unavailable.
     @Nullable String incarnation() {
-        return tellsIncarnation ? "boot " + powerCuts : null;
+        return reportsIncarnation ? "boot " + powerCuts : null;
     }
 
     private void endProcess(String how) {
@@ -166,7 +166,7 @@ public final class SimDisk {
     }
 
     /// Cancels the failures scheduled by [#fail].
-    public synchronized void failNever() {
+    public synchronized void cancelFailures() {
         faults.clear();
     }
 
@@ -192,10 +192,10 @@ public final class SimDisk {
 
     /// Simulates another process that syncs the file system and consumes the pending write-back
     /// errors.
-    public synchronized void syncByNeighbour() {
+    public synchronized void syncFromOtherProcess() {
         note("another process syncs", 0);
         writeBack();
-        failedWrites.tell();
+        failedWrites.report();
     }
 
     void writeBack() {
@@ -252,9 +252,9 @@ public final class SimDisk {
     }
 
     /// Makes it an invariant violation to wait for the device, or to open an existing file, while
-    /// `mayNot` returns true. Used for threads that must never block.
-    public synchronized void forbidWaits(BooleanSupplier mayNot) {
-        waitsForbidden = mayNot;
+    /// `isForbidden` returns true. Used for threads that must never block.
+    public synchronized void forbidWaits(BooleanSupplier isForbidden) {
+        waitsForbidden = isForbidden;
     }
 
     /// Makes every subsequent page cache probe report the data as resident.
@@ -328,8 +328,8 @@ public final class SimDisk {
 
     // --- Internal methods for the mount ----------------------------------------------------------
 
-    void devices(SimDevices ofMachine) {
-        devices = ofMachine;
+    void devices(SimDevices machineDevices) {
+        devices = machineDevices;
     }
 
     /// Called before a call that needs the device. May block, so the caller must not hold this
@@ -422,7 +422,7 @@ public final class SimDisk {
     /// Allocates space, or frees it if `bytes` is negative.
     ///
     /// @return the number of bytes allocated
-    long takeRoom(long bytes) {
+    long allocate(long bytes) {
         long taken = Math.min(bytes, Math.max(0, capacityBytes - usedBytes));
         usedBytes += bytes < 0 ? bytes : taken;
         return taken;

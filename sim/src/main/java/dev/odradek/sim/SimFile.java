@@ -19,7 +19,7 @@ final class SimFile extends SimNode {
 
     /// A change since the last sync: either a write of `bytes` at `position`, or a truncation at
     /// `position`.
-    private record Change(int position, byte[] bytes, boolean cut) {}
+    private record Change(int position, byte[] bytes, boolean isTruncation) {}
 
     private byte[] live = new byte[0];
     private int liveBytes;
@@ -27,7 +27,7 @@ final class SimFile extends SimNode {
     private int durableBytes;
     private final List<Change> changes = new ArrayList<>();
     // Pages that are not in the page cache.
-    private final BitSet absent = new BitSet();
+    private final BitSet evictedPages = new BitSet();
     final FailedWrites failedWrites = new FailedWrites();
     long modifiedMs;
     // The number of live directory entries for this file: 0 or 1.
@@ -51,14 +51,14 @@ final class SimFile extends SimNode {
 
     /// Evicts all pages from the page cache.
     void evict() {
-        absent.set(0, (liveBytes + PAGE_BYTES - 1) / PAGE_BYTES);
+        evictedPages.set(0, (liveBytes + PAGE_BYTES - 1) / PAGE_BYTES);
     }
 
     boolean isResident(long position, long sizeBytes) {
         if (position + sizeBytes > liveBytes) {
             return false;
         }
-        int page = absent.nextSetBit((int) (position / PAGE_BYTES));
+        int page = evictedPages.nextSetBit((int) (position / PAGE_BYTES));
         return page < 0 || page > (position + sizeBytes - 1) / PAGE_BYTES;
     }
 
@@ -76,7 +76,7 @@ final class SimFile extends SimNode {
             return false;
         }
         long end = Math.min(position + sizeBytes, liveBytes);
-        absent.clear((int) (position / PAGE_BYTES), (int) ((end - 1) / PAGE_BYTES) + 1);
+        evictedPages.clear((int) (position / PAGE_BYTES), (int) ((end - 1) / PAGE_BYTES) + 1);
         return true;
     }
 
@@ -99,7 +99,7 @@ final class SimFile extends SimNode {
         var change = new Change((int) position, bytes, false);
         changes.add(change);
         version++;
-        live = grown(live, change.position + bytes.length);
+        live = ensureCapacity(live, change.position + bytes.length);
         System.arraycopy(bytes, 0, live, change.position, bytes.length);
         liveBytes = Math.max(liveBytes, change.position + bytes.length);
     }
@@ -126,7 +126,7 @@ final class SimFile extends SimNode {
     /// sector with a change.
     void force() {
         if (!changes.isEmpty()) {
-            durable = grown(durable, liveBytes);
+            durable = ensureCapacity(durable, liveBytes);
             BitSet touched = touchedSectors();
             for (int s = touched.nextSetBit(0); s >= 0; s = touched.nextSetBit(s + 1)) {
                 copySector(s, live, liveBytes);
@@ -140,21 +140,21 @@ final class SimFile extends SimNode {
     /// Simulates a failed sync: any subset of the sectors is persisted and, as on Linux, the others
     /// are marked as clean.
     void failForce(RandomGenerator random) {
-        settle(random);
+        persistRandomly(random);
         changes.clear();
         failedWrites.add();
     }
 
     /// Simulates a power cut.
     void crash(RandomGenerator random) {
-        settle(random);
+        persistRandomly(random);
         version += changes.isEmpty() ? 0 : 1;
         changes.clear();
         live = durable.clone();
         liveBytes = durableBytes;
     }
 
-    private void settle(RandomGenerator random) {
+    private void persistRandomly(RandomGenerator random) {
         if (changes.isEmpty()) {
             return;
         }
@@ -163,7 +163,7 @@ final class SimFile extends SimNode {
         int common = style == 0 ? 0 : style == 1 ? count : random.nextInt(count + 1);
         byte[] before = durable;
         int size = sizeAfter(moment(style, common, count, random));
-        durable = grown(durable.clone(), size);
+        durable = ensureCapacity(durable.clone(), size);
         BitSet touched = touchedSectors();
         for (int s = touched.nextSetBit(0); s >= 0; s = touched.nextSetBit(s + 1)) {
             byte[] sector = sectorAfter(s, before, moment(style, common, count, random));
@@ -191,7 +191,7 @@ final class SimFile extends SimNode {
         int size = durableBytes;
         for (Change change : changes.subList(0, changeCount)) {
             size =
-                    change.cut
+                    change.isTruncation
                             ? Math.min(size, change.position)
                             : Math.max(size, change.position + change.bytes.length);
         }
@@ -207,13 +207,13 @@ final class SimFile extends SimNode {
         for (Change change : changes.subList(0, changeCount)) {
             int first = Math.max(change.position, from);
             int end =
-                    change.cut
+                    change.isTruncation
                             ? from + SECTOR_BYTES
                             : Math.min(change.position + change.bytes.length, from + SECTOR_BYTES);
             if (first >= end) {
                 continue;
             }
-            if (change.cut) {
+            if (change.isTruncation) {
                 Arrays.fill(sector, first - from, end - from, (byte) 0);
             } else {
                 System.arraycopy(
@@ -230,7 +230,7 @@ final class SimFile extends SimNode {
             end = Math.max(end, change.position + change.bytes.length);
         }
         for (Change change : changes) {
-            int until = change.cut ? end : change.position + change.bytes.length;
+            int until = change.isTruncation ? end : change.position + change.bytes.length;
             if (until > change.position) {
                 touched.set(change.position / SECTOR_BYTES, (until - 1) / SECTOR_BYTES + 1);
             }
@@ -246,7 +246,7 @@ final class SimFile extends SimNode {
         }
     }
 
-    private static byte[] grown(byte[] bytes, int size) {
+    private static byte[] ensureCapacity(byte[] bytes, int size) {
         return bytes.length >= size ? bytes : Arrays.copyOf(bytes, Math.max(size, size * 3 / 2));
     }
 }

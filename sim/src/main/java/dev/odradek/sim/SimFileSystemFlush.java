@@ -8,7 +8,7 @@ final class SimFileSystemFlush implements FileSystemFlush {
     private final SimDisk disk;
     private final SimMount mount;
     private final Path directory;
-    private int told;
+    private int seenFailures;
     private boolean proves = true;
     private boolean closed;
 
@@ -16,7 +16,7 @@ final class SimFileSystemFlush implements FileSystemFlush {
         this.disk = disk;
         this.mount = mount;
         this.directory = directory;
-        this.told = disk.failedWrites().toldAtOpening();
+        this.seenFailures = disk.failedWrites().seenAtOpen();
     }
 
     @Override
@@ -38,8 +38,8 @@ final class SimFileSystemFlush implements FileSystemFlush {
             } else {
                 disk.journal().files().forEach(disk::failWriteBack);
             }
-            if (disk.failedWrites().isNews(told)) {
-                told = disk.failedWrites().tell();
+            if (disk.failedWrites().hasUnseen(seenFailures)) {
+                seenFailures = disk.failedWrites().report();
                 proves = false;
             }
             disk.end(mount, DiskCall.SYNC_FILE_SYSTEM, directory);

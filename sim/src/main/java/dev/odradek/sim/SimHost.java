@@ -77,7 +77,7 @@ public final class SimHost {
 
     /// Returns how long a server must hold each response before the peer of `connection` reads it.
     public static long peerReadDelayMs(PeerConnection connection) {
-        SimHost peer = connection instanceof SimSocket socket ? socket.far() : null;
+        SimHost peer = connection instanceof SimSocket socket ? socket.peerHost() : null;
         return peer == null ? 0 : peer.readDelayMs;
     }
 
@@ -95,7 +95,7 @@ public final class SimHost {
     public void powerOff() {
         up = false;
         ports.clear();
-        List.copyOf(sockets).forEach(SimSocket::vanish);
+        List.copyOf(sockets).forEach(SimSocket::dropSilently);
     }
 
     /// Restores the power. The host remembers no connection.

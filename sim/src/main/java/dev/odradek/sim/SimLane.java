@@ -46,13 +46,13 @@ abstract sealed class SimLane permits SimQueue, SimPool {
     /// Closes the lane and returns when its tasks have finished. A caller that cannot block runs
     /// them itself.
     ///
-    /// @param patienceNanos how long to wait for blocked tasks, or `Long.MAX_VALUE` for no limit
-    void finish(long patienceNanos) {
+    /// @param timeoutNanos how long to wait for blocked tasks, or `Long.MAX_VALUE` for no limit
+    void finish(long timeoutNanos) {
         closed = true;
         StartedTask closer = process.scheduler().runner().running();
         if (closer != null && closer.canBlock()) {
             closers.add(closer);
-            process.scheduler().block(closer, this::isIdle, patienceNanos);
+            process.scheduler().block(closer, this::isIdle, timeoutNanos);
             closers.remove(closer);
             return;
         }

@@ -27,7 +27,7 @@ final class SimLink {
         blocked = false;
         List<SimStream> again = List.copyOf(stalled);
         stalled.clear();
-        again.forEach(SimStream::sendAgain);
+        again.forEach(SimStream::retransmit);
     }
 
     void stall(SimStream stream) {

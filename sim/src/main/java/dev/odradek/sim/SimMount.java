@@ -194,7 +194,7 @@ final class SimMount implements Disk {
 
     private void unlink(SimFile file) {
         file.links = 0;
-        disk.takeRoom(-file.sizeBytes());
+        disk.allocate(-file.sizeBytes());
     }
 
     @Override

@@ -86,7 +86,7 @@ public final class SimNetwork {
     }
 
     void awaitConnection(SimSocket client) {
-        at(clock().nanoTime() + CONNECT_TIMEOUT_NANOS, client::giveUp);
+        at(clock().nanoTime() + CONNECT_TIMEOUT_NANOS, client::onConnectTimeout);
     }
 
     void at(long nanos, Runnable event) {
@@ -96,9 +96,9 @@ public final class SimNetwork {
     void trace(SimSocket target, Packet packet) {
         long content =
                 switch (packet) {
-                    case Packet.Hello _ -> 1;
-                    case Packet.Welcome _ -> 2;
-                    case Packet.End end -> 3 + end.how().ordinal();
+                    case Packet.Connect _ -> 1;
+                    case Packet.Accept _ -> 2;
+                    case Packet.End end -> 3 + end.cause().ordinal();
                     case Packet.Frame frame -> {
                         var crc = new CRC32C();
                         crc.update(frame.bytes());
@@ -114,7 +114,7 @@ public final class SimNetwork {
                                     clock().nanoTime() / 1000,
                                     target.host(),
                                     text(packet),
-                                    target.far()));
+                                    target.peerHost()));
         }
     }
 

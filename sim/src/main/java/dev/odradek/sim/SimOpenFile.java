@@ -16,7 +16,7 @@ final class SimOpenFile implements DiskFile {
     private final Path path;
     private final SimFile file;
     private final boolean readOnly;
-    private int toldOfFailures;
+    private int seenFailures;
     private boolean closed;
 
     SimOpenFile(SimDisk disk, SimMount mount, Path path, SimFile file, boolean readOnly) {
@@ -25,7 +25,7 @@ final class SimOpenFile implements DiskFile {
         this.path = path;
         this.file = file;
         this.readOnly = readOnly;
-        this.toldOfFailures = file.failedWrites.toldAtOpening();
+        this.seenFailures = file.failedWrites.seenAtOpen();
     }
 
     @Override
@@ -101,20 +101,20 @@ final class SimOpenFile implements DiskFile {
             DiskError error =
                     disk.begin(mount, DiskCall.WRITE, path, position * 31 + crc.getValue());
             checkOpen(true);
-            int through = disk.bytesOfWrite(bytes.length, error);
-            long added = file.links == 0 ? 0 : position + through - file.sizeBytes();
+            int written = disk.bytesOfWrite(bytes.length, error);
+            long added = file.links == 0 ? 0 : position + written - file.sizeBytes();
             if (added > 0) {
-                long room = disk.takeRoom(added);
+                long room = disk.allocate(added);
                 if (room < added) {
-                    through = (int) Math.max(0, through - (added - room));
+                    written = (int) Math.max(0, written - (added - room));
                     error = DiskError.NO_SPACE;
                 }
             }
             file.write(
-                    through == bytes.length ? bytes : java.util.Arrays.copyOf(bytes, through),
+                    written == bytes.length ? bytes : java.util.Arrays.copyOf(bytes, written),
                     position);
             file.modifiedMs = disk.clock().wallMs();
-            source.position(source.position() + through);
+            source.position(source.position() + written);
             if (error != null) {
                 throw error.exception();
             }
@@ -150,8 +150,8 @@ final class SimOpenFile implements DiskFile {
                 file.failForce(disk.random());
                 disk.failedWrites().add();
             }
-            if (file.failedWrites.isNews(toldOfFailures)) {
-                toldOfFailures = file.failedWrites.tell();
+            if (file.failedWrites.hasUnseen(seenFailures)) {
+                seenFailures = file.failedWrites.report();
                 throw (error == null ? DiskError.INPUT_OUTPUT : error).syncException();
             }
             disk.end(mount, DiskCall.FORCE, path);
@@ -169,7 +169,7 @@ final class SimOpenFile implements DiskFile {
                     int before = file.sizeBytes();
                     file.truncate(sizeBytes);
                     if (file.links > 0) {
-                        disk.takeRoom(file.sizeBytes() - before);
+                        disk.allocate(file.sizeBytes() - before);
                     }
                     file.modifiedMs = disk.clock().wallMs();
                     return true;

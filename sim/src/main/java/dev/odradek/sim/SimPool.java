@@ -51,7 +51,7 @@ final class SimPool extends SimLane implements WorkerPool {
     }
 
     @Override
-    public void close(long patienceMs) {
-        finish(TimeUnit.MILLISECONDS.toNanos(patienceMs));
+    public void close(long timeoutMs) {
+        finish(TimeUnit.MILLISECONDS.toNanos(timeoutMs));
     }
 }

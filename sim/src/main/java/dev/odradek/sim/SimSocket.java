@@ -27,7 +27,7 @@ final class SimSocket implements PeerConnection {
     private boolean ended;
     // Whether the owner has closed the connection and wants no further events.
     private boolean closed;
-    private final List<byte[]> early = new ArrayList<>();
+    private final List<byte[]> pendingFrames = new ArrayList<>();
 
     SimSocket(SimHost host, int port) {
         this.host = host;
@@ -38,7 +38,7 @@ final class SimSocket implements PeerConnection {
         own(process, loop, events);
         join(server);
         server.join(this);
-        out().send(new Packet.Hello());
+        out().send(new Packet.Connect());
     }
 
     private void join(SimSocket other) {
@@ -62,7 +62,7 @@ final class SimSocket implements PeerConnection {
     }
 
     /// Returns the host at the other end, or null if the socket is not connected yet.
-    @Nullable SimHost far() {
+    @Nullable SimHost peerHost() {
         return other == null ? null : other.host;
     }
 
@@ -78,7 +78,7 @@ final class SimSocket implements PeerConnection {
         if (open) {
             out().send(new Packet.Frame(bytes));
         } else {
-            early.add(bytes);
+            pendingFrames.add(bytes);
         }
     }
 
@@ -101,10 +101,10 @@ final class SimSocket implements PeerConnection {
     // --- Operating system side -------------------------------------------------------------------
 
     /// Fails a connection attempt that was not accepted in time.
-    void giveUp() {
+    void onConnectTimeout() {
         if (!open && !ended) {
             out().silence();
-            tellOfEnd(DisconnectCause.UNREACHABLE);
+            closeAndNotify(DisconnectCause.UNREACHABLE);
         }
     }
 
@@ -113,27 +113,27 @@ final class SimSocket implements PeerConnection {
             return;
         }
         switch (packet) {
-            case Packet.Hello _ -> greet();
-            case Packet.Welcome _ -> {
+            case Packet.Connect _ -> onConnectRequest();
+            case Packet.Accept _ -> {
                 if (!ended) {
                     open = true;
-                    tell(PeerEvents::onOpen);
-                    early.forEach(bytes -> out().send(new Packet.Frame(bytes)));
-                    early.clear();
+                    dispatch(PeerEvents::onOpen);
+                    pendingFrames.forEach(bytes -> out().send(new Packet.Frame(bytes)));
+                    pendingFrames.clear();
                 }
             }
             case Packet.Frame frame -> {
                 if (ended) {
-                    refuse();
+                    sendReset();
                 } else {
-                    tell(events -> events.onFrame(Unpooled.wrappedBuffer(frame.bytes())));
+                    dispatch(events -> events.onFrame(Unpooled.wrappedBuffer(frame.bytes())));
                 }
             }
-            case Packet.End end -> tellOfEnd(end.how());
+            case Packet.End end -> closeAndNotify(end.cause());
         }
     }
 
-    private void greet() {
+    private void onConnectRequest() {
         SimHost.Port listening = host.listening(port);
         if (listening == null) {
             ended = true;
@@ -143,12 +143,12 @@ final class SimSocket implements PeerConnection {
         SimAcceptor acceptor = listening.acceptor();
         own(listening.process(), acceptor.loop(), null);
         open = true;
-        out().send(new Packet.Welcome());
+        out().send(new Packet.Accept());
         onLoop(() -> events = acceptor.accept(this));
     }
 
     /// Sends a reset for a packet on a connection that this host no longer knows.
-    private void refuse() {
+    private void sendReset() {
         SimSocket sender = other;
         if (sender != null) {
             out = host.network().stream(host, sender.host, sender);
@@ -159,11 +159,11 @@ final class SimSocket implements PeerConnection {
     /// Simulates a reset by the network. The other end may notice only when it sends.
     void reset() {
         out().silence();
-        tellOfEnd(DisconnectCause.RESET);
+        closeAndNotify(DisconnectCause.RESET);
         SimSocket far = other;
         if (far != null && host.network().random().nextBoolean()) {
             far.out().silence();
-            far.tellOfEnd(DisconnectCause.RESET);
+            far.closeAndNotify(DisconnectCause.RESET);
         }
     }
 
@@ -171,38 +171,38 @@ final class SimSocket implements PeerConnection {
     void orphan() {
         if (!ended) {
             end();
-            out().breakOff(DisconnectCause.RESET);
+            out().abort(DisconnectCause.RESET);
         }
     }
 
     /// Drops the connection silently after the host has lost power.
-    void vanish() {
+    void dropSilently() {
         end();
         out().silence();
     }
 
-    private void tellOfEnd(DisconnectCause how) {
+    private void closeAndNotify(DisconnectCause cause) {
         if (!ended) {
             end();
-            tell(events -> events.onClosed(how));
+            dispatch(events -> events.onClosed(cause));
         }
     }
 
     private void end() {
         ended = true;
-        early.clear();
+        pendingFrames.clear();
         host.remove(this);
     }
 
-    private interface News {
-        void tell(PeerEvents events);
+    private interface Event {
+        void dispatch(PeerEvents events);
     }
 
-    private void tell(News news) {
+    private void dispatch(Event event) {
         onLoop(() -> {
             PeerEvents listener = events;
             if (!closed && listener != null) {
-                news.tell(listener);
+                event.dispatch(listener);
             }
         });
     }

@@ -9,22 +9,22 @@ final class SimStream {
     /// A packet in flight.
     sealed interface Packet {
         /// The client requests a connection.
-        record Hello() implements Packet {}
+        record Connect() implements Packet {}
 
         /// The server accepts the connection.
-        record Welcome() implements Packet {}
+        record Accept() implements Packet {}
 
         record Frame(byte[] bytes) implements Packet {}
 
-        record End(DisconnectCause how) implements Packet {}
+        record End(DisconnectCause cause) implements Packet {}
     }
 
-    private record Flight(Packet packet, long arrivalNanos) {}
+    private record InFlightPacket(Packet packet, long arrivalNanos) {}
 
     private final SimNetwork network;
     private final SimLink link;
     private final SimSocket target;
-    private final ArrayDeque<Flight> flights = new ArrayDeque<>();
+    private final ArrayDeque<InFlightPacket> inFlight = new ArrayDeque<>();
     private boolean cut;
 
     SimStream(SimNetwork network, SimLink link, SimSocket target) {
@@ -38,37 +38,37 @@ final class SimStream {
             return;
         }
         long arrival = network.clock().nanoTime() + link.quality.drawDelayNanos(network.random());
-        flights.add(new Flight(packet, arrival));
-        if (flights.size() == 1) {
+        inFlight.add(new InFlightPacket(packet, arrival));
+        if (inFlight.size() == 1) {
             awaitNext();
         }
     }
 
     /// Delivers all packets in flight, then notifies the other end of the close.
-    void finish(DisconnectCause how) {
-        send(new Packet.End(how));
+    void finish(DisconnectCause cause) {
+        send(new Packet.End(cause));
         cut = true;
     }
 
     /// Aborts the connection: a random prefix of the packets in flight arrives, then the other end
     /// is notified.
-    void breakOff(DisconnectCause how) {
-        int through = flights.isEmpty() ? 0 : network.random().nextInt(flights.size() + 1);
+    void abort(DisconnectCause cause) {
+        int delivered = inFlight.isEmpty() ? 0 : network.random().nextInt(inFlight.size() + 1);
         // The arrival of the first packet is already scheduled, so it is always delivered.
-        while (flights.size() > Math.max(1, through)) {
-            flights.removeLast();
+        while (inFlight.size() > Math.max(1, delivered)) {
+            inFlight.removeLast();
         }
-        finish(how);
+        finish(cause);
     }
 
     /// Drops all current and future packets without notifying the other end.
     void silence() {
         cut = true;
-        flights.clear();
+        inFlight.clear();
     }
 
-    void sendAgain() {
-        if (!flights.isEmpty()) {
+    void retransmit() {
+        if (!inFlight.isEmpty()) {
             network.at(
                     network.clock().nanoTime() + link.quality.drawDelayNanos(network.random()),
                     this::arrive);
@@ -77,19 +77,19 @@ final class SimStream {
 
     private void awaitNext() {
         network.at(
-                Math.max(network.clock().nanoTime(), flights.element().arrivalNanos), this::arrive);
+                Math.max(network.clock().nanoTime(), inFlight.element().arrivalNanos), this::arrive);
     }
 
     private void arrive() {
-        if (flights.isEmpty()) {
+        if (inFlight.isEmpty()) {
             return;
         }
         if (link.isBlocked()) {
             link.stall(this);
             return;
         }
-        Packet packet = flights.remove().packet;
-        if (!flights.isEmpty()) {
+        Packet packet = inFlight.remove().packet;
+        if (!inFlight.isEmpty()) {
             awaitNext();
         }
         network.trace(target, packet);

@@ -30,7 +30,7 @@ public final class SimTasks implements Tasks {
     private final List<SimLane> ready = new ArrayList<>();
     private final PriorityQueue<Timer> timers = new PriorityQueue<>();
     private final TaskRunner runner = new TaskRunner();
-    private long timersMade;
+    private long timerSequence;
     private long steps;
 
     public SimTasks(SimClock clock, RandomGenerator random) {
@@ -67,10 +67,10 @@ public final class SimTasks implements Tasks {
 
     /// Runs all tasks that are due, including those that they submit, without advancing time.
     public void runDue() {
-        long begun = steps;
+        long startSteps = steps;
         while (runOne()) {
             Invariant.check(
-                    steps - begun < STEPS_WITHOUT_TIME_MAX,
+                    steps - startSteps < STEPS_WITHOUT_TIME_MAX,
                     "tasks keep submitting tasks, so virtual time cannot advance");
         }
     }
@@ -114,7 +114,7 @@ public final class SimTasks implements Tasks {
     ///
     /// @param atNanos the monotonic time of the event, which must not be in the past
     void at(long atNanos, Runnable event) {
-        timers.add(new Timer(atNanos, timersMade++, null, event));
+        timers.add(new Timer(atNanos, timerSequence++, null, event));
     }
 
     /// Runs the next task of a lane, or continues one that was blocked.
@@ -176,7 +176,7 @@ public final class SimTasks implements Tasks {
                 delayMs > Long.MAX_VALUE / 4 / NANOS_PER_MS
                         ? Long.MAX_VALUE / 4
                         : delayMs * NANOS_PER_MS;
-        var timer = new Timer(clock.nanoTime() + delayNanos, timersMade++, queue, task);
+        var timer = new Timer(clock.nanoTime() + delayNanos, timerSequence++, queue, task);
         if (!queue.closed) {
             timers.add(timer);
         }

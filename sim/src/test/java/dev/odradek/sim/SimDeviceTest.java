@@ -148,7 +148,7 @@ class SimDeviceTest {
     }
 
     @Test
-    void closeWaitsForBlockedTasksUnlessItsPatienceEnds() {
+    void closeWaitsForBlockedTasksUntilTimeout() {
         device.stall();
         WorkerPool pool = process.pool("pool", 1);
         pool.execute(() -> write(SLOW, "written"));

@@ -90,7 +90,7 @@ class SimDiskTest {
     }
 
     @Test
-    void whatWasForcedSurvivesAndWhatWasNotMayNot() throws IOException {
+    void onlyForcedDataIsGuaranteedToSurvivePowerCut() throws IOException {
         assertThat(
                         outcomes(
                                 MetadataOrder.JOURNALLED,
@@ -108,7 +108,7 @@ class SimDiskTest {
     }
 
     @Test
-    void theEndOfTheProcessAloneLosesNothing() throws IOException {
+    void processKillLosesNoData() throws IOException {
         SimDisk disk = prepared(1, MetadataOrder.ANY);
         write(disk.mount(), FILE, "not forced", 0);
         disk.mount().rename(FILE, DIR.resolve("b"));
@@ -118,7 +118,7 @@ class SimDiskTest {
     }
 
     @Test
-    void sectorsSurviveEachByItself() throws IOException {
+    void sectorsSurviveIndependently() throws IOException {
         Set<String> kept =
                 outcomes(
                         MetadataOrder.JOURNALLED,
@@ -142,7 +142,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aTruncationMayBeLostAndMayLoseWhatFollows() throws IOException {
+    void powerCutMayLoseTruncationOrLaterWrite() throws IOException {
         assertThat(
                         outcomes(
                                 MetadataOrder.JOURNALLED,
@@ -160,7 +160,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aJournalKeepsTheFirstChangesOfNames() throws IOException {
+    void journalKeepsPrefixOfDirectoryChanges() throws IOException {
         Step step =
                 disk -> {
                     Disk mount = disk.mount();
@@ -185,7 +185,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aSyncOfADirectoryKeepsItsNames() throws IOException {
+    void directorySyncPersistsEntries() throws IOException {
         for (MetadataOrder order : MetadataOrder.values()) {
             assertThat(
                             outcomes(
@@ -200,7 +200,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aFileReplacedAtomicallyIsOldOrNewWhereverTheNodeCrashes() throws IOException {
+    void atomicReplaceLeavesOldOrNewContentAfterAnyCrash() throws IOException {
         var seen = new TreeSet<String>();
         for (MetadataOrder order : MetadataOrder.values()) {
             for (long seed = 0; seed < 300; seed++) {
@@ -223,7 +223,7 @@ class SimDiskTest {
     }
 
     @Test
-    void nothingOfACrashedNodeReachesTheDisk() throws IOException {
+    void crashedNodeCannotAccessDisk() throws IOException {
         SimDisk disk = prepared(3, MetadataOrder.JOURNALLED);
         Disk mount = disk.mount();
         DiskFile file = mount.open(FILE, Access.UPDATE);
@@ -259,7 +259,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aCrashWithinAWriteTearsIt() throws IOException {
+    void crashDuringWriteTearsIt() throws IOException {
         var lengths = new TreeSet<Integer>();
         for (long seed = 0; seed < 300; seed++) {
             SimDisk disk = prepared(seed, MetadataOrder.JOURNALLED);
@@ -274,7 +274,7 @@ class SimDiskTest {
     }
 
     @Test
-    void afterAFailedSyncTheNextOneWritesNothing() throws IOException {
+    void syncAfterFailedSyncDoesNotRewriteData() throws IOException {
         Step step =
                 disk -> {
                     write(disk.mount(), FILE, "lost?", 0);
@@ -290,7 +290,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aFullDiskTakesWhatFits() throws IOException {
+    void fullDiskAcceptsPartialWrite() throws IOException {
         SimDisk disk = prepared(1, MetadataOrder.JOURNALLED);
         disk.capacityBytes(8);
         write(disk.mount(), FILE, "12345", 0);
@@ -308,7 +308,7 @@ class SimDiskTest {
     }
 
     @Test
-    void theNthMatchingCallFails() throws IOException {
+    void failsNthMatchingCall() throws IOException {
         SimDisk disk = prepared(1, MetadataOrder.JOURNALLED);
         disk.fail(DiskCall.WRITE, FILE::equals, 2, DiskError.NO_SPACE);
         write(disk.mount(), FILE, "fine", 0);
@@ -320,7 +320,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aFlippedBitStays() throws IOException {
+    void flippedBitSurvivesPowerCut() throws IOException {
         SimDisk disk = prepared(1, MetadataOrder.JOURNALLED);
         write(disk.mount(), FILE, "abc", 0);
         force(disk.mount(), FILE);
@@ -330,7 +330,7 @@ class SimDiskTest {
     }
 
     @Test
-    void itBehavesAsTheRealDiskDoes() throws IOException {
+    void behavesLikeRealDisk() throws IOException {
         Disk mount = disk(1, MetadataOrder.JOURNALLED).mount();
         assertThatThrownBy(() -> mount.open(FILE, Access.UPDATE))
                 .isInstanceOf(NoSuchFileException.class);
@@ -359,7 +359,7 @@ class SimDiskTest {
     }
 
     @Test
-    void theSameSeedGivesTheSameTrace() throws IOException {
+    void sameSeedProducesSameTrace() throws IOException {
         assertThat(traceHash(7)).isEqualTo(traceHash(7)).isNotEqualTo(traceHash(8));
     }
 

@@ -43,7 +43,7 @@ class SimNetworkTest {
 
                             @Override
                             public PeerEvents accept(PeerConnection connection) {
-                                return new Seen(seenByServer, connection);
+                                return new RecordingEvents(seenByServer, connection);
                             }
                         });
     }
@@ -53,12 +53,12 @@ class SimNetworkTest {
         TaskQueue loop = process.queue("loop", 100);
         return client.host()
                 .peers(process, List.of(loop))
-                .connect(new PeerAddress("server", PORT), loop, new Seen(seenByClient, null));
+                .connect(new PeerAddress("server", PORT), loop, new RecordingEvents(seenByClient, null));
     }
 
     /// Records events, and responds to each frame if it has a connection to respond on.
-    private record Seen(
-            List<String> lines, @org.jspecify.annotations.Nullable PeerConnection answerOn)
+    private record RecordingEvents(
+            List<String> lines, @org.jspecify.annotations.Nullable PeerConnection replyConnection)
             implements PeerEvents {
         @Override
         public void onOpen() {
@@ -69,14 +69,14 @@ class SimNetworkTest {
         public void onFrame(ByteBuf frame) {
             int number = frame.readInt();
             lines.add("" + number);
-            if (answerOn != null) {
-                answerOn.send(frame(-number));
+            if (replyConnection != null) {
+                replyConnection.send(frame(-number));
             }
         }
 
         @Override
-        public void onClosed(DisconnectCause ending) {
-            lines.add(ending.toString());
+        public void onClosed(DisconnectCause cause) {
+            lines.add(cause.toString());
         }
     }
 
@@ -98,7 +98,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void nobodyListensOnAMachineThatRuns() {
+    void refusesConnectionWithoutListener() {
         server.start();
         connect();
         tasks.runForMs(1_000);
@@ -106,7 +106,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void aMachineWithoutPowerIsSilent() {
+    void hostWithoutPowerIsSilent() {
         serve();
         connect();
         tasks.runForMs(1_000);
@@ -119,7 +119,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void aMachineThatWasWithoutPowerResetsWhatItDoesNotKnow() {
+    void rebootedHostResetsUnknownConnections() {
         serve();
         PeerConnection connection = connect();
         tasks.runForMs(1_000);
@@ -133,7 +133,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void theEndOfAProcessIsNoticedAndAPauseIsNot() {
+    void peerNoticesProcessExitButNotPause() {
         serve();
         PeerConnection connection = connect();
         tasks.runForMs(1_000);
@@ -150,7 +150,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void whatABlockedLinkHoldsArrivesLater() {
+    void deliversHeldFramesAfterLinkIsUnblocked() {
         serve();
         PeerConnection connection = connect();
         tasks.runForMs(1_000);
@@ -167,7 +167,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void aDeadProcessSendsNothing() {
+    void killedProcessSendsNothing() {
         serve();
         PeerConnection connection = connect();
         tasks.runForMs(1_000);

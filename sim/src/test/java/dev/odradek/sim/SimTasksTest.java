@@ -13,7 +13,7 @@ class SimTasksTest {
     private final SimTasks tasks = new SimTasks(clock, new SplittableRandom(1));
 
     @Test
-    void timersFireInOrderAndTimeMovesToThem() {
+    void timersFireInOrderAndAdvanceTime() {
         var seen = new ArrayList<String>();
         var queue = tasks.queue("q", 10);
         queue.schedule(20, () -> seen.add("late at " + clock.monotonicMs()));
@@ -27,7 +27,7 @@ class SimTasksTest {
     }
 
     @Test
-    void aQueueKeepsItsOrderAndKnowsItsOwner() {
+    void queueKeepsOrderAndTracksOwner() {
         var seen = new ArrayList<Integer>();
         var queue = tasks.queue("q", 10);
         for (int i = 0; i < 5; i++) {
@@ -45,12 +45,12 @@ class SimTasksTest {
     }
 
     @Test
-    void theSameSeedInterleavesTheSameWay() {
+    void sameSeedProducesSameInterleaving() {
         assertThat(interleaving(7)).isEqualTo(interleaving(7)).isNotEqualTo(interleaving(8));
     }
 
     @Test
-    void aFailureComesOutOfTheRunner() {
+    void taskExceptionPropagatesToCaller() {
         var queue = tasks.queue("q", 10);
         queue.execute(() -> {
             throw new IllegalStateException("planted");
@@ -59,7 +59,7 @@ class SimTasksTest {
     }
 
     @Test
-    void aFullQueueRefuses() {
+    void fullQueueRejectsTask() {
         var queue = tasks.queue("q", 1);
         assertThat(queue.offer(() -> {})).isTrue();
         assertThat(queue.offer(() -> {})).isFalse();

@@ -14,7 +14,7 @@ class DataFolderTest {
     @TempDir Path parent;
 
     @Test
-    void isDeletedWithWhatIsInIt() throws IOException {
+    void closeDeletesFolderRecursively() throws IOException {
         DataFolder folder = DataFolder.create(parent);
         Files.writeString(Files.createDirectory(folder.path().resolve("node-1")).resolve("a"), "a");
 
@@ -36,19 +36,19 @@ class DataFolderTest {
     }
 
     @Test
-    void whatAKilledProcessLeftIsDeletedLater() throws IOException {
-        Path left = Files.createDirectory(parent.resolve("odradek-test-1"));
-        Files.createFile(left.resolve("in-use"));
-        Path others = Files.createDirectory(parent.resolve("somebody-else"));
+    void deletesFoldersAbandonedByKilledProcess() throws IOException {
+        Path abandoned = Files.createDirectory(parent.resolve("odradek-test-1"));
+        Files.createFile(abandoned.resolve("in-use"));
+        Path unrelated = Files.createDirectory(parent.resolve("somebody-else"));
 
         try (DataFolder mine = DataFolder.create(parent)) {
-            assertThat(left).as("too recent to count as abandoned").exists();
+            assertThat(abandoned).as("too recent to count as abandoned").exists();
 
             DataFolder.deleteAbandoned(parent, Long.MAX_VALUE);
 
-            assertThat(left).doesNotExist();
+            assertThat(abandoned).doesNotExist();
             assertThat(mine.path()).as("in use").exists();
-            assertThat(others).exists();
+            assertThat(unrelated).exists();
         }
     }
 }

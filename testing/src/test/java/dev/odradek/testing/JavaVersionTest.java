@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class JavaVersionTest {
     @Test
-    void anOldJavaIsNamedWithWhatToDo() {
+    void rejectsOldJavaWithActionableMessage() {
         assertThatThrownBy(() -> JavaVersion.check(21, "/usr/lib/jvm/java-21"))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("needs Java 25 or later")
@@ -16,7 +16,7 @@ class JavaVersionTest {
     }
 
     @Test
-    void aNewJavaIsFine() {
+    void acceptsSupportedJava() {
         assertThatCode(() -> JavaVersion.check(25, "")).doesNotThrowAnyException();
     }
 }

@@ -29,7 +29,7 @@ class OdradekExtensionTest {
                 .testEvents();
     }
 
-    private static void noteProperties(String servers) {
+    private static void checkAndRecord(String servers) {
         for (String name : SpringProperties.NAMES) {
             assertThat(System.getProperty(name)).isEqualTo(servers);
         }
@@ -37,35 +37,35 @@ class OdradekExtensionTest {
     }
 
     @WithOdradek(topics = @Topic(name = "orders", partitions = 2, configs = "retention.ms=1000"))
-    static class OfAClass {
+    static class ClassLevelCluster {
         @BeforeAll
         static void first(@BootstrapServers String servers) {
-            noteProperties(servers);
+            checkAndRecord(servers);
         }
 
         @Test
         void a(TestCluster cluster) {
-            noteProperties(cluster.bootstrapServers());
+            checkAndRecord(cluster.bootstrapServers());
         }
 
         @Nested
         class Inner {
             @Test
             void b(TestCluster cluster) {
-                noteProperties(cluster.bootstrapServers());
+                checkAndRecord(cluster.bootstrapServers());
             }
         }
 
         @Test
         @WithOdradek
         void c(TestCluster cluster) {
-            noteProperties(cluster.bootstrapServers());
+            checkAndRecord(cluster.bootstrapServers());
         }
     }
 
     @Test
-    void aClassHasOneClusterAndATestMayHaveItsOwn() {
-        run(OfAClass.class).assertStatistics(stats -> stats.succeeded(3));
+    void classSharesOneClusterAndMethodCanHaveItsOwn() {
+        run(ClassLevelCluster.class).assertStatistics(stats -> stats.succeeded(3));
 
         assertThat(seen).hasSize(4);
         assertThat(seen.stream().distinct()).hasSize(2);
@@ -74,20 +74,20 @@ class OdradekExtensionTest {
 
     @WithOdradek
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-    static class OfOneInstance {
-        OfOneInstance(TestCluster cluster) {
-            noteProperties(cluster.bootstrapServers());
+    static class PerClassLifecycle {
+        PerClassLifecycle(TestCluster cluster) {
+            checkAndRecord(cluster.bootstrapServers());
         }
 
         @Test
         void a(TestCluster cluster) {
-            noteProperties(cluster.bootstrapServers());
+            checkAndRecord(cluster.bootstrapServers());
         }
     }
 
     @Test
-    void theClusterIsThereBeforeAnInstanceForAllTests() {
-        run(OfOneInstance.class).assertStatistics(stats -> stats.succeeded(1));
+    void clusterStartsBeforePerClassInstanceIsCreated() {
+        run(PerClassLifecycle.class).assertStatistics(stats -> stats.succeeded(1));
 
         assertThat(seen).hasSize(2);
         assertThat(seen.stream().distinct()).hasSize(1);
@@ -97,7 +97,7 @@ class OdradekExtensionTest {
     static class SharingOne {
         @Test
         void a(@BootstrapServers String servers) {
-            noteProperties(servers);
+            checkAndRecord(servers);
         }
     }
 
@@ -105,21 +105,21 @@ class OdradekExtensionTest {
     static class SharingTwo {
         @Test
         void a(@BootstrapServers String servers) {
-            noteProperties(servers);
+            checkAndRecord(servers);
         }
     }
 
     @WithOdradek(shared = true, properties = "num.partitions=7")
-    static class SharingAnother {
+    static class SharingOtherSettings {
         @Test
         void a(@BootstrapServers String servers) {
-            noteProperties(servers);
+            checkAndRecord(servers);
         }
     }
 
     @Test
-    void classesThatWantTheSameMayShare() {
-        run(SharingOne.class, SharingTwo.class, SharingAnother.class)
+    void classesWithSameSettingsShareCluster() {
+        run(SharingOne.class, SharingTwo.class, SharingOtherSettings.class)
                 .assertStatistics(stats -> stats.succeeded(3));
 
         assertThat(seen).hasSize(3);
@@ -128,16 +128,16 @@ class OdradekExtensionTest {
     }
 
     @WithOdradek(properties = "num.partitions")
-    static class Mistaken {
+    static class InvalidProperty {
         @Test
         void a() {}
     }
 
     @Test
-    void aPropertyWithoutAValueIsNamed() {
+    void reportsPropertyWithoutValue() {
         var failed =
                 EngineTestKit.engine("junit-jupiter")
-                        .selectors(selectClass(Mistaken.class))
+                        .selectors(selectClass(InvalidProperty.class))
                         .execute()
                         .containerEvents()
                         .failed()

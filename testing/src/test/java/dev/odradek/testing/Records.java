@@ -23,7 +23,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /// Test helpers that use Kafka's clients.
 final class Records {
-    private static final Duration WAIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private Records() {}
 
@@ -35,7 +35,7 @@ final class Records {
                         new StringSerializer())) {
             for (String value : values) {
                 producer.send(new ProducerRecord<>(topic, value))
-                        .get(WAIT.toSeconds(), TimeUnit.SECONDS);
+                        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
         }
     }
@@ -54,7 +54,7 @@ final class Records {
                 new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(List.of(topic));
             List<String> values = new ArrayList<>();
-            long untilNanos = System.nanoTime() + WAIT.toNanos();
+            long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
             while (values.size() < count && System.nanoTime() < untilNanos) {
                 for (ConsumerRecord<String, String> each : consumer.poll(Duration.ofSeconds(1))) {
                     values.add(each.value());
@@ -84,7 +84,7 @@ final class Records {
                     () ->
                             admin.listOffsets(Map.of(partition, which), committed)
                                     .partitionResult(partition)
-                                    .get(WAIT.toSeconds(), TimeUnit.SECONDS)
+                                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                                     .offset());
         }
     }
@@ -100,7 +100,7 @@ final class Records {
                             admin
                                     .listGroups()
                                     .all()
-                                    .get(WAIT.toSeconds(), TimeUnit.SECONDS)
+                                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                                     .stream()
                                     .filter(group ->
                                             !group.groupState()
@@ -110,11 +110,11 @@ final class Records {
     }
 
     /// Polls for up to a minute until the value is accepted, and returns the last value.
-    static long await(LongPredicate wanted, Callable<Long> look) throws Exception {
-        long untilNanos = System.nanoTime() + WAIT.toNanos();
+    static long await(LongPredicate accepted, Callable<Long> probe) throws Exception {
+        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
-            long found = look.call();
-            if (wanted.test(found) || System.nanoTime() > untilNanos) {
+            long found = probe.call();
+            if (accepted.test(found) || System.nanoTime() > untilNanos) {
                 return found;
             }
         }

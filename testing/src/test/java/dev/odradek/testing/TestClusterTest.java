@@ -42,16 +42,16 @@ class TestClusterTest {
     }
 
     /// The JVM-wide state that running a broker could change.
-    private record Host(
+    private record JvmState(
             Set<Thread> threads,
             Properties properties,
             List<String> securityProviders,
             List<Handler> logHandlers,
             Set<ObjectName> mbeans) {
-        static Host now() {
+        static JvmState now() {
             // The JDK sets the time zone property on first use.
             TimeZone.getDefault();
-            return new Host(
+            return new JvmState(
                     Thread.getAllStackTraces().keySet(),
                     (Properties) System.getProperties().clone(),
                     Arrays.stream(Security.getProviders()).map(Provider::getName).toList(),
@@ -63,8 +63,8 @@ class TestClusterTest {
     }
 
     @Test
-    void nothingIsLeftBehind() throws Exception {
-        Host before = Host.now();
+    void closeLeavesNoFilesThreadsOrGlobalState() throws Exception {
+        JvmState before = JvmState.now();
         Path data;
 
         try (TestCluster cluster = TestCluster.builder().topic(TOPIC, 1).start()) {
@@ -73,8 +73,8 @@ class TestClusterTest {
         }
 
         assertThat(data).doesNotExist();
-        Host after = Host.now();
-        assertThat(endless(after.threads(), before.threads())).isEmpty();
+        JvmState after = JvmState.now();
+        assertThat(leakedThreads(after.threads(), before.threads())).isEmpty();
         assertThat(after.properties()).containsExactlyInAnyOrderEntriesOf(before.properties());
         assertThat(after.securityProviders()).isEqualTo(before.securityProviders());
         assertThat(after.logHandlers()).isEqualTo(before.logHandlers());
@@ -83,21 +83,21 @@ class TestClusterTest {
 
     /// Returns the new non-daemon threads that do not exit by themselves. One of netty's threads
     /// exits after a delay.
-    private static List<Thread> endless(Set<Thread> after, Set<Thread> before) throws Exception {
-        List<Thread> endless = new ArrayList<>();
+    private static List<Thread> leakedThreads(Set<Thread> after, Set<Thread> before) throws Exception {
+        List<Thread> leakedThreads = new ArrayList<>();
         for (Thread thread : after) {
             if (!before.contains(thread) && !thread.isDaemon()) {
                 thread.join(30_000);
                 if (thread.isAlive()) {
-                    endless.add(thread);
+                    leakedThreads.add(thread);
                 }
             }
         }
-        return endless;
+        return leakedThreads;
     }
 
     @Test
-    void timeMovesForRetention() throws Exception {
+    void advancingTimeTriggersRetention() throws Exception {
         Map<String, String> twoDays = Map.of("retention.ms", "172800000");
         try (TestCluster cluster = TestCluster.builder().topic(TOPIC, 1, twoDays).start()) {
             Records.send(cluster.bootstrapServers(), TOPIC, "a", "b");
@@ -109,7 +109,7 @@ class TestClusterTest {
     }
 
     @Test
-    void timeMovesForTransactions() throws Exception {
+    void advancingTimeAbortsExpiredTransaction() throws Exception {
         try (TestCluster cluster = TestCluster.builder().topic(TOPIC, 1).start()) {
             Map<String, Object> settings =
                     Map.of(
@@ -135,7 +135,7 @@ class TestClusterTest {
     }
 
     @Test
-    void timeMovesForMembersOfGroups() throws Exception {
+    void advancingTimeExpiresGroupMembers() throws Exception {
         try (TestCluster cluster = TestCluster.builder().topic(TOPIC, 1).start()) {
             String servers = cluster.bootstrapServers();
             // Heartbeats are almost half an hour apart, so only the broker's clock can expire the
@@ -171,7 +171,7 @@ class TestClusterTest {
     }
 
     @Test
-    void threeNodesGoOnAfterAJump() throws Exception {
+    void threeNodeClusterWorksAfterTimeJump() throws Exception {
         try (TestCluster cluster = TestCluster.builder().nodes(3).topic(TOPIC, 3).start()) {
             cluster.advance(Duration.ofDays(1));
 
@@ -181,7 +181,7 @@ class TestClusterTest {
     }
 
     @Test
-    void ofThreeNodesOneMayStop() throws Exception {
+    void threeNodeClusterToleratesOneStoppedNode() throws Exception {
         try (TestCluster cluster = TestCluster.builder().nodes(3).topic(TOPIC, 3).start()) {
             // Creates the offsets topic, which requires all nodes to be running.
             Records.send(cluster.bootstrapServers(), TOPIC, "a");
@@ -197,7 +197,7 @@ class TestClusterTest {
     }
 
     @Test
-    void dataMayLieInAFolder() {
+    void storesDataInTemporaryFolder() {
         try (TestCluster cluster = TestCluster.builder().storage(Storage.FOLDER).start()) {
             assertThat(cluster.data().getParent())
                     .isEqualTo(Path.of(System.getProperty("java.io.tmpdir")));
@@ -206,7 +206,7 @@ class TestClusterTest {
     }
 
     @Test
-    void aSettingThatCannotBeIsNamed() {
+    void rejectsInvalidSettingByName() {
         var builder = TestCluster.builder().property("num.partitions", "many");
 
         assertThatThrownBy(builder::start)
@@ -215,7 +215,7 @@ class TestClusterTest {
     }
 
     @Test
-    void aTopicThatCannotBeIsRefusedWithTheReason() {
+    void rejectsInvalidTopicWithReason() {
         try (TestCluster cluster = TestCluster.start()) {
             assertThatThrownBy(() -> cluster.createTopic("no/name", 1))
                     .isInstanceOf(IllegalArgumentException.class)
@@ -224,14 +224,14 @@ class TestClusterTest {
     }
 
     @Test
-    void twoNodesAreNoQuorum() {
+    void rejectsTwoNodes() {
         assertThatThrownBy(() -> TestCluster.builder().nodes(2).start())
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("A test cluster must have 1 or 3 nodes, not 2");
     }
 
     @Test
-    void whatIsClosedSaysSo() {
+    void rejectsUseAfterClose() {
         TestCluster cluster = TestCluster.start();
         cluster.close();
         cluster.close();

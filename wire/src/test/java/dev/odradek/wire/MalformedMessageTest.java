@@ -63,7 +63,7 @@ class MalformedMessageTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void everyCutIsRefused(MessagePair pair) {
+    void rejectsEveryTruncation(MessagePair pair) {
         for (short version = pair.lowest(); version <= pair.highest(); version++) {
             byte[] whole = sample(pair, version, version);
             for (int length = 0; length < whole.length; length++) {
@@ -76,7 +76,7 @@ class MalformedMessageTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void changedBytesAreReadOrRefused(MessagePair pair) {
+    void readsOrRejectsMutatedBytes(MessagePair pair) {
         Random random = new Random(pair.toString().hashCode());
         for (short version = pair.lowest(); version <= pair.highest(); version++) {
             byte[] whole = sample(pair, version, 100 + version);
@@ -95,8 +95,8 @@ class MalformedMessageTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void lengthsThatLieAreReadOrRefused(MessagePair pair) {
-        byte[][] lies = {
+    void readsOrRejectsInvalidLengths(MessagePair pair) {
+        byte[][] invalidLengths = {
             {0x7F, -1, -1, -1},
             {-1, -1, -1, -2},
             {(byte) 0x80, 0, 0, 0},
@@ -110,9 +110,9 @@ class MalformedMessageTest {
             byte[] whole = sample(pair, version, 200 + version);
             int step = 1 + whole.length / MUTATIONS;
             for (int at = 0; at < whole.length; at += step) {
-                for (byte[] lie : lies) {
+                for (byte[] invalidLength : invalidLengths) {
                     byte[] changed = whole.clone();
-                    System.arraycopy(lie, 0, changed, at, Math.min(lie.length, whole.length - at));
+                    System.arraycopy(invalidLength, 0, changed, at, Math.min(invalidLength.length, whole.length - at));
                     read(pair, changed, version);
                 }
             }
@@ -123,7 +123,7 @@ class MalformedMessageTest {
     /// allows.
     @ParameterizedTest
     @MethodSource("messages")
-    void bigFramesOfRepeatedBytesCostNoMoreThanAllowed(MessagePair pair) {
+    void largeFramesOfRepeatedBytesStayWithinMemoryBudget(MessagePair pair) {
         for (byte filler : new byte[] {0, 1, 2, 3, 5, 0x20, 0x7F}) {
             byte[] frame = new byte[100_000];
             Arrays.fill(frame, filler);
@@ -151,21 +151,21 @@ class MalformedMessageTest {
     }
 
     @Test
-    void tagsOutOfOrderAreRefused() {
+    void rejectsOutOfOrderTags() {
         assertThatExceptionOfType(MalformedMessageException.class)
                 .isThrownBy(() -> new MessageReader(tagSection(2, 5, 0, 4, 0)).readUnknownTags())
                 .withMessage("tag 4 follows tag 5, at byte 3");
     }
 
     @Test
-    void tagsThatRepeatAreRefused() {
+    void rejectsDuplicateTags() {
         assertThatExceptionOfType(MalformedMessageException.class)
                 .isThrownBy(() -> new MessageReader(tagSection(2, 5, 0, 5, 0)).readUnknownTags())
                 .withMessage("tag 5 follows tag 5, at byte 3");
     }
 
     @Test
-    void tagsAboveTwoToTheThirtyOneAreRefused() {
+    void rejectsTagsAboveIntegerMaxValue() {
         assertThatExceptionOfType(MalformedMessageException.class)
                 .isThrownBy(() ->
                         new MessageReader(tagSection(1, 0xFF, 0xFF, 0xFF, 0xFF, 0x0F, 0))
@@ -173,7 +173,7 @@ class MalformedMessageTest {
     }
 
     @Test
-    void millionsOfTagsAreRefusedBeforeTheyAreKept() {
+    void rejectsMillionsOfTagsBeforeStoringThem() {
         ByteBuf frame = Unpooled.buffer();
         int count = 2_000_000;
         dev.odradek.wire.codec.Varints.writeUnsignedInt(frame, count);
@@ -191,14 +191,14 @@ class MalformedMessageTest {
     }
 
     @Test
-    void aTagCountBeyondTheFrameIsRefused() {
+    void rejectsTagCountExceedingFrame() {
         assertThatExceptionOfType(MalformedMessageException.class)
                 .isThrownBy(() -> new MessageReader(tagSection(3, 0, 0, 1, 0)).readUnknownTags())
                 .withMessage("tag section has invalid length 3 with 4 bytes remaining, at byte 0");
     }
 
     @Test
-    void aListLengthBelowMinusOneIsRefused() {
+    void rejectsListLengthBelowMinusOne() {
         MessageReader reader = new MessageReader(Unpooled.buffer().writeInt(-2).writeInt(0));
 
         assertThatExceptionOfType(MalformedMessageException.class)

@@ -28,12 +28,12 @@ class MessageBytesTest {
     }
 
     @Test
-    void everySchemaOfTheReleaseHasItsClass() {
+    void everySchemaHasGeneratedClass() {
         assertThat(messages()).hasSize(272);
     }
 
     @Test
-    void everyRequestAndResponseKeyIsThere() {
+    void everyApiKeyIsDefined() {
         for (var type : org.apache.kafka.common.message.ApiMessageType.values()) {
             if (type.lowestSupportedVersion() <= type.highestSupportedVersion(true)) {
                 assertThat(ApiKey.of(type.apiKey())).as(type.name).isNotNull();
@@ -43,7 +43,7 @@ class MessageBytesTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void bytesAreThoseOfKafkaAndReadBackEqual(MessagePair pair) {
+    void bytesMatchKafkaAndRoundTrip(MessagePair pair) {
         for (int round = 0; round < ROUNDS; round++) {
             long seed = (SEED == null ? pair.toString().hashCode() * 1000L : SEED) + round;
             for (short version = pair.lowest(); version <= pair.highest(); version++) {
@@ -66,7 +66,7 @@ class MessageBytesTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void defaultsAreThoseOfKafka(MessagePair pair) {
+    void defaultsMatchKafka(MessagePair pair) {
         for (short version = pair.lowest(); version <= pair.highest(); version++) {
             Message ours = pair.newOurs();
             byte @Nullable [] expected = attempt(pair.newTheirs(), version);
@@ -76,7 +76,7 @@ class MessageBytesTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void fieldsThatAVersionLacksAreDroppedOrRefusedAsKafkaDoes(MessagePair pair) {
+    void dropsOrRejectsUnsupportedFieldsLikeKafka(MessagePair pair) {
         Map<String, Type> types = new HashMap<>();
         for (short version = pair.lowest(); version <= pair.highest(); version++) {
             types.putAll(TwinFiller.types(pair.schema(version)));

@@ -27,7 +27,7 @@ class MessageJsonTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void jsonIsThatOfKafka(MessagePair pair) throws ReflectiveOperationException {
+    void jsonMatchesKafka(MessagePair pair) throws ReflectiveOperationException {
         Class<?> converter = Class.forName(pair.theirs().getName() + "JsonConverter");
         Method write = converter.getMethod("write", pair.theirs(), short.class, boolean.class);
         for (int round = 0; round < ROUNDS; round++) {
@@ -56,7 +56,7 @@ class MessageJsonTest {
     }
 
     @Test
-    void textIsEscaped() {
+    void escapesText() {
         assertThat(new JsonText().open().field("a\"\\", "\n\u0001é\t").close())
                 .hasToString("{\"a\\\"\\\\\":\"\\n\\u0001é\\t\"}");
     }

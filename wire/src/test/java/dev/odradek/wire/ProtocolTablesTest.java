@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class ProtocolTablesTest {
 
     @Test
-    void apisAreThoseOfKafkaByNameVersionAndListener() {
+    void apiNamesVersionsAndListenersMatchKafka() {
         List<String> expected =
                 Arrays.stream(ApiKeys.values())
                         .filter(key -> !key.messageType.listeners().isEmpty())
@@ -50,7 +50,7 @@ class ProtocolTablesTest {
     }
 
     @Test
-    void headerVersionsAreThoseOfKafka() {
+    void headerVersionsMatchKafka() {
         for (Api<?, ?> api : Apis.all()) {
             ApiMessageType theirs = ApiMessageType.fromApiKey(api.key().id());
             for (short v = api.lowestVersion(); v <= api.highestVersion(); v++) {
@@ -65,7 +65,7 @@ class ProtocolTablesTest {
     }
 
     @Test
-    void everyKeyFindsItsApi() {
+    void resolvesEveryApiKey() {
         for (ApiKey key : ApiKey.values()) {
             assertThat(ApiKey.of(key.id())).isEqualTo(key);
             assertThat(Apis.of(key).key()).isEqualTo(key);
@@ -76,7 +76,7 @@ class ProtocolTablesTest {
     }
 
     @Test
-    void errorCodesAreThoseOfKafka() {
+    void errorCodesMatchKafka() {
         assertThat(ErrorCode.values())
                 .extracting(e -> e.code() + " " + e + " " + e.retriable())
                 .isEqualTo(
@@ -96,7 +96,7 @@ class ProtocolTablesTest {
     }
 
     @Test
-    void internalTopicsAreThoseOfKafka() {
+    void internalTopicsMatchKafka() {
         assertThat(InternalTopics.GROUP_OFFSETS).isEqualTo(Topic.GROUP_METADATA_TOPIC_NAME);
         assertThat(InternalTopics.TRANSACTION_STATE).isEqualTo(Topic.TRANSACTION_STATE_TOPIC_NAME);
         assertThat(InternalTopics.SHARE_GROUP_STATE).isEqualTo(Topic.SHARE_GROUP_STATE_TOPIC_NAME);

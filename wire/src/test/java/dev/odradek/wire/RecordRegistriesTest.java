@@ -28,7 +28,7 @@ class RecordRegistriesTest {
     }
 
     @Test
-    void everyMetadataRecordIsFoundByItsType() {
+    void readsEveryMetadataRecordType() {
         for (MetadataRecordType type : MetadataRecordType.values()) {
             byte[] bytes =
                     MessagePair.write(type.newMetadataRecord(), type.highestSupportedVersion());
@@ -43,7 +43,7 @@ class RecordRegistriesTest {
     }
 
     @Test
-    void everyGroupRecordIsFoundByItsType() {
+    void readsEveryGroupRecordType() {
         for (CoordinatorRecordType type : CoordinatorRecordType.values()) {
             byte[] key = MessagePair.write(type.newRecordKey(), (short) 0);
 
@@ -63,7 +63,7 @@ class RecordRegistriesTest {
     }
 
     @Test
-    void theOtherCoordinatorsHaveTheirOwnTypes() {
+    void readsTransactionAndShareRecordTypes() {
         byte[] key = MessagePair.write(new TransactionLogKey().transactionalId("t"), (short) 0);
         assertThat(TransactionRecords.readKey(reader(key), (short) 0))
                 .isEqualTo(new TransactionLogKey().transactionalId("t"));
@@ -75,7 +75,7 @@ class RecordRegistriesTest {
     }
 
     @Test
-    void unknownTypesAreNotTakenForAnother() {
+    void doesNotMisreadUnknownTypes() {
         assertThat(GroupRecords.readKey(reader(new byte[0]), (short) 99)).isNull();
         assertThatExceptionOfType(MalformedMessageException.class)
                 .isThrownBy(() -> MetadataRecords.read(reader(new byte[0]), (short) 99, (short) 0));

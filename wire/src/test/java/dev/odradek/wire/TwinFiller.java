@@ -122,21 +122,21 @@ final class TwinFiller {
         return field.getAnnotatedType().isAnnotationPresent(Nullable.class);
     }
 
-    private static String plain(String name) {
+    private static String normalize(String name) {
         return name.replace("_", "").toLowerCase(Locale.ROOT);
     }
 
     private static Field field(Class<?> type, String schemaName) {
         return Arrays.stream(type.getDeclaredFields())
                 .filter(f -> !Modifier.isStatic(f.getModifiers()))
-                .filter(f -> plain(f.getName()).equals(plain(schemaName)))
+                .filter(f -> normalize(f.getName()).equals(normalize(schemaName)))
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException(type + " has no field " + schemaName));
     }
 
     private static Method setter(Class<?> type, String schemaName) {
         return Arrays.stream(type.getMethods())
-                .filter(m -> plain(m.getName()).equals("set" + plain(schemaName)))
+                .filter(m -> normalize(m.getName()).equals("set" + normalize(schemaName)))
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException(type + " has no setter for " + schemaName));
     }
@@ -265,10 +265,10 @@ final class TwinFiller {
         }
         try {
             ours.getClass().getMethod("unknownTaggedFields", List.class).invoke(ours, fields);
-            List<org.apache.kafka.common.protocol.types.RawTaggedField> kafkas =
+            List<org.apache.kafka.common.protocol.types.RawTaggedField> kafkaFields =
                     ((org.apache.kafka.common.protocol.Message) theirs).unknownTaggedFields();
             for (RawTaggedField field : fields) {
-                kafkas.add(
+                kafkaFields.add(
                         new org.apache.kafka.common.protocol.types.RawTaggedField(
                                 field.tag(), field.data()));
             }

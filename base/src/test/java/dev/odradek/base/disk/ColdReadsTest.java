@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 
 class ColdReadsTest {
     private static final Path PARTITION = Path.of("/data/orders-0");
-    private static final Path ELSEWHERE = Path.of("/data2/orders-1");
+    private static final Path OTHER_PARTITION = Path.of("/data2/orders-1");
 
     /// A pool whose tasks the test runs manually.
-    private static final class Hand implements WorkerPool {
+    private static final class ManualPool implements WorkerPool {
         final ArrayDeque<Runnable> started = new ArrayDeque<>();
         boolean closed;
 
@@ -92,7 +92,7 @@ class ColdReadsTest {
         public void close() {}
     }
 
-    private final Hand hand = new Hand();
+    private final ManualPool pool = new ManualPool();
     private long nowMs;
     private final Clock clock =
             new Clock() {
@@ -106,28 +106,28 @@ class ColdReadsTest {
                     return nowMs * 1_000_000;
                 }
             };
-    private final ColdReads coldReads = new ColdReads(hand, 8, clock);
+    private final ColdReads coldReads = new ColdReads(pool, 8, clock);
     private final ColdFile file = new ColdFile();
     private final FileLease lease = new FileLease(file, new FileCloser(Path.of(""), Runnable::run));
     private final List<String> done = new ArrayList<>();
 
     private void runAll() {
-        while (!hand.started.isEmpty()) {
-            hand.started.remove().run();
+        while (!pool.started.isEmpty()) {
+            pool.started.remove().run();
         }
     }
 
     @Test
-    void aDirectoryHasAFewWorkersAtMostWhateverWaits() {
+    void limitsWorkersPerDirectory() {
         for (int i = 0; i < 100; i++) {
             assertThat(coldReads.execute(PARTITION, () -> done.add("here"))).isTrue();
         }
-        int ofOne = hand.started.size();
-        assertThat(coldReads.execute(ELSEWHERE, () -> done.add("elsewhere"))).isTrue();
+        int workersPerDirectory = pool.started.size();
+        assertThat(coldReads.execute(OTHER_PARTITION, () -> done.add("elsewhere"))).isTrue();
 
-        assertThat(ofOne).isEqualTo(8);
-        assertThat(hand.started).hasSize(ofOne + 1);
-        hand.started.removeLast().run();
+        assertThat(workersPerDirectory).isEqualTo(8);
+        assertThat(pool.started).hasSize(workersPerDirectory + 1);
+        pool.started.removeLast().run();
         assertThat(done).containsExactly("elsewhere");
         runAll();
         assertThat(done).hasSize(101);
@@ -135,14 +135,14 @@ class ColdReadsTest {
     }
 
     @Test
-    void aDirectoryIsStalledWhileNoReadEnds() {
+    void reportsStallWhileNoReadCompletes() {
         coldReads.execute(PARTITION, () -> {});
         assertThat(coldReads.isStalled(PARTITION)).isFalse();
 
         nowMs += ColdReads.STALLED_MS + 1;
         coldReads.execute(PARTITION, () -> {});
         assertThat(coldReads.isStalled(PARTITION)).isTrue();
-        assertThat(coldReads.isStalled(ELSEWHERE)).isFalse();
+        assertThat(coldReads.isStalled(OTHER_PARTITION)).isFalse();
 
         runAll();
         nowMs += ColdReads.STALLED_MS + 1;
@@ -151,7 +151,7 @@ class ColdReadsTest {
     }
 
     @Test
-    void thoseWhoWaitGoBeforeThoseWhoMayCome() {
+    void runsLoadsBeforePrefetches() {
         coldReads.prefetch(lease, 0);
         coldReads.load(lease, 500, 10, _ -> done.add("loaded"));
 
@@ -162,7 +162,7 @@ class ColdReadsTest {
     }
 
     @Test
-    void oneStretchIsReadAheadOnceAtATime() {
+    void deduplicatesPendingPrefetchesOfSameRange() {
         coldReads.prefetch(lease, 0);
         coldReads.prefetch(lease, 1_000);
         runAll();
@@ -174,14 +174,14 @@ class ColdReadsTest {
     }
 
     @Test
-    void nothingIsReadAheadPastTheEnd() {
+    void doesNotPrefetchPastEndOfFile() {
         coldReads.prefetch(lease, (1 << 30) - 10);
 
-        assertThat(hand.started).isEmpty();
+        assertThat(pool.started).isEmpty();
     }
 
     @Test
-    void whoComesWhenTheNodeStopsIsTold() {
+    void failsRequestsAfterClose() {
         coldReads.close();
 
         assertThat(coldReads.execute(PARTITION, () -> done.add("never"))).isFalse();
@@ -192,7 +192,7 @@ class ColdReadsTest {
     }
 
     @Test
-    void whoWaitsForALoadIsToldOfWhateverEndsIt() {
+    void notifiesCallbackWhenLoadThrowsError() {
         file.broken = true;
         coldReads.load(lease, 0, 1, failure -> done.add(String.valueOf(failure)));
 
@@ -202,7 +202,7 @@ class ColdReadsTest {
     }
 
     @Test
-    void aTaskThatFailsLeavesTheLaneToTheOthers() {
+    void failedTaskDoesNotBlockLaterTasks() {
         for (int i = 0; i < 10; i++) {
             coldReads.execute(
                     PARTITION,
@@ -212,9 +212,9 @@ class ColdReadsTest {
         }
         coldReads.execute(PARTITION, () -> done.add("after"));
 
-        for (int i = 0; i < 20 && !hand.started.isEmpty(); i++) {
+        for (int i = 0; i < 20 && !pool.started.isEmpty(); i++) {
             try {
-                hand.started.remove().run();
+                pool.started.remove().run();
             } catch (IllegalStateException e) {
                 // A real pool would log the exception and continue.
             }

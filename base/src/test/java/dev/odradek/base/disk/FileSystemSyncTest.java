@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @EnabledOnOs(OS.LINUX)
 class FileSystemSyncTest {
     @Test
-    void onlyAFileSystemThatReportsEachFailureMakesAllFilesDurableForCertain(
+    void flushIsReliableOnlyIfFileSystemReportsAllErrors(
             @TempDir Path directory) throws IOException {
         boolean reports =
                 LinuxSync.reportsAllErrors(
@@ -42,13 +42,13 @@ class FileSystemSyncTest {
         "unknown, ext4, false",
         "6, ext4, false",
     })
-    void whoReportsEachFailureGoesByKernelAndFileSystem(
+    void errorReportingDependsOnKernelAndFileSystem(
             String kernel, String fileSystem, boolean reports) {
         assertThat(LinuxSync.reportsAllErrors(kernel, fileSystem)).isEqualTo(reports);
     }
 
     @Test
-    void ofAMissingDirectoryNothingIsCertain(@TempDir Path directory) {
+    void flushOfMissingDirectoryIsUnreliable(@TempDir Path directory) {
         try (FileSystemFlush whole = new RealDisk().fileSystemFlush(directory.resolve("none"))) {
             whole.watch();
             assertThat(whole.flush()).isFalse();
@@ -56,7 +56,7 @@ class FileSystemSyncTest {
     }
 
     @Test
-    void aDirectoryKeepsItsIncarnationAndAnotherHasAnother(@TempDir Path directory)
+    void incarnationIsStableAndUniquePerDirectory(@TempDir Path directory)
             throws IOException {
         var disk = new RealDisk();
         Path other = Files.createDirectory(directory.resolve("other"));

@@ -25,7 +25,7 @@ class HandleCacheTest {
     private final HandleCache cache = new HandleCache(new RealDisk(), 4);
 
     @Test
-    void aFileIsOpenedOnceForAllWhoLeaseIt() throws IOException {
+    void leasesShareOneOpenFile() throws IOException {
         FileLease first = cache.lease(directory.resolve("f"));
         FileLease second = cache.lease(directory.resolve("f"));
 
@@ -35,7 +35,7 @@ class HandleCacheTest {
     }
 
     @Test
-    void aForgottenFileStaysOpenUntilItsLastLeaseEnds() throws IOException {
+    void invalidatedFileStaysOpenUntilLastRelease() throws IOException {
         Path path = directory.resolve("f");
         FileLease lease = cache.lease(path);
 
@@ -48,7 +48,7 @@ class HandleCacheTest {
     }
 
     @Test
-    void noMoreThanTheCapacityStaysOpenUnused() throws IOException {
+    void closesAllIdleFilesOnEvictionOrClose() throws IOException {
         List<DiskFile> files = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             FileLease lease = cache.lease(directory.resolve("f" + i));
@@ -63,7 +63,7 @@ class HandleCacheTest {
     }
 
     @Test
-    void releasingTwiceIsABug() throws IOException {
+    void doubleReleaseBreaksInvariant() throws IOException {
         Path path = directory.resolve("f");
         FileLease lease = cache.lease(path);
         cache.invalidate(path);
@@ -113,7 +113,7 @@ class HandleCacheTest {
 
     @Test
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void aBlockedOpenHoldsNoLockAndIsNotCachedIfItsFileIsForgottenMeanwhile() throws Exception {
+    void blockedOpenHoldsNoLockAndIsNotCachedAfterInvalidation() throws Exception {
         Path path = directory.resolve("f");
         var entered = new CompletableFuture<Boolean>();
         var resumed = new CompletableFuture<Boolean>();
@@ -147,7 +147,7 @@ class HandleCacheTest {
     }
 
     @Test
-    void defaultCapacityFollowsTheLimitAndTheHeap() {
+    void defaultCapacityDependsOnFileLimitAndHeap() {
         long gib = 1L << 30;
         assertThat(OpenFileLimit.cachedFilesMax(1_024, gib)).isEqualTo(512);
         assertThat(OpenFileLimit.cachedFilesMax(100_000, gib)).isEqualTo(33_333);

@@ -28,7 +28,7 @@ class LocaleTest {
     @TempDir Path directory;
 
     /// The main class of the child JVM.
-    static final class InGerman {
+    static final class GermanMain {
         public static void main(String[] args) throws IOException {
             var disk = new RealDisk();
             if (args[0].equals("full")) {
@@ -74,9 +74,9 @@ class LocaleTest {
         command.add("--enable-native-access=ALL-UNNAMED");
         command.add("-cp");
         command.add(
-                codeOf(RealDisk.class) + ":" + codeOf(Logger.class) + ":" + codeOf(InGerman.class));
+                codeOf(RealDisk.class) + ":" + codeOf(Logger.class) + ":" + codeOf(GermanMain.class));
         command.add("-Dslf4j.internal.verbosity=ERROR");
-        command.add(InGerman.class.getName());
+        command.add(GermanMain.class.getName());
         command.addAll(List.of(args));
         return run(command).lines().toList();
     }
@@ -102,14 +102,14 @@ class LocaleTest {
     }
 
     @Test
-    void aFullDiskIsFullInGerman() throws Exception {
+    void recognizesFullDiskInGermanLocale() throws Exception {
         assertThat(runInGerman("full"))
                 .containsExactly(
                         "FULL Auf dem Ger\u00e4t ist kein Speicherplatz mehr verf\u00fcgbar");
     }
 
     @Test
-    void pathsReachTheSystemInTheEncodingOfTheLocale() throws Exception {
+    void passesPathsToSystemCallsInLocaleEncoding() throws Exception {
         assertThat(runInGerman("paths", directory.toString()))
                 .containsExactly("resident true", "opened true", "has incarnation true");
     }

@@ -53,7 +53,7 @@ class OverlayTest extends ResidencyTest {
 
     /// The log copies such a directory instead of renaming it.
     @Test
-    void aDirectoryOfTheLowerLayerIsNotRenamed() {
+    void cannotRenameLowerLayerDirectory() {
         Path folder = Objects.requireNonNull(mounted);
 
         assertThatThrownBy(() ->

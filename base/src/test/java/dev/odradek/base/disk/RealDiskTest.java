@@ -22,7 +22,7 @@ class RealDiskTest {
     private final Disk disk = new RealDisk();
 
     @Test
-    void gatheredWritesLandOneAfterAnother() throws IOException {
+    void gatheringWriteIsContiguous() throws IOException {
         try (var file = disk.open(directory.resolve("f"), Disk.Access.CREATE)) {
             long written = file.write(new ByteBuffer[] {bytes("ab"), bytes(""), bytes("cde")}, 3);
 
@@ -33,7 +33,7 @@ class RealDiskTest {
     }
 
     @Test
-    void aReadPastTheEndReadsNothing() throws IOException {
+    void readPastEndReturnsZero() throws IOException {
         try (var file = disk.open(directory.resolve("f"), Disk.Access.WRITE)) {
             file.write(bytes("abc"), 0);
 
@@ -43,7 +43,7 @@ class RealDiskTest {
     }
 
     @Test
-    void anAtomicWriteReplacesTheWholeFileAndLeavesNoTemporary() throws IOException {
+    void atomicWriteReplacesFileAndLeavesNoTemporaryFile() throws IOException {
         Path file = directory.resolve("checkpoint");
 
         disk.writeAtomically(file, "a longer first content".getBytes(StandardCharsets.UTF_8));
@@ -54,7 +54,7 @@ class RealDiskTest {
     }
 
     @Test
-    void accessSaysWhetherTheFileMustExist() throws IOException {
+    void accessModeDeterminesWhetherFileMustExist() throws IOException {
         Path file = directory.resolve("f");
 
         assertThatThrownBy(() -> disk.open(file, Disk.Access.READ))
@@ -65,7 +65,7 @@ class RealDiskTest {
     }
 
     @Test
-    void aLockIsHeldOnceUntilItIsClosed() throws IOException {
+    void lockIsExclusiveUntilClosed() throws IOException {
         Path file = directory.resolve(".lock");
         DirectoryLock held = Objects.requireNonNull(disk.tryLock(file));
 
@@ -78,7 +78,7 @@ class RealDiskTest {
     }
 
     @Test
-    void aTreeIsDeletedWhole() throws IOException {
+    void deletesTreeRecursively() throws IOException {
         Path tree = directory.resolve("topic-0");
         disk.createDirectories(tree.resolve("inner"));
         disk.writeAtomically(tree.resolve("inner/f"), new byte[] {1});
@@ -90,7 +90,7 @@ class RealDiskTest {
     }
 
     @Test
-    void aDirectoryThatFailsWhileItIsReadIsAnInputOutputError() {
+    void unwrapsDirectoryIteratorException() {
         var failure = new IOException("Structure needs cleaning");
         DirectoryStream<Path> damaged =
                 entries(() -> {
@@ -101,7 +101,7 @@ class RealDiskTest {
     }
 
     @Test
-    void aNameThatIsNoTextIsLeftOut() throws IOException {
+    void listSkipsUndecodableNames() throws IOException {
         List<Path> there = List.of(Path.of("notes-\uFFFD"), Path.of("b"), Path.of("a"));
 
         assertThat(RealDisk.names(entries(there::iterator))).containsExactly("a", "b");

@@ -28,7 +28,7 @@ class ReserveTest {
     }
 
     @Test
-    void whatIsSetAsideDoesNotLengthenTheFileAndIsGivenBack() throws IOException {
+    void reservesSpaceWithoutGrowingFileAndReleasesIt() throws IOException {
         var disk = new RealDisk();
         Path file = directory.resolve("log");
         try (DiskFile log = disk.open(file, Disk.Access.CREATE)) {
@@ -47,7 +47,7 @@ class ReserveTest {
     }
 
     @Test
-    void moreThanThereIsCannotBeSetAside() throws IOException {
+    void reserveFailsForOversizedRequestOrMissingFile() throws IOException {
         var disk = new RealDisk();
         Path file = Files.createFile(directory.resolve("log"));
 

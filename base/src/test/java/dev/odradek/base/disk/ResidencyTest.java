@@ -48,19 +48,19 @@ class ResidencyTest {
     }
 
     @Test
-    void whatWasWrittenIsResidentUntilItIsDropped() throws Exception {
+    void writtenBytesAreResidentUntilEvicted() throws Exception {
         assertThat(file.isResident(0, BYTES)).isTrue();
         assertThat(file.isResident(12_345, 1)).isTrue();
 
-        drop();
+        evictPages();
 
         assertThat(file.isResident(0, BYTES)).isFalse();
         assertThat(file.isResident(BYTES - 1, 1)).isFalse();
     }
 
     @Test
-    void whatIsLoadedIsResident() throws Exception {
-        drop();
+    void loadedRangeIsResident() throws Exception {
+        evictPages();
 
         file.load(1_000_000, 3_000_000);
 
@@ -71,16 +71,16 @@ class ResidencyTest {
     }
 
     @Test
-    void beyondTheEndNothingIs() {
+    void rangePastEndIsNotResident() {
         assertThat(file.isResident(BYTES, 1)).isFalse();
         assertThat(file.isResident(BYTES - 1, 2)).isFalse();
     }
 
     @Test
-    void anAttemptEndsAtAReadThatWouldWait() throws Exception {
+    void attemptAbortsAtBlockingRead() throws Exception {
         assertThat(ResidentReads.attempt(this::readAByte)).isTrue();
 
-        drop();
+        evictPages();
 
         assertThat(ResidentReads.attempt(this::readAByte)).isFalse();
         readAByte();
@@ -89,7 +89,7 @@ class ResidencyTest {
 
     /// Compaction replaces a file that is still being read.
     @Test
-    void aFileIsReadThoughAnotherHasItsName() throws Exception {
+    void readsOriginalFileAfterItIsReplaced() throws Exception {
         Path other = path.resolveSibling("other");
         Files.write(other, new byte[] {7, 7, 7, 7});
         file.invalidatePath();
@@ -103,7 +103,7 @@ class ResidencyTest {
     }
 
     @Test
-    void whatIsInMemoryIsReadWithoutAWait() throws Exception {
+    void readsResidentBytesWithoutBlocking() throws Exception {
         file.write(ByteBuffer.wrap(new byte[] {1, 2, 3}), 5_000_000);
         file.force(true);
         ByteBuffer target = ByteBuffer.allocateDirect(5).position(1).limit(4);
@@ -113,7 +113,7 @@ class ResidencyTest {
             assertThat(target.flip().position(1)).isEqualTo(ByteBuffer.wrap(new byte[] {1, 2, 3}));
         }
 
-        drop();
+        evictPages();
 
         // The read may succeed on a fast device, because the check itself starts to load the page.
         boolean isRead = file.readResident(target, 5_000_000);
@@ -124,7 +124,7 @@ class ResidencyTest {
     }
 
     @Test
-    void theEndOfAFileIsNotWaitedFor() throws Exception {
+    void residentReadFailsAtEndOfFile() throws Exception {
         ByteBuffer target = ByteBuffer.allocateDirect(2);
         assertThat(file.readResident(target, BYTES - 2)).isTrue();
 
@@ -133,7 +133,7 @@ class ResidencyTest {
     }
 
     @Test
-    void anAttemptOpensNoFile() throws Exception {
+    void attemptDoesNotOpenFiles() throws Exception {
         try (var handles = new HandleCache(new RealDisk(), 4)) {
             assertThat(ResidentReads.attempt(() -> lease(handles))).isFalse();
             lease(handles);
@@ -158,7 +158,7 @@ class ResidencyTest {
     }
 
     /// Asks the kernel to evict the file's pages, all of which have been flushed.
-    private void drop() throws Exception {
+    private void evictPages() throws Exception {
         assertThat(Files.size(path)).isEqualTo(BYTES);
         int status =
                 new ProcessBuilder("dd", "if=" + path, "iflag=nocache", "count=0", "status=none")

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
 final class StallWatchdogTest {
     @TempDir Path directory;
-    private final Manual samples = new Manual();
-    private final Manual probes = new Manual();
+    private final ManualExecutor samples = new ManualExecutor();
+    private final ManualExecutor probes = new ManualExecutor();
     private final List<Optional<Stall>> reports = new ArrayList<>();
     private Disk disk;
     private DiskActivity activity;
@@ -40,7 +40,7 @@ final class StallWatchdogTest {
         samples.runNext();
     }
 
-    private void pass(long ms, boolean probesReturn) {
+    private void advanceTime(long ms, boolean probesReturn) {
         for (long passed = 0; passed < ms; passed += SAMPLE_MS) {
             samples.runNext();
             if (probesReturn) {
@@ -50,14 +50,14 @@ final class StallWatchdogTest {
     }
 
     @Test
-    void reportsABlockedCallAndItsEnd() {
+    void reportsStallAndRecovery() {
         try (var _ = activity.begin(DiskOperation.WRITE, file)) {
-            pass(STALL_MS, true);
+            advanceTime(STALL_MS, true);
             assertThat(activity.stall()).isNull();
-            pass(SAMPLE_MS, true);
+            advanceTime(SAMPLE_MS, true);
             assertThat(activity.stall()).isEqualTo(new Stall(DiskOperation.WRITE, file, STALL_MS));
         }
-        pass(SAMPLE_MS, true);
+        advanceTime(SAMPLE_MS, true);
 
         assertThat(activity.stall()).isNull();
         assertThat(reports).hasSize(2).endsWith(Optional.empty());
@@ -71,51 +71,51 @@ final class StallWatchdogTest {
         disk.list(directory);
         assertThat(samples.tasks).hasSize(1);
 
-        pass(SAMPLE_MS, true);
+        advanceTime(SAMPLE_MS, true);
         assertThat(samples.tasks).isEmpty();
     }
 
     @Test
-    void aBusyDirectoryIsNotStalled() {
+    void busyDirectoryIsNotStalled() {
         for (int i = 0; i < 20; i++) {
             try (var _ = activity.begin(DiskOperation.WRITE, file)) {
-                pass(STALL_MS, true);
+                advanceTime(STALL_MS, true);
             }
         }
         assertThat(reports).isEmpty();
     }
 
     @Test
-    void aLargeFlushIsNoStallWhileProbesReturn() throws IOException {
+    void largeFlushIsNotStalledWhileProbesReturn() throws IOException {
         try (var _ = activity.begin(DiskOperation.FLUSH, file)) {
-            pass(4 * STALL_MS, true);
+            advanceTime(4 * STALL_MS, true);
             assertThat(reports).isEmpty();
             assertThat(disk.list(directory)).isEmpty();
 
-            pass(2 * STALL_MS, false);
+            advanceTime(2 * STALL_MS, false);
             assertThat(activity.stalledMs()).isGreaterThan(STALL_MS);
             assertThat(probes.tasks).hasSize(1);
         }
     }
 
     @Test
-    void aFlushThatNeverEndsIsAStallEvenIfProbesReturn() {
+    void endlessFlushIsStalledEvenIfProbesReturn() {
         try (var _ = activity.begin(DiskOperation.FLUSH, file)) {
-            pass(LARGE_CALL_MS_MAX, false);
-            pass(2 * STALL_MS, true);
+            advanceTime(LARGE_CALL_MS_MAX, false);
+            advanceTime(2 * STALL_MS, true);
             assertThat(activity.stalledMs()).isGreaterThanOrEqualTo(LARGE_CALL_MS_MAX);
         }
     }
 
     @Test
-    void keepsTheOldestCallWhenThereAreMoreThanSlots() {
+    void keepsOldestCallWhenSlotsOverflow() {
         var calls = new ArrayList<DiskActivity.Call>();
         calls.add(activity.begin(DiskOperation.RENAME, file));
-        pass(SAMPLE_MS, true);
+        advanceTime(SAMPLE_MS, true);
         for (int i = 0; i < 200; i++) {
             calls.add(activity.begin(DiskOperation.READ, file));
         }
-        pass(STALL_MS, true);
+        advanceTime(STALL_MS, true);
         assertThat(activity.stall()).isEqualTo(new Stall(DiskOperation.RENAME, file, STALL_MS));
 
         calls.forEach(DiskActivity.Call::close);
@@ -123,14 +123,14 @@ final class StallWatchdogTest {
     }
 
     @Test
-    void aCallBelongsToTheInnermostDirectory() {
+    void attributesCallToInnermostDirectory() {
         assertThat(disk.activity(directory.resolve("inner/a-0")).directory())
                 .isEqualTo(directory.resolve("inner"));
         assertThat(disk.activity(directory.resolve("inner-0"))).isSameAs(activity);
     }
 
     /// Holds timers, or tasks when used as a pool, until the test runs them.
-    private final class Manual implements TaskQueue, WorkerPool {
+    private final class ManualExecutor implements TaskQueue, WorkerPool {
         final Queue<Runnable> tasks = new ArrayDeque<>();
 
         void runNext() {

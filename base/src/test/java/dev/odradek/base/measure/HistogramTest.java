@@ -19,7 +19,7 @@ final class HistogramTest {
     private final Clock clock = new TestClock(nanos);
 
     @Test
-    void quantilesAreCloseToThoseOfTheSortedValues() {
+    void quantilesApproximateExactValues() {
         var random = new Random(SEED);
         var histogram = new Histogram(clock, 1);
         long[] values =
@@ -38,7 +38,7 @@ final class HistogramTest {
     }
 
     @Test
-    void aStripedHistogramShowsTheValuesOfAllThreads() {
+    void stripedHistogramMergesAllThreads() {
         Histogram histogram = Histogram.striped(clock, 1);
         LongStream.rangeClosed(1, 100_000).parallel().forEach(histogram::record);
 
@@ -47,7 +47,7 @@ final class HistogramTest {
     }
 
     @Test
-    void valuesAreShownInTheirUnit() {
+    void scalesValuesToUnit() {
         var histogram = new Histogram(clock, 1000);
         histogram.record(-5);
         histogram.record(3000);
@@ -61,7 +61,7 @@ final class HistogramTest {
     }
 
     @Test
-    void quantilesForgetWhatIsFiveMinutesOldAndTheRestRemembers() {
+    void quantilesExpireAfterFiveMinutesButTotalsDoNot() {
         var histogram = new Histogram(clock, 1);
         histogram.record(1000);
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(160));
@@ -77,7 +77,7 @@ final class HistogramTest {
     }
 
     @Test
-    void theLargestValuesHaveABucketToo() {
+    void recordsMaximumValue() {
         var histogram = new Histogram(clock, 1);
         histogram.record(Long.MAX_VALUE);
 

@@ -13,9 +13,9 @@ class MeasuredPoolTest {
     private final AtomicLong nanos = new AtomicLong();
     private final Queue<Runnable> held = new ArrayDeque<>();
     private final MeasuredPool pool =
-            new MeasuredPool(new Holding("pool", held), 2, new TestClock(nanos));
+            new MeasuredPool(new ManualPool("pool", held), 2, new TestClock(nanos));
 
-    private record Holding(String name, Queue<Runnable> tasks) implements WorkerPool {
+    private record ManualPool(String name, Queue<Runnable> tasks) implements WorkerPool {
         @Override
         public void execute(Runnable task) {
             tasks.add(task);
@@ -25,19 +25,19 @@ class MeasuredPoolTest {
         public void close() {}
     }
 
-    private void passMs(long ms) {
+    private void advanceMs(long ms) {
         nanos.addAndGet(ms * 1_000_000);
     }
 
     @Test
-    void aTaskKeepsOneThreadBusyWhileItRuns() {
+    void runningTaskCountsAsOneBusyThread() {
         pool.execute(() -> {
-            passMs(60);
+            advanceMs(60);
             assertThat(pool.idleShare()).isEqualTo(0.7);
         });
-        passMs(40);
+        advanceMs(40);
         held.remove().run();
-        passMs(200);
+        advanceMs(200);
 
         assertThat(pool.idleShare()).isEqualTo(0.9);
         assertThat(pool.times().queueTimes().read("Max")).isEqualTo(40.0);
@@ -45,12 +45,12 @@ class MeasuredPoolTest {
     }
 
     @Test
-    void aTaskThatFailsLeavesItsThreadIdle() {
+    void failedTaskLeavesThreadIdle() {
         pool.execute(() -> {
             throw new IllegalStateException();
         });
         assertThatIllegalStateException().isThrownBy(held.remove()::run);
-        passMs(100);
+        advanceMs(100);
 
         assertThat(pool.idleShare()).isEqualTo(1.0);
     }

@@ -15,15 +15,15 @@ final class MeterTest {
         return (double) meter.read(attribute);
     }
 
-    private void pass(long seconds) {
+    private void advanceSeconds(long seconds) {
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(seconds));
     }
 
     @Test
-    void ratesFollowASteadyFlow() {
+    void ratesMatchSteadyLoad() {
         for (int second = 0; second < 30; second++) {
             meter.mark(100);
-            pass(1);
+            advanceSeconds(1);
         }
 
         assertThat(meter.count()).isEqualTo(3000);
@@ -35,21 +35,21 @@ final class MeterTest {
     }
 
     @Test
-    void thereIsNoRateBeforeTheFirstStepIsOver() {
+    void rateIsZeroBeforeFirstTick() {
         meter.mark(100);
-        pass(4);
+        advanceSeconds(4);
         assertThat(rate("OneMinuteRate")).isZero();
-        pass(1);
+        advanceSeconds(1);
         assertThat(rate("OneMinuteRate")).isEqualTo(20);
     }
 
     /// After one idle minute, the one-minute rate has decayed by a factor of e.
     @Test
-    void ratesFadeWhileNobodyLooks() {
+    void ratesDecayBetweenReads() {
         meter.mark(100);
-        pass(5);
+        advanceSeconds(5);
         assertThat(rate("OneMinuteRate")).isEqualTo(20);
-        pass(60);
+        advanceSeconds(60);
         assertThat(rate("OneMinuteRate")).isCloseTo(20 / Math.E, within(1e-9));
         assertThat(rate("FiveMinuteRate")).isCloseTo(20 / Math.exp(0.2), within(1e-9));
     }

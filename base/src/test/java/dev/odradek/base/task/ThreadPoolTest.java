@@ -22,7 +22,7 @@ class ThreadPoolTest {
     private final ThreadPool pool = new ThreadPool("workers", 1, (_, _) -> {});
 
     @Test
-    void whatHangsIsInterruptedWhenThePoolCloses() throws InterruptedException {
+    void closeInterruptsHungTask() throws InterruptedException {
         var begun = new CountDownLatch(1);
         var interrupted = new CountDownLatch(1);
         pool.execute(() -> {
@@ -41,7 +41,7 @@ class ThreadPoolTest {
     }
 
     @Test
-    void whatWasTakenInIsFinishedWhereItEndsInTime() {
+    void closeCompletesAcceptedTasksWithinTimeout() {
         var done = new CountDownLatch(2);
         pool.execute(done::countDown);
         pool.execute(done::countDown);
@@ -88,7 +88,7 @@ class ThreadPoolTest {
     }
 
     @Test
-    void idleThreadExitsAndAnotherTakesItsPlace() throws Exception {
+    void replacesThreadThatExitedWhileIdle() throws Exception {
         try (var brief = new ThreadPool("workers", 1, 1, (_, _) -> {})) {
             Thread first = threadOfTask(brief);
 
@@ -98,7 +98,7 @@ class ThreadPoolTest {
     }
 
     @Test
-    void noTaskIsLeftBehindWhileThreadsBecomeIdleAndExit() throws Exception {
+    void losesNoTaskWhileThreadsBecomeIdleAndExit() throws Exception {
         for (long idleMs : new long[] {0, 60_000}) {
             try (var racing = new ThreadPool("workers", 2, idleMs, (_, _) -> {});
                     var submitters = Executors.newFixedThreadPool(3)) {

@@ -25,7 +25,7 @@ class ThreadQueueTest {
     }
 
     @Test
-    void tasksRunInTheOrderTheyWereTakenIn() throws InterruptedException {
+    void runsTasksInSubmissionOrder() throws InterruptedException {
         List<Integer> ran = new ArrayList<>();
         var done = new CountDownLatch(1);
 
@@ -40,7 +40,7 @@ class ThreadQueueTest {
     }
 
     @Test
-    void aFullQueueRefusesAnOffer() throws InterruptedException {
+    void fullQueueRejectsOffer() throws InterruptedException {
         var entered = new CountDownLatch(1);
         var gate = new CountDownLatch(1);
         queue.execute(() -> awaitFor(entered, gate));
@@ -55,8 +55,8 @@ class ThreadQueueTest {
     }
 
     @Test
-    void theLoadIsHowMuchTheOwnerHasToDo() throws InterruptedException {
-        var clock = new SetClock();
+    void measuresQueueLengthAndIdleShare() throws InterruptedException {
+        var clock = new ManualClock();
         var load = new QueueLoad(clock);
         var entered = new CountDownLatch(1);
         var gate = new CountDownLatch(1);
@@ -77,8 +77,8 @@ class ThreadQueueTest {
     }
 
     @Test
-    void timersFireInTheOrderOfTheirDeadlines() throws InterruptedException {
-        var clock = new SetClock();
+    void timersFireInDeadlineOrder() throws InterruptedException {
+        var clock = new ManualClock();
         try (TaskQueue timed =
                 new ThreadTasks(clock, (_, failure) -> failures.add(failure)).queue("t", 2)) {
             var fired = new LinkedBlockingQueue<String>();
@@ -94,7 +94,7 @@ class ThreadQueueTest {
     }
 
     /// A clock that advances only when the test sets it, regardless of scheduling delays.
-    private static final class SetClock implements Clock {
+    private static final class ManualClock implements Clock {
         private volatile long nanos;
 
         @Override
@@ -109,7 +109,7 @@ class ThreadQueueTest {
     }
 
     @Test
-    void aCancelledTimerDoesNotFire() throws InterruptedException {
+    void canceledTimerDoesNotFire() throws InterruptedException {
         var fired = new LinkedBlockingQueue<String>();
         // Schedule from the queue's own thread, so that the timer cannot fire before it is
         // canceled.
@@ -120,7 +120,7 @@ class ThreadQueueTest {
     }
 
     @Test
-    void onlyTheOwnerPassesTheOwnersCheck() throws InterruptedException {
+    void checkOwnerPassesOnlyOnOwnerThread() throws InterruptedException {
         var inside = new AtomicReference<Boolean>();
         var done = new CountDownLatch(1);
         queue.execute(() -> {
@@ -136,7 +136,7 @@ class ThreadQueueTest {
     }
 
     @Test
-    void aTaskThatThrowsIsReportedAndTheQueueGoesOn() throws InterruptedException {
+    void reportsFailedTaskAndContinues() throws InterruptedException {
         var done = new CountDownLatch(1);
         queue.execute(() -> {
             throw new IllegalStateException("planted");
@@ -148,7 +148,7 @@ class ThreadQueueTest {
     }
 
     @Test
-    void theQueueGoesOnWhenAFailureCannotBeReported() throws InterruptedException {
+    void continuesWhenFailureHandlerThrows() throws InterruptedException {
         var done = new CountDownLatch(1);
         try (TaskQueue mute =
                 new ThreadTasks(
@@ -167,7 +167,7 @@ class ThreadQueueTest {
     }
 
     @Test
-    void closeFinishesWhatWasTakenInAndRefusesTheRest() {
+    void closeCompletesAcceptedTasksAndRejectsNewOnes() {
         List<Integer> ran = new ArrayList<>();
         queue.execute(() -> ran.add(1));
         queue.execute(() -> ran.add(2));

@@ -25,7 +25,7 @@ class RateLimiterTest {
     }
 
     @Test
-    void waitingKeepsToTheRate() {
+    void waitTimesEnforceRate() {
         var limiter = new RateLimiter(0, Long.MAX_VALUE);
         long now = start;
         for (int bytes = 0; bytes < 10_000_000; bytes += 100_000) {
@@ -37,7 +37,7 @@ class RateLimiterTest {
     }
 
     @Test
-    void aBurstMayComeAtOnceAfterAQuietTimeOnly() {
+    void allowsBurstOnlyAfterIdlePeriod() {
         var limiter = new RateLimiter(1_000, Long.MAX_VALUE);
 
         for (int i = 0; i < 5; i++) {
@@ -54,7 +54,7 @@ class RateLimiterTest {
     }
 
     @Test
-    void nobodyWaitsLongerThanTheDebt() {
+    void capsWaitAtMaximumDebt() {
         var limiter = new RateLimiter(0, 10_000);
         limiter.count(Long.MAX_VALUE, 1, start);
         limiter.count(Long.MAX_VALUE, 1, start);
@@ -63,7 +63,7 @@ class RateLimiterTest {
     }
 
     @Test
-    void theRoomIsWhatTheRateGivesInTimeAndWhatIsLeftOfTheBurst() {
+    void availableAmountIsRatePlusRemainingBurst() {
         var limiter = new RateLimiter(1_000, Long.MAX_VALUE);
         assertThat(limiter.availableWithin(500, 10, start)).isEqualTo(15);
 
@@ -75,7 +75,7 @@ class RateLimiterTest {
     }
 
     @Test
-    void withoutABoundThereIsNoWait() {
+    void unlimitedRateNeverWaits() {
         var limiter = new RateLimiter(0, Long.MAX_VALUE);
         limiter.count(Long.MAX_VALUE, Double.MAX_VALUE, start);
 

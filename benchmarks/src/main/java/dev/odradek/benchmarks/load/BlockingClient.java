@@ -12,7 +12,7 @@ import java.time.Duration;
 
 /// A synchronous client that sends one request at a time over its own connection.
 public final class BlockingClient implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Socket socket;
     private final DataInputStream in;
@@ -26,20 +26,20 @@ public final class BlockingClient implements AutoCloseable {
     public BlockingClient(Socket socket) throws IOException {
         this.socket = socket;
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
+        socket.setSoTimeout(Math.toIntExact(TIMEOUT.toMillis()));
         in = new DataInputStream(socket.getInputStream());
     }
 
     /// Sends a request at the latest stable version and returns the response.
     ///
     /// @throws IOException if the connection closes or times out before the response arrives
-    public <Q extends Message, R extends Message> R ask(Api<Q, R> api, Q request)
+    public <Q extends Message, R extends Message> R call(Api<Q, R> api, Q request)
             throws IOException {
         ByteBuffer frame = Frames.request(api, request);
         var bytes = new byte[frame.remaining()];
         frame.get(bytes);
         socket.getOutputStream().write(bytes);
-        return Frames.answer(api, Unpooled.wrappedBuffer(in.readNBytes(in.readInt())));
+        return Frames.response(api, Unpooled.wrappedBuffer(in.readNBytes(in.readInt())));
     }
 
     @Override

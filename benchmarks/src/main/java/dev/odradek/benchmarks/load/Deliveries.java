@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 public final class Deliveries {
     // Guarded by `this`.
     private final BitSet delivered = new BitSet();
-    private long twice;
+    private long duplicates;
 
     synchronized void add(long firstOffset, long lastOffset) {
         int from = Math.toIntExact(firstOffset);
         int to = Math.toIntExact(lastOffset + 1);
         int known = delivered.nextSetBit(from);
         if (known >= 0 && known < to) {
-            twice++;
+            duplicates++;
         }
         delivered.set(from, to);
     }
@@ -24,8 +24,8 @@ public final class Deliveries {
     /// one was delivered exactly once.
     public synchronized @Nullable String faults() {
         int missing = delivered.length() - delivered.cardinality();
-        return missing == 0 && twice == 0
+        return missing == 0 && duplicates == 0
                 ? null
-                : ("%d of the first %d records were not delivered, and %d ranges were" + " delivered twice").formatted(missing, delivered.length(), twice);
+                : ("%d of the first %d records were not delivered, and %d ranges were" + " delivered twice").formatted(missing, delivered.length(), duplicates);
     }
 }

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 /// that no offset is skipped or repeated.
 public final class FetchClient extends LoadClient {
     private static final int WAIT_MS = 500;
-    private static final int ANSWER_BYTES_MAX = 50 * 1024 * 1024;
+    private static final int RESPONSE_BYTES_MAX = 50 * 1024 * 1024;
     private static final int PARTITION_BYTES_MAX = 1024 * 1024;
     private static final int ANY_EPOCH = -1;
 
@@ -30,7 +30,7 @@ public final class FetchClient extends LoadClient {
     private final Delivery delivery;
     private final SortedMap<Integer, Long> offsets = new TreeMap<>();
     // Fetch offsets that have changed since the last request of the session.
-    private final SortedMap<Integer, Long> moved = new TreeMap<>();
+    private final SortedMap<Integer, Long> changedOffsets = new TreeMap<>();
     private int sessionId;
     private int sessionEpoch;
 
@@ -54,13 +54,13 @@ public final class FetchClient extends LoadClient {
         this.minBytes = minBytes;
         this.delivery = delivery;
         partitions.forEach(partition -> offsets.put(partition, 0L));
-        moved.putAll(offsets);
+        changedOffsets.putAll(offsets);
     }
 
     @Override
     ByteBuffer next() {
         List<FetchPartition> partitions = new ArrayList<>();
-        moved.forEach((partition, offset) ->
+        changedOffsets.forEach((partition, offset) ->
                 partitions.add(
                         new FetchPartition()
                                 .partition(partition)
@@ -69,12 +69,12 @@ public final class FetchClient extends LoadClient {
                                 .lastFetchedEpoch(ANY_EPOCH)
                                 .logStartOffset(-1)
                                 .partitionMaxBytes(PARTITION_BYTES_MAX)));
-        moved.clear();
+        changedOffsets.clear();
         var request =
                 new FetchRequest()
                         .maxWaitMs(WAIT_MS)
                         .minBytes(minBytes)
-                        .maxBytes(ANSWER_BYTES_MAX)
+                        .maxBytes(RESPONSE_BYTES_MAX)
                         .sessionId(sessionId)
                         .sessionEpoch(sessionEpoch)
                         .topics(
@@ -89,8 +89,8 @@ public final class FetchClient extends LoadClient {
     }
 
     @Override
-    void onAnswer(ByteBuf answer, long dueNanos, long nanos) {
-        FetchResponse response = Frames.answer(Apis.FETCH, answer);
+    void onResponse(ByteBuf body, long dueNanos, long nanos) {
+        FetchResponse response = Frames.response(Apis.FETCH, body);
         if (response.errorCode() != 0) {
             tally().onError("Fetch: error code " + response.errorCode());
             return;
@@ -103,20 +103,20 @@ public final class FetchClient extends LoadClient {
                 if (partition.errorCode() != 0) {
                     tally().onError("Fetch: error code " + partition.errorCode());
                 } else if (partition.records() instanceof BufferedRecords(ByteBuf batches)) {
-                    Whole whole = read(partition.partitionIndex(), batches, nanos);
-                    bytes += whole.bytes();
-                    records += whole.records();
+                    CompleteBatches complete = read(partition.partitionIndex(), batches, nanos);
+                    bytes += complete.bytes();
+                    records += complete.records();
                 }
             }
         }
-        tally().onAnswered(bytes, records);
+        tally().onCompleted(bytes, records);
     }
 
     /// The total size of the complete batches in a response. A truncated batch is fetched again.
-    private record Whole(int bytes, long records) {}
+    private record CompleteBatches(int bytes, long records) {}
 
     /// Iterates over the batches, reading only their headers.
-    private Whole read(int partition, ByteBuf batches, long nanos) {
+    private CompleteBatches read(int partition, ByteBuf batches, long nanos) {
         long before = offsets.getOrDefault(partition, 0L);
         long next = before;
         int at = batches.readerIndex();
@@ -136,7 +136,7 @@ public final class FetchClient extends LoadClient {
             at += sizeBytes;
         }
         offsets.put(partition, next);
-        moved.put(partition, next);
-        return new Whole(at - batches.readerIndex(), next - before);
+        changedOffsets.put(partition, next);
+        return new CompleteBatches(at - batches.readerIndex(), next - before);
     }
 }

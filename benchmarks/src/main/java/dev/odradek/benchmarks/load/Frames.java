@@ -17,7 +17,7 @@ import java.util.List;
 
 /// Encodes requests and decodes responses at the latest stable version of each API.
 final class Frames {
-    private static final int ACK_WITHIN_MS = 30_000;
+    private static final int PRODUCE_TIMEOUT_MS = 30_000;
 
     private Frames() {}
 
@@ -31,7 +31,7 @@ final class Frames {
                 Apis.PRODUCE,
                 new ProduceRequest()
                         .acks(acks)
-                        .timeoutMs(ACK_WITHIN_MS)
+                        .timeoutMs(PRODUCE_TIMEOUT_MS)
                         .topicData(
                                 List.of(
                                         new ProduceRequest.TopicProduceData()
@@ -63,9 +63,9 @@ final class Frames {
     }
 
     /// Decodes a response without its size prefix. Records are not copied out of the buffer.
-    static <R extends Message> R answer(Api<?, R> api, ByteBuf answer) {
+    static <R extends Message> R response(Api<?, R> api, ByteBuf body) {
         short version = api.highestStableVersion();
-        var reader = new MessageReader(answer);
+        var reader = new MessageReader(body);
         ResponseFrames.readHeader(reader, api, version);
         return api.readResponse(reader, version);
     }

@@ -24,7 +24,7 @@ public final class HeartbeatClient extends LoadClient {
     private static final int REBALANCE_TIMEOUT_MS = 300_000;
 
     /// Errors from a coordinator that has not loaded its log yet.
-    private static final Set<Short> NOT_YET =
+    private static final Set<Short> COORDINATOR_NOT_READY =
             Set.of(
                     ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code(),
                     ErrorCode.COORDINATOR_NOT_AVAILABLE.code(),
@@ -33,9 +33,9 @@ public final class HeartbeatClient extends LoadClient {
     private final List<String> topics;
 
     // Guarded by `this`. Each member is in exactly one of these queues.
-    private final Queue<Member> withNews = new ArrayDeque<>();
-    private final Queue<Member> atRest = new ArrayDeque<>();
-    private final Queue<Member> asking = new ArrayDeque<>();
+    private final Queue<Member> urgent = new ArrayDeque<>();
+    private final Queue<Member> idle = new ArrayDeque<>();
+    private final Queue<Member> inFlight = new ArrayDeque<>();
 
     /// @param port the broker's port
     /// @param groups the group ID of each member
@@ -44,7 +44,7 @@ public final class HeartbeatClient extends LoadClient {
             LoadLoop loop, int port, Tally tally, List<String> groups, List<String> topics) {
         super(loop, port, tally);
         this.topics = topics;
-        groups.forEach(group -> atRest.add(new Member(group)));
+        groups.forEach(group -> idle.add(new Member(group)));
     }
 
     private final class Member {
@@ -54,16 +54,16 @@ public final class HeartbeatClient extends LoadClient {
         private List<ConsumerGroupHeartbeatResponse.TopicPartitions> assigned = List.of();
         // The member's next request. It becomes a plain heartbeat once there is nothing to report.
         private ByteBuffer frame;
-        private boolean hasNews = true;
+        private boolean isUrgent = true;
 
         Member(String group) {
             this.group = group;
             ThreadLocalRandom random = ThreadLocalRandom.current();
             id = new Uuid(random.nextLong(), random.nextLong()).toString();
-            frame = joining();
+            frame = joinRequest();
         }
 
-        private ByteBuffer present() {
+        private ByteBuffer plainHeartbeat() {
             return Frames.request(Apis.CONSUMER_GROUP_HEARTBEAT, request());
         }
 
@@ -77,7 +77,7 @@ public final class HeartbeatClient extends LoadClient {
                     .topicPartitions(null);
         }
 
-        private ByteBuffer joining() {
+        private ByteBuffer joinRequest() {
             return Frames.request(
                     Apis.CONSUMER_GROUP_HEARTBEAT,
                     request()
@@ -86,7 +86,7 @@ public final class HeartbeatClient extends LoadClient {
                             .topicPartitions(List.of()));
         }
 
-        private ByteBuffer owning() {
+        private ByteBuffer assignmentAck() {
             List<ConsumerGroupHeartbeatRequest.TopicPartitions> owned = new ArrayList<>();
             for (var topic : assigned) {
                 owned.add(
@@ -100,23 +100,23 @@ public final class HeartbeatClient extends LoadClient {
         void leave() {
             epoch = LEAVING;
             assigned = List.of();
-            frame = present();
+            frame = plainHeartbeat();
         }
 
         /// @return whether the member must send another heartbeat immediately
-        boolean take(ConsumerGroupHeartbeatResponse response) {
+        boolean handleResponse(ConsumerGroupHeartbeatResponse response) {
             boolean isNewEpoch = response.memberEpoch() != epoch;
             epoch = response.memberEpoch();
             var assignment = response.assignment();
             if (assignment != null && !assignment.topicPartitions().equals(assigned)) {
                 assigned = assignment.topicPartitions();
-                frame = owning();
-                hasNews = true;
-            } else if (isNewEpoch || hasNews) {
-                frame = present();
-                hasNews = false;
+                frame = assignmentAck();
+                isUrgent = true;
+            } else if (isNewEpoch || isUrgent) {
+                frame = plainHeartbeat();
+                isUrgent = false;
             }
-            return hasNews;
+            return isUrgent;
         }
 
         int partitions() {
@@ -127,7 +127,7 @@ public final class HeartbeatClient extends LoadClient {
     /// Returns the number of partitions assigned to each member.
     public synchronized List<Integer> partitions() {
         List<Integer> partitions = new ArrayList<>();
-        for (Queue<Member> some : List.of(withNews, atRest, asking)) {
+        for (Queue<Member> some : List.of(urgent, idle, inFlight)) {
             some.stream()
                     .filter(member -> member.epoch != LEAVING)
                     .forEach(member -> partitions.add(member.partitions()));
@@ -139,9 +139,9 @@ public final class HeartbeatClient extends LoadClient {
     ///
     /// @param dueNanos the time at which the request is due
     public synchronized void leave(long dueNanos) {
-        Member member = atRest.remove();
+        Member member = idle.remove();
         member.leave();
-        withNews.add(member);
+        urgent.add(member);
         if (!repeats()) {
             send(dueNanos);
         }
@@ -149,30 +149,30 @@ public final class HeartbeatClient extends LoadClient {
 
     @Override
     ByteBuffer next() throws IOException {
-        Member member = withNews.isEmpty() ? atRest.poll() : withNews.poll();
+        Member member = urgent.isEmpty() ? idle.poll() : urgent.poll();
         if (member == null) {
             throw new IOException("all members on the connection already have a heartbeat in flight");
         }
-        asking.add(member);
+        inFlight.add(member);
         return member.frame;
     }
 
     @Override
-    void onAnswer(ByteBuf answer, long dueNanos, long nanos) {
-        int bytes = answer.readableBytes();
+    void onResponse(ByteBuf body, long dueNanos, long nanos) {
+        int bytes = body.readableBytes();
         ConsumerGroupHeartbeatResponse response =
-                Frames.answer(Apis.CONSUMER_GROUP_HEARTBEAT, answer);
-        if (take(response) && !repeats()) {
+                Frames.response(Apis.CONSUMER_GROUP_HEARTBEAT, body);
+        if (handleResponse(response) && !repeats()) {
             send(System.nanoTime());
         }
-        tally().onAnswered(bytes, 0);
+        tally().onCompleted(bytes, 0);
     }
 
     /// @return whether the member must send another heartbeat immediately
-    private synchronized boolean take(ConsumerGroupHeartbeatResponse response) {
-        Member member = asking.remove();
-        boolean isLate = member.epoch == JOINING && NOT_YET.contains(response.errorCode());
-        if (response.errorCode() != 0 && !isLate) {
+    private synchronized boolean handleResponse(ConsumerGroupHeartbeatResponse response) {
+        Member member = inFlight.remove();
+        boolean isCoordinatorLoading = member.epoch == JOINING && COORDINATOR_NOT_READY.contains(response.errorCode());
+        if (response.errorCode() != 0 && !isCoordinatorLoading) {
             tally().onError(
                             "ConsumerGroupHeartbeat: error code %d, %s"
                                     .formatted(response.errorCode(), response.errorMessage()));
@@ -181,8 +181,8 @@ public final class HeartbeatClient extends LoadClient {
         if (member.epoch == LEAVING) {
             return false;
         }
-        boolean hasNews = !isLate && member.take(response);
-        (hasNews ? withNews : atRest).add(member);
-        return hasNews;
+        boolean isUrgent = !isCoordinatorLoading && member.handleResponse(response);
+        (isUrgent ? urgent : idle).add(member);
+        return isUrgent;
     }
 }

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /// A load generator connection that sends one type of request.
-public abstract sealed class LoadClient implements LoadConnection.Answers
+public abstract sealed class LoadClient implements LoadConnection.ResponseListener
         permits ProduceClient, FetchClient, OffsetCommitClient, ShareClient, HeartbeatClient {
     private final Tally tally;
     private final LoadConnection connection;
@@ -26,7 +26,7 @@ public abstract sealed class LoadClient implements LoadConnection.Answers
     /// Handles a response.
     ///
     /// @throws RuntimeException if the response is malformed
-    abstract void onAnswer(ByteBuf answer, long dueNanos, long nanos);
+    abstract void onResponse(ByteBuf body, long dueNanos, long nanos);
 
     final Tally tally() {
         return tally;
@@ -56,12 +56,12 @@ public abstract sealed class LoadClient implements LoadConnection.Answers
     }
 
     @Override
-    public final void onAnswer(ByteBuf answer, long nanos) {
+    public final void onResponse(ByteBuf body, long nanos) {
         long dueNanos;
         synchronized (this) {
             dueNanos = due.remove();
         }
-        onAnswer(answer, dueNanos, nanos);
+        onResponse(body, dueNanos, nanos);
         tally.onLatency(dueNanos, nanos);
         if (repeats) {
             send(System.nanoTime());

@@ -20,7 +20,7 @@ final class LoadConnection implements AutoCloseable {
     private static final int IN_BYTES = 64 * 1024;
 
     private final SocketChannel channel;
-    private final Answers answers;
+    private final ResponseListener listener;
     private final SelectionKey key;
     // Guarded by `this`.
     private final Queue<ByteBuffer> unsent = new ArrayDeque<>();
@@ -28,19 +28,19 @@ final class LoadConnection implements AutoCloseable {
     private ByteBuffer in = ByteBuffer.allocateDirect(IN_BYTES);
 
     /// Receives the responses of a connection.
-    interface Answers {
+    interface ResponseListener {
         /// Called for each response.
         ///
-        /// @param answer the response without its size prefix; valid only during the call
+        /// @param body the response without its size prefix; valid only during the call
         /// @param nanos the [System#nanoTime] at which its last byte was read
-        void onAnswer(ByteBuf answer, long nanos);
+        void onResponse(ByteBuf body, long nanos);
 
         /// Called when the connection closes or a response is malformed.
         void onFailure(Exception failure);
     }
 
-    LoadConnection(Selector selector, int port, Answers answers) throws IOException {
-        this.answers = answers;
+    LoadConnection(Selector selector, int port, ResponseListener listener) throws IOException {
+        this.listener = listener;
         channel = SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
         channel.configureBlocking(false);
@@ -67,7 +67,7 @@ final class LoadConnection implements AutoCloseable {
     }
 
     /// Handles the ready operations of the selection key. Called on the loop thread.
-    void ready() {
+    void onReady() {
         try {
             if (key.isWritable()) {
                 flush();
@@ -77,7 +77,7 @@ final class LoadConnection implements AutoCloseable {
             }
         } catch (IOException | RuntimeException e) {
             key.cancel();
-            answers.onFailure(e);
+            listener.onFailure(e);
         }
     }
 
@@ -104,9 +104,9 @@ final class LoadConnection implements AutoCloseable {
             if (in.remaining() < lengthBytes) {
                 break;
             }
-            ByteBuffer answer =
+            ByteBuffer body =
                     in.slice(in.position() + Integer.BYTES, lengthBytes - Integer.BYTES);
-            answers.onAnswer(Unpooled.wrappedBuffer(answer), now);
+            listener.onResponse(Unpooled.wrappedBuffer(body), now);
             in.position(in.position() + lengthBytes);
             lengthBytes = 0;
         }

@@ -10,7 +10,7 @@ import java.time.Duration;
 
 /// The thread that reads all responses of a workload.
 public final class LoadLoop implements AutoCloseable {
-    private static final Duration END = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     private final Selector selector;
@@ -40,9 +40,9 @@ public final class LoadLoop implements AutoCloseable {
     }
 
     /// @param port the broker's port
-    LoadConnection connect(int port, LoadConnection.Answers answers) {
+    LoadConnection connect(int port, LoadConnection.ResponseListener listener) {
         try {
-            var connection = new LoadConnection(selector, port, answers);
+            var connection = new LoadConnection(selector, port, listener);
             selector.wakeup();
             return connection;
         } catch (IOException e) {
@@ -61,7 +61,7 @@ public final class LoadLoop implements AutoCloseable {
         }
         try {
             while (!closed) {
-                selector.select(key -> ((LoadConnection) key.attachment()).ready());
+                selector.select(key -> ((LoadConnection) key.attachment()).onReady());
             }
             for (SelectionKey key : selector.keys()) {
                 key.channel().close();
@@ -78,7 +78,7 @@ public final class LoadLoop implements AutoCloseable {
         closed = true;
         selector.wakeup();
         try {
-            if (!thread.join(END)) {
+            if (!thread.join(CLOSE_TIMEOUT)) {
                 throw new IllegalStateException("timed out waiting for the load loop to stop");
             }
         } catch (InterruptedException e) {

@@ -48,13 +48,13 @@ public final class OffsetCommitClient extends LoadClient {
     }
 
     @Override
-    void onAnswer(ByteBuf answer, long dueNanos, long nanos) {
-        OffsetCommitResponse response = Frames.answer(Apis.OFFSET_COMMIT, answer);
+    void onResponse(ByteBuf body, long dueNanos, long nanos) {
+        OffsetCommitResponse response = Frames.response(Apis.OFFSET_COMMIT, body);
         short error = response.topics().getFirst().partitions().getFirst().errorCode();
         if (error != 0) {
             tally().onError("OffsetCommit: error code " + error);
             return;
         }
-        tally().onAnswered(requestBytes, 0);
+        tally().onCompleted(requestBytes, 0);
     }
 }

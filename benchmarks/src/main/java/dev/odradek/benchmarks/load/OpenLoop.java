@@ -39,7 +39,7 @@ public final class OpenLoop implements AutoCloseable {
     }
 
     /// Resets the histogram of send delays.
-    public void forgetLateness() {
+    public void resetLateness() {
         synchronized (lateNanos) {
             lateNanos.reset();
         }
@@ -71,13 +71,13 @@ public final class OpenLoop implements AutoCloseable {
                 if (stopping) {
                     return;
                 }
-                late(System.nanoTime() - due);
+                recordLateness(System.nanoTime() - due);
                 clients.get(client).send(due);
             }
         }
     }
 
-    private void late(long nanos) {
+    private void recordLateness(long nanos) {
         synchronized (lateNanos) {
             lateNanos.recordValue(nanos);
         }

@@ -50,8 +50,8 @@ public final class ProduceClient extends LoadClient {
     }
 
     @Override
-    void onAnswer(ByteBuf answer, long dueNanos, long nanos) {
-        ProduceResponse response = Frames.answer(Apis.PRODUCE, answer);
+    void onResponse(ByteBuf body, long dueNanos, long nanos) {
+        ProduceResponse response = Frames.response(Apis.PRODUCE, body);
         PartitionProduceResponse partition =
                 response.responses().getFirst().partitionResponses().getFirst();
         if (partition.errorCode() != 0) {
@@ -63,6 +63,6 @@ public final class ProduceClient extends LoadClient {
             tally().onError("received offset " + partition.baseOffset() + " after offset " + before);
         }
         Batch batch = batches.getFirst();
-        tally().onAnswered(batch.batchBytes(), batch.records());
+        tally().onCompleted(batch.batchBytes(), batch.records());
     }
 }

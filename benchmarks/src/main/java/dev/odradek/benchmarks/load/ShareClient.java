@@ -23,26 +23,26 @@ public final class ShareClient extends LoadClient {
 
     private final Topic topic;
     private final String group;
-    private final int answerBytesMax;
+    private final int responseBytesMax;
     private final String member = UUID.randomUUID().toString();
     private final Deliveries deliveries;
     // The records acquired by the last response.
     private List<AcquiredRecords> acquired = List.of();
     private int sessionEpoch;
 
-    /// @param answerBytesMax the value of `fetch.max.bytes`
+    /// @param responseBytesMax the value of `fetch.max.bytes`
     /// @param deliveries the delivery tracker shared by the whole group
     public ShareClient(
             LoadLoop loop,
             Tally tally,
             Topic topic,
             String group,
-            int answerBytesMax,
+            int responseBytesMax,
             Deliveries deliveries) {
         super(loop, topic.port(PARTITION), tally);
         this.topic = topic;
         this.group = group;
-        this.answerBytesMax = answerBytesMax;
+        this.responseBytesMax = responseBytesMax;
         this.deliveries = deliveries;
     }
 
@@ -71,15 +71,15 @@ public final class ShareClient extends LoadClient {
                         .shareSessionEpoch(sessionEpoch++)
                         .maxWaitMs(WAIT_MS)
                         .minBytes(1)
-                        .maxBytes(answerBytesMax)
+                        .maxBytes(responseBytesMax)
                         .maxRecords(RECORDS_MAX)
                         .batchSize(RECORDS_MAX)
                         .topics(topics));
     }
 
     @Override
-    void onAnswer(ByteBuf answer, long dueNanos, long nanos) {
-        ShareFetchResponse response = Frames.answer(Apis.SHARE_FETCH, answer);
+    void onResponse(ByteBuf body, long dueNanos, long nanos) {
+        ShareFetchResponse response = Frames.response(Apis.SHARE_FETCH, body);
         if (response.errorCode() != 0) {
             tally().onError("ShareFetch: error code " + response.errorCode());
             return;
@@ -99,6 +99,6 @@ public final class ShareClient extends LoadClient {
                 }
             }
         }
-        tally().onAnswered(answer.capacity(), records);
+        tally().onCompleted(body.capacity(), records);
     }
 }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.config.ConfigResource;
 /// Initializes a share group to read a topic from the earliest offset.
 public final class ShareGroupStart {
     private static final byte GROUP_KEY = 0;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL = Duration.ofMillis(20);
 
     private ShareGroupStart() {}
@@ -30,11 +30,11 @@ public final class ShareGroupStart {
     /// @throws IOException if the connection fails, or the group is not ready within a minute
     public static void start(Admin admin, Topic topic, String group) throws IOException {
         beginAtFirstRecord(admin, group);
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         try (var client = new BlockingClient(topic.port(0))) {
             var coordinator =
                     new FindCoordinatorRequest().keyType(GROUP_KEY).coordinatorKeys(List.of(group));
-            while (client.ask(Apis.FIND_COORDINATOR, coordinator)
+            while (client.call(Apis.FIND_COORDINATOR, coordinator)
                             .coordinators()
                             .getFirst()
                             .errorCode()
@@ -47,17 +47,17 @@ public final class ShareGroupStart {
                             .memberId(UUID.randomUUID().toString())
                             .subscribedTopicNames(List.of(topic.name()));
             while (true) {
-                var answer = client.ask(Apis.SHARE_GROUP_HEARTBEAT, member);
-                if (answer.errorCode() == 0) {
-                    var assignment = answer.assignment();
+                var response = client.call(Apis.SHARE_GROUP_HEARTBEAT, member);
+                if (response.errorCode() == 0) {
+                    var assignment = response.assignment();
                     if (assignment != null && !assignment.topicPartitions().isEmpty()) {
                         return;
                     }
-                    member.memberEpoch(answer.memberEpoch());
+                    member.memberEpoch(response.memberEpoch());
                 }
                 pause(
                         deadline,
-                        ("timed out waiting for an assignment in group %s; the last error code" + " was %d").formatted(group, answer.errorCode()));
+                        ("timed out waiting for an assignment in group %s; the last error code" + " was %d").formatted(group, response.errorCode()));
             }
         }
     }
@@ -82,9 +82,9 @@ public final class ShareGroupStart {
         }
     }
 
-    private static void pause(long deadline, String missing) throws IOException {
+    private static void pause(long deadline, String timeoutMessage) throws IOException {
         if (System.nanoTime() > deadline) {
-            throw new IOException(missing);
+            throw new IOException(timeoutMessage);
         }
         LockSupport.parkNanos(POLL.toNanos());
     }

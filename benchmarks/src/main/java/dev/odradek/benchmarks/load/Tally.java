@@ -12,7 +12,7 @@ public final class Tally {
     private static final int DIGITS = 3;
 
     private final LongAdder sent = new LongAdder();
-    private final LongAdder answered = new LongAdder();
+    private final LongAdder completed = new LongAdder();
     private final LongAdder bytes = new LongAdder();
     private final LongAdder records = new LongAdder();
     private final AtomicInteger errors = new AtomicInteger();
@@ -26,11 +26,11 @@ public final class Tally {
     /// A snapshot of the counters.
     ///
     /// @param bytes the measured payload of the requests or responses
-    public record Counts(long sent, long answered, long bytes, long records) {
+    public record Counts(long sent, long completed, long bytes, long records) {
         public Counts minus(Counts earlier) {
             return new Counts(
                     sent - earlier.sent,
-                    answered - earlier.answered,
+                    completed - earlier.completed,
                     bytes - earlier.bytes,
                     records - earlier.records);
         }
@@ -40,8 +40,8 @@ public final class Tally {
         sent.increment();
     }
 
-    void onAnswered(int requestBytes, long requestRecords) {
-        answered.increment();
+    void onCompleted(int requestBytes, long requestRecords) {
+        completed.increment();
         bytes.add(requestBytes);
         records.add(requestRecords);
     }
@@ -63,19 +63,19 @@ public final class Tally {
     }
 
     /// Opens the measurement window: latencies are recorded for requests that are due from now on.
-    public void open(long nowNanos) {
+    public void openWindow(long nowNanos) {
         from = nowNanos;
         to = nowNanos + Long.MAX_VALUE / 2;
         counting = true;
     }
 
     /// Closes the measurement window: requests that are due from now on are not recorded.
-    public void shut(long nowNanos) {
+    public void closeWindow(long nowNanos) {
         to = nowNanos;
     }
 
     public Counts counts() {
-        return new Counts(sent.sum(), answered.sum(), bytes.sum(), records.sum());
+        return new Counts(sent.sum(), completed.sum(), bytes.sum(), records.sum());
     }
 
     /// Describes the number of errors and the first error, or returns null if there were none.

@@ -61,7 +61,7 @@ public final class WideClient implements AutoCloseable {
                                                 .topicId(topic.id())
                                                 .partitionData(partitions)));
         for (var partition :
-                client.ask(Apis.PRODUCE, request).responses().getFirst().partitionResponses()) {
+                client.call(Apis.PRODUCE, request).responses().getFirst().partitionResponses()) {
             check("Produce", partition.errorCode());
         }
     }
@@ -91,7 +91,7 @@ public final class WideClient implements AutoCloseable {
                                                 .partitions(partitions)));
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
-            var results = client.ask(Apis.OFFSET_COMMIT, request).topics().getFirst().partitions();
+            var results = client.call(Apis.OFFSET_COMMIT, request).topics().getFirst().partitions();
             if (!COORDINATOR_NOT_READY.contains(results.getFirst().errorCode())
                     || System.nanoTime() > deadline) {
                 for (var partition : results) {
@@ -100,7 +100,7 @@ public final class WideClient implements AutoCloseable {
                 return;
             }
             // The first FindCoordinator request creates the offsets topic.
-            client.ask(
+            client.call(
                     Apis.FIND_COORDINATOR,
                     new FindCoordinatorRequest().coordinatorKeys(List.of(group)));
             LockSupport.parkNanos(RETRY_BACKOFF.toNanos());
@@ -109,7 +109,7 @@ public final class WideClient implements AutoCloseable {
 
     /// Requests the metadata of all topics, and returns those whose names have the prefix.
     public List<Topic> topics(String prefix) throws IOException {
-        var metadata = client.ask(Apis.METADATA, new MetadataRequest().topics(null));
+        var metadata = client.call(Apis.METADATA, new MetadataRequest().topics(null));
         int port = metadata.brokers().getFirst().port();
         return metadata.topics().stream()
                 .map(topic ->

@@ -54,16 +54,16 @@ public final class BrokerProcess {
 
     /// Returns the CPU time so far. A terminated compiler or GC thread counts in its category up to
     /// its last sample; the remainder counts as work.
-    public ProcessorTime processor() {
+    public ProcessorTime cpuTime() {
         double total = ProcessClock.seconds(pid);
         for (Path task : list(proc.resolve("task"))) {
-            look(task);
+            sampleThread(task);
         }
         double compiled = seconds(compilers);
         return new ProcessorTime(total - compiled, seconds(collectors), compiled);
     }
 
-    private void look(Path task) {
+    private void sampleThread(Path task) {
         try {
             String name = Files.readString(task.resolve("comm")).strip();
             if (COMPILERS.matcher(name).matches()) {

@@ -43,7 +43,7 @@ public final class PageCacheFiller {
     public static void touch(Path folder, long bytes) {
         try {
             readHoles(folder, bytes);
-            forget(folder);
+            deleteSparseFile(folder);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -72,7 +72,7 @@ public final class PageCacheFiller {
     }
 
     /// Deletes the sparse file.
-    public static void forget(Path folder) throws IOException {
+    public static void deleteSparseFile(Path folder) throws IOException {
         Files.deleteIfExists(folder.resolve(HOLES));
     }
 

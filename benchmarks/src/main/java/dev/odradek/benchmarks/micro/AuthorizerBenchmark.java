@@ -44,7 +44,7 @@ import org.openjdk.jmh.annotations.TearDown;
 public class AuthorizerBenchmark extends PartBenchmark {
     private static final int USERS = 100;
     private static final int PREFIX_EVERY = 10;
-    private static final int ASKED = 1024;
+    private static final int REQUESTS = 1024;
     private static final InetAddress ADDRESS = InetAddress.getLoopbackAddress();
 
     @Param({"10", "10000"})
@@ -55,9 +55,9 @@ public class AuthorizerBenchmark extends PartBenchmark {
     private final org.apache.kafka.metadata.authorizer.StandardAuthorizer theirs =
             new org.apache.kafka.metadata.authorizer.StandardAuthorizer();
     private final Metrics metrics = new Metrics();
-    private final Client[] clients = new Client[ASKED];
-    private final Action[] actions = new Action[ASKED];
-    private final Context[] contexts = new Context[ASKED];
+    private final Client[] clients = new Client[REQUESTS];
+    private final Action[] actions = new Action[REQUESTS];
+    private final Context[] contexts = new Context[REQUESTS];
     private final List<List<org.apache.kafka.server.authorizer.Action>> kafkaActions =
             new ArrayList<>();
     private int next;
@@ -133,8 +133,8 @@ public class AuthorizerBenchmark extends PartBenchmark {
                             AclPermissionType.ALLOW));
         }
         ours.onImage(delta, delta.apply(new Provenance(1, 1, 0)));
-        for (int i = 0; i < ASKED; i++) {
-            int entry = (int) ((long) i * entries / ASKED);
+        for (int i = 0; i < REQUESTS; i++) {
+            int entry = (int) ((long) i * entries / REQUESTS);
             clients[i] =
                     new Client(new Principal("User", user(entry)), ADDRESS, ApiKey.PRODUCE, null);
             actions[i] =
@@ -157,8 +157,8 @@ public class AuthorizerBenchmark extends PartBenchmark {
                                     true,
                                     true)));
         }
-        for (int i = 0; i < 2 * ASKED; i++) {
-            check(i < ASKED ? odradek() : kafka(), "a write that an ACL allows was denied");
+        for (int i = 0; i < 2 * REQUESTS; i++) {
+            check(i < REQUESTS ? odradek() : kafka(), "a write that an ACL allows was denied");
         }
     }
 
@@ -172,14 +172,14 @@ public class AuthorizerBenchmark extends PartBenchmark {
 
     @Benchmark
     public boolean odradek() {
-        int asked = next++ % ASKED;
-        return ours.allows(clients[asked], actions[asked]);
+        int index = next++ % REQUESTS;
+        return ours.allows(clients[index], actions[index]);
     }
 
     @Benchmark
     public boolean kafka() {
-        int asked = next++ % ASKED;
-        return theirs.authorize(contexts[asked], kafkaActions.get(asked)).getFirst()
+        int index = next++ % REQUESTS;
+        return theirs.authorize(contexts[index], kafkaActions.get(index)).getFirst()
                 == AuthorizationResult.ALLOWED;
     }
 

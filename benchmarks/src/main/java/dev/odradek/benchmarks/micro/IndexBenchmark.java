@@ -40,7 +40,7 @@ public class IndexBenchmark extends PartBenchmark {
     private OffsetIndex active;
     private OffsetIndex sealed;
     private org.apache.kafka.storage.internals.log.OffsetIndex kafkaIndex;
-    private final long[] asked = new long[4096];
+    private final long[] lookupOffsets = new long[4096];
     private int next;
 
     @Setup
@@ -64,12 +64,12 @@ public class IndexBenchmark extends PartBenchmark {
         long records = (long) ENTRIES * RECORDS_PER_ENTRY;
         long from = reads == Reads.TAIL ? records - records / 100 : 0;
         var random = new SplittableRandom(42);
-        for (int i = 0; i < asked.length; i++) {
-            asked[i] = BASE_OFFSET + random.nextLong(from, records);
-            OffsetPosition expected = kafkaIndex.lookup(asked[i]);
+        for (int i = 0; i < lookupOffsets.length; i++) {
+            lookupOffsets[i] = BASE_OFFSET + random.nextLong(from, records);
+            OffsetPosition expected = kafkaIndex.lookup(lookupOffsets[i]);
             var theirs = new OffsetIndex.Entry(expected.offset(), expected.position());
-            check(active.floor(asked[i]).equals(theirs), "the active index differs from Kafka's");
-            check(sealed.floor(asked[i]).equals(theirs), "the sealed index differs from Kafka's");
+            check(active.floor(lookupOffsets[i]).equals(theirs), "the active index differs from Kafka's");
+            check(sealed.floor(lookupOffsets[i]).equals(theirs), "the sealed index differs from Kafka's");
         }
     }
 
@@ -96,7 +96,7 @@ public class IndexBenchmark extends PartBenchmark {
     }
 
     private long nextOffset() {
-        next = (next + 1) & (asked.length - 1);
-        return asked[next];
+        next = (next + 1) & (lookupOffsets.length - 1);
+        return lookupOffsets[next];
     }
 }

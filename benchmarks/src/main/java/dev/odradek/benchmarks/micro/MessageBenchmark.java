@@ -44,7 +44,7 @@ public class MessageBenchmark extends PartBenchmark {
     private KafkaMessage kafka;
 
     /// Records that the writer must not copy, such as records that are not in memory.
-    private record Elsewhere(ByteBuf bytes) implements RecordBytes {
+    private record ExternalRecords(ByteBuf bytes) implements RecordBytes {
         @Override
         public int sizeBytes() {
             return bytes.readableBytes();
@@ -74,7 +74,7 @@ public class MessageBenchmark extends PartBenchmark {
         frame.getBytes(0, kafkaFrame);
         kafka = new KafkaMessage(sample, kafkaFrame.flip());
         kafka.checkFrame();
-        message = sample.message(new Elsewhere(records));
+        message = sample.message(new ExternalRecords(records));
     }
 
     @TearDown

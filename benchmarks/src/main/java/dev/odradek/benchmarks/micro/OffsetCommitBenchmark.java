@@ -60,7 +60,7 @@ public class OffsetCommitBenchmark extends PartBenchmark {
 
     private final OffsetCommitRequest[] requests = new OffsetCommitRequest[GROUPS];
     private final OffsetCommitRequestData[] kafkaRequests = new OffsetCommitRequestData[GROUPS];
-    private final Reply reply = new Reply();
+    private final CapturedResponse captured = new CapturedResponse();
     private ShardCore<GroupCoordinatorShard> shard;
     private CoordinatorOperation<GroupCoordinatorShard, OffsetCommitRequest, OffsetCommitResponse>
             operation;
@@ -87,12 +87,12 @@ public class OffsetCommitBenchmark extends PartBenchmark {
                         new CommittedOffsetSettings(4096, RETENTION_MS, 600_000));
         operation = GroupOperations.of(settings).of(Apis.OFFSET_COMMIT);
         var topics = new SingleTopic("orders", TOPIC, partitions);
-        var surroundings = new ConsumerGroups.Dependencies(() -> topics, (_, _, _) -> {});
+        var dependencies = new ConsumerGroups.Dependencies(() -> topics, (_, _, _) -> {});
         var groups =
                 new GroupCoordinatorShard(
                         settings,
                         new ShardContext(undo, 0, (_, _) -> {}),
-                        surroundings,
+                        dependencies,
                         new NoShareStates(),
                         (_, _, _, _) -> {},
                         () -> "member",
@@ -111,7 +111,7 @@ public class OffsetCommitBenchmark extends PartBenchmark {
             kafkaRequests[i].topics().getFirst().setName("orders");
 
             long before = endOffset;
-            checkAnswers(commit(requests[i], hole), kafkaGroups.commit(kafkaRequests[i], hole));
+            checkResponses(commit(requests[i], hole), kafkaGroups.commit(kafkaRequests[i], hole));
             check(endOffset == before + partitions, "a record is missing");
         }
     }
@@ -133,7 +133,7 @@ public class OffsetCommitBenchmark extends PartBenchmark {
         return request;
     }
 
-    private void checkAnswers(OffsetCommitResponse ours, OffsetCommitResponseData theirs) {
+    private void checkResponses(OffsetCommitResponse ours, OffsetCommitResponseData theirs) {
         var given = ours.topics().getFirst().partitions();
         check(given.size() == partitions, "partitions are missing from the response");
         check(given.stream().allMatch(each -> each.errorCode() == 0), "Odradek rejected the commit");
@@ -164,16 +164,16 @@ public class OffsetCommitBenchmark extends PartBenchmark {
     private OffsetCommitResponse commit(OffsetCommitRequest request, Blackhole hole) {
         long nowMs = System.currentTimeMillis();
         shard.execute(
-                nowMs, (groups, result) -> operation.handle(groups, reply, request, reply, result));
+                nowMs, (groups, result) -> operation.handle(groups, captured, request, captured, result));
         hole.consume(shard.pending());
         endOffset += shard.pending().size();
         shard.appended(nowMs, endOffset - 1);
         shard.committed(nowMs, endOffset);
-        return reply.take();
+        return captured.take();
     }
 
     /// The client context and the response, which must be complete once the records are committed.
-    private static final class Reply
+    private static final class CapturedResponse
             implements ClientContext, ResponseFuture<OffsetCommitResponse> {
         private @Nullable OffsetCommitResponse given;
 

@@ -40,9 +40,9 @@ public abstract class PartBenchmark {
     protected PartBenchmark() {}
 
     /// Fails the benchmark if the code under measurement gave a wrong result.
-    static void check(boolean isRight, String what) {
-        if (!isRight) {
-            throw new IllegalStateException(what);
+    static void check(boolean condition, String message) {
+        if (!condition) {
+            throw new IllegalStateException(message);
         }
     }
 }

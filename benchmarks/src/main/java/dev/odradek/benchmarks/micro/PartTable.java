@@ -14,8 +14,8 @@ import org.openjdk.jmh.results.RunResult;
 /// The matching Kafka method has the same name after the prefix, or is the only one in its class.
 /// The ratio is Odradek to Kafka, so below 1 Odradek is faster.
 final class PartTable {
-    private static final String OURS = "odradek";
-    private static final String KAFKAS = "kafka";
+    private static final String ODRADEK_PREFIX = "odradek";
+    private static final String KAFKA_PREFIX = "kafka";
     private static final String ALLOCATED = "gc.alloc.rate.norm";
 
     /// @param method the name of the benchmark method
@@ -65,15 +65,15 @@ final class PartTable {
     }
 
     private static void rows(StringBuilder table, String title, List<Figure> figures) {
-        List<Figure> kafkas = figures.stream().filter(f -> f.method().startsWith(KAFKAS)).toList();
+        List<Figure> kafkas = figures.stream().filter(f -> f.method().startsWith(KAFKA_PREFIX)).toList();
         for (Figure ours : figures) {
-            if (!ours.method().startsWith(OURS)) {
+            if (!ours.method().startsWith(ODRADEK_PREFIX)) {
                 continue;
             }
-            String suffix = ours.method().substring(OURS.length());
+            String suffix = ours.method().substring(ODRADEK_PREFIX.length());
             Figure kafka =
                     kafkas.stream()
-                            .filter(f -> f.method().equals(KAFKAS + suffix))
+                            .filter(f -> f.method().equals(KAFKA_PREFIX + suffix))
                             .findFirst()
                             .orElse(kafkas.size() == 1 ? kafkas.getFirst() : null);
             row(

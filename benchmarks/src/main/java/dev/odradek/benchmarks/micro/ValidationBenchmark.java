@@ -113,11 +113,11 @@ public class ValidationBenchmark extends PartBenchmark {
                         RecordBatch.NO_PARTITION_LEADER_EPOCH,
                         AppendOrigin.CLIENT)
                 .validateMessagesAndAssignOffsets(
-                        PrimitiveRef.ofLong(0), NothingInvalid.INSTANCE, kafkaBuffers);
+                        PrimitiveRef.ofLong(0), FailingRecorder.INSTANCE, kafkaBuffers);
     }
 
     /// Kafka's metrics recorder for invalid records. Any call indicates a bug in the benchmark.
-    private enum NothingInvalid implements LogValidator.MetricsRecorder {
+    private enum FailingRecorder implements LogValidator.MetricsRecorder {
         INSTANCE;
 
         @Override

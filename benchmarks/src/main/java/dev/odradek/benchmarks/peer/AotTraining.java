@@ -21,7 +21,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 public final class AotTraining {
     private static final String TOPIC = "training";
     private static final Duration POLL = Duration.ofSeconds(1);
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int RECORDS = 20_000;
     private static final int VALUE_BYTES = 200;
 
@@ -30,12 +30,12 @@ public final class AotTraining {
     /// @return the path of the cache, which is created if it does not exist
     /// @throws IllegalStateException if the JVM does not write the cache
     public static Path kafka(String version) {
-        int fits =
+        int fingerprint =
                 Objects.hash(
                         Peer.tunedJvm(),
                         System.getProperty("odradek.kafka.classpath"),
                         System.getProperty("java.vm.version"));
-        Path cache = Home.work().resolve("kafka-%s-%08x.aot".formatted(version, fits));
+        Path cache = Home.work().resolve("kafka-%s-%08x.aot".formatted(version, fingerprint));
         if (Files.exists(cache)) {
             return cache;
         }
@@ -66,7 +66,7 @@ public final class AotTraining {
                         new ByteArrayDeserializer(),
                         new ByteArrayDeserializer())) {
             consumer.subscribe(List.of(TOPIC));
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
+            long deadline = System.nanoTime() + TIMEOUT.toNanos();
             for (int read = 0; read < RECORDS; ) {
                 read += consumer.poll(POLL).count();
                 if (System.nanoTime() > deadline) {

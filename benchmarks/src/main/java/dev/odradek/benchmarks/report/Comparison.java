@@ -17,13 +17,13 @@ import java.util.Optional;
 final class Comparison {
     private final Results results;
     private final Findings findings;
-    private final Map<String, List<Figure>> figuresByWork = new LinkedHashMap<>();
+    private final Map<String, List<Figure>> figuresByWorkload = new LinkedHashMap<>();
 
     Comparison(Results results) {
         this.results = results;
         this.findings = results.findings();
         for (Figure figure : findings.figures()) {
-            figuresByWork.computeIfAbsent(figure.work(), _ -> new ArrayList<>()).add(figure);
+            figuresByWorkload.computeIfAbsent(figure.work(), _ -> new ArrayList<>()).add(figure);
         }
     }
 
@@ -32,8 +32,8 @@ final class Comparison {
     }
 
     /// Returns the figures of each workload that produced any, in run order.
-    Map<String, List<Figure>> figuresByWork() {
-        return figuresByWork;
+    Map<String, List<Figure>> figuresByWorkload() {
+        return figuresByWorkload;
     }
 
     /// Returns the peers that Odradek is compared with, in column order.
@@ -49,8 +49,8 @@ final class Comparison {
         return findings.spread(figure, peer);
     }
 
-    boolean isRefused(String work, String peer) {
-        return findings.refusals().stream()
+    boolean isRejected(String work, String peer) {
+        return findings.rejections().stream()
                 .anyMatch(each -> each.work().equals(work) && each.peer().equals(peer));
     }
 
@@ -63,7 +63,7 @@ final class Comparison {
 
     /// Returns the ratio to a rival, or empty if the figure is not compared, either side has no
     /// result, or the divisor is not positive.
-    Optional<Share> share(Figure figure, String rival) {
+    Optional<PeerRatio> share(Figure figure, String rival) {
         Optional<Spread> ours = spread(figure, PeerFacts.ODRADEK);
         Optional<Spread> theirs = spread(figure, rival);
         if (!figure.compared() || ours.isEmpty() || theirs.isEmpty()) {
@@ -72,11 +72,11 @@ final class Comparison {
         boolean more = figure.unit().moreIsBetter();
         double above = (more ? theirs : ours).get().median();
         double below = (more ? ours : theirs).get().median();
-        return below > 0 ? Optional.of(new Share(figure, rival, above / below)) : Optional.empty();
+        return below > 0 ? Optional.of(new PeerRatio(figure, rival, above / below)) : Optional.empty();
     }
 
     /// Returns all ratios to a rival, in figure order.
-    List<Share> shares(String rival) {
+    List<PeerRatio> shares(String rival) {
         return findings.figures().stream()
                 .flatMap(figure -> share(figure, rival).stream())
                 .toList();
@@ -94,10 +94,10 @@ final class Comparison {
         Optional<Spread> odradek = spread(figure.get(), PeerFacts.ODRADEK);
         Optional<Spread> kafka = spread(figure.get(), PeerFacts.KAFKA);
         if (odradek.isEmpty()) {
-            return new Verdict.NotMeasured(goal, absence(figure.get(), PeerFacts.ODRADEK));
+            return new Verdict.NotMeasured(goal, missingReason(figure.get(), PeerFacts.ODRADEK));
         }
         if (kafka.isEmpty()) {
-            return new Verdict.NotMeasured(goal, absence(figure.get(), PeerFacts.KAFKA));
+            return new Verdict.NotMeasured(goal, missingReason(figure.get(), PeerFacts.KAFKA));
         }
         if (goal.isRelative() && kafka.get().median() <= 0) {
             return new Verdict.NotMeasured(goal, "the median for kafka is not positive");
@@ -105,8 +105,8 @@ final class Comparison {
         return new Verdict.Judged(goal, figure.get(), odradek.get().median(), kafka.get().median());
     }
 
-    private String absence(Figure figure, String peer) {
-        return isRefused(figure.work(), peer)
+    private String missingReason(Figure figure, String peer) {
+        return isRejected(figure.work(), peer)
                 ? figure.work() + " was rejected for " + peer
                 : "no result for " + peer;
     }

@@ -8,7 +8,7 @@ import dev.odradek.benchmarks.result.Figure;
 import dev.odradek.benchmarks.result.Goal;
 import dev.odradek.benchmarks.result.HostFacts;
 import dev.odradek.benchmarks.result.PeerFacts;
-import dev.odradek.benchmarks.result.Refusal;
+import dev.odradek.benchmarks.result.RejectedMeasurement;
 import dev.odradek.benchmarks.result.Results;
 import dev.odradek.benchmarks.result.Sample;
 import dev.odradek.benchmarks.result.Spread;
@@ -63,8 +63,8 @@ final class JsonReport {
         ArrayNode goals = root.putArray("goals");
         verdicts.forEach(verdict -> goal(goals.addObject(), verdict));
         summary(root.putObject("summary"), verdicts);
-        ArrayNode refusals = root.putArray("refusals");
-        results.findings().refusals().forEach(each -> refusal(refusals.addObject(), each));
+        ArrayNode rejections = root.putArray("refusals");
+        results.findings().rejections().forEach(each -> rejection(rejections.addObject(), each));
         return mapper.writeValueAsString(root) + "\n";
     }
 
@@ -95,7 +95,7 @@ final class JsonReport {
         ObjectNode peers = node.putObject("peers");
         for (PeerFacts peer : results.peers()) {
             ObjectNode found = peers.putObject(peer.key());
-            found.put("refused", comparison.isRefused(figure.work(), peer.key()));
+            found.put("refused", comparison.isRejected(figure.work(), peer.key()));
             comparison.spread(figure, peer.key()).ifPresent(spread -> spread(found, spread));
             ArrayNode samples = found.putArray("samples");
             for (Sample sample : comparison.samples(figure, peer.key())) {
@@ -126,7 +126,7 @@ final class JsonReport {
         if (Double.isFinite(goal.absolute())) {
             node.put("absolute", goal.absolute());
         }
-        node.put("outcome", verdict.word()).put("met", verdict.met());
+        node.put("outcome", verdict.outcome()).put("met", verdict.met());
         switch (verdict) {
             case Verdict.Judged judged ->
                     node.put("reached", judged.reached())
@@ -148,10 +148,10 @@ final class JsonReport {
         }
     }
 
-    private static void refusal(ObjectNode node, Refusal refusal) {
-        node.put("work", refusal.work())
-                .put("peer", refusal.peer())
-                .put("round", refusal.round())
-                .put("reason", refusal.reason());
+    private static void rejection(ObjectNode node, RejectedMeasurement rejection) {
+        node.put("work", rejection.work())
+                .put("peer", rejection.peer())
+                .put("round", rejection.round())
+                .put("reason", rejection.reason());
     }
 }

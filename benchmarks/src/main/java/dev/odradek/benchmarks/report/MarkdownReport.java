@@ -4,7 +4,7 @@ import dev.odradek.benchmarks.result.Figure;
 import dev.odradek.benchmarks.result.Goal;
 import dev.odradek.benchmarks.result.HostFacts;
 import dev.odradek.benchmarks.result.PeerFacts;
-import dev.odradek.benchmarks.result.Refusal;
+import dev.odradek.benchmarks.result.RejectedMeasurement;
 import dev.odradek.benchmarks.result.Results;
 import dev.odradek.benchmarks.result.Spread;
 import java.math.BigDecimal;
@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 /// in a terminal. Numbers have three significant digits.
 final class MarkdownReport {
     private static final MathContext THREE_DIGITS = new MathContext(3);
-    private static final Pattern NOT_PRINTED = Pattern.compile("[\\s\\p{Cntrl}]+");
+    private static final Pattern NON_PRINTABLE = Pattern.compile("[\\s\\p{Cntrl}]+");
     private static final long GIB = 1L << 30;
     private static final String NONE = "-";
 
@@ -38,7 +38,7 @@ final class MarkdownReport {
         run();
         figures();
         goals();
-        refusals();
+        rejections();
         peers();
         return text.toString();
     }
@@ -87,7 +87,7 @@ final class MarkdownReport {
         List<List<String>> rows = new ArrayList<>();
         rows.add(row("", PeerFacts::key, rival -> "vs " + rival.key()));
         comparison
-                .figuresByWork()
+                .figuresByWorkload()
                 .forEach((work, figures) -> {
                     rows.add(row("**" + work + "**", _ -> "", _ -> ""));
                     for (Figure figure : figures) {
@@ -156,13 +156,13 @@ final class MarkdownReport {
                         case Verdict.Judged judged ->
                                 List.of(
                                         goal.title(),
-                                        judged.word(),
+                                        judged.outcome(),
                                         bound,
                                         digits(judged.reached()),
                                         digits(judged.odradek()),
                                         digits(judged.kafka()));
                         case Verdict.NotMeasured not ->
-                                List.of(goal.title(), not.word(), bound, NONE, NONE, NONE);
+                                List.of(goal.title(), not.outcome(), bound, NONE, NONE, NONE);
                     });
         }
         table(rows, 2);
@@ -177,20 +177,20 @@ final class MarkdownReport {
                 : digits(goal.ratio());
     }
 
-    private void refusals() {
+    private void rejections() {
         section("Rejected measurements");
-        List<Refusal> refusals = results.findings().refusals();
-        if (refusals.isEmpty()) {
+        List<RejectedMeasurement> rejections = results.findings().rejections();
+        if (rejections.isEmpty()) {
             item("none: no errors, no lost records, no saturated client");
         }
-        for (Refusal refusal : refusals) {
+        for (RejectedMeasurement rejection : rejections) {
             item(
                     "%s, %s, round %s: %s"
                             .formatted(
-                                    refusal.work(),
-                                    refusal.peer(),
-                                    refusal.round(),
-                                    refusal.reason()));
+                                    rejection.work(),
+                                    rejection.peer(),
+                                    rejection.round(),
+                                    rejection.reason()));
         }
     }
 
@@ -215,8 +215,8 @@ final class MarkdownReport {
         for (int at = 0; at < rows.size(); at++) {
             for (int column = 0; column < widths.length; column++) {
                 String cell = rows.get(at).get(column);
-                String blanks = " ".repeat(widths[column] - cell.length());
-                text.append("| ").append(column < words ? cell + blanks : blanks + cell);
+                String padding = " ".repeat(widths[column] - cell.length());
+                text.append("| ").append(column < words ? cell + padding : padding + cell);
                 text.append(' ');
             }
             line("|");
@@ -238,7 +238,7 @@ final class MarkdownReport {
     /// Appends a list item. Control characters are removed, so that an error message cannot move
     /// the terminal's cursor.
     private void item(String words) {
-        line("- " + NOT_PRINTED.matcher(words).replaceAll(" ").strip());
+        line("- " + NON_PRINTABLE.matcher(words).replaceAll(" ").strip());
     }
 
     private void line(String words) {

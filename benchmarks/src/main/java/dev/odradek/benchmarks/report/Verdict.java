@@ -11,7 +11,7 @@ sealed interface Verdict {
     boolean met();
 
     /// Returns the outcome as it appears in the reports.
-    String word();
+    String outcome();
 
     /// A goal for which both medians are available.
     ///
@@ -31,7 +31,7 @@ sealed interface Verdict {
         }
 
         @Override
-        public String word() {
+        public String outcome() {
             return met() ? "met" : "missed";
         }
     }
@@ -46,7 +46,7 @@ sealed interface Verdict {
         }
 
         @Override
-        public String word() {
+        public String outcome() {
             return "not measured";
         }
     }

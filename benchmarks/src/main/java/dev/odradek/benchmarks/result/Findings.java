@@ -11,7 +11,7 @@ import java.util.Optional;
 public final class Findings {
     private final Map<String, Figure> figures = new LinkedHashMap<>();
     private final List<Sample> samples = new ArrayList<>();
-    private final List<Refusal> refusals = new ArrayList<>();
+    private final List<RejectedMeasurement> rejections = new ArrayList<>();
 
     /// Adds a sample.
     ///
@@ -24,8 +24,8 @@ public final class Findings {
         samples.add(sample);
     }
 
-    public void add(Refusal refusal) {
-        refusals.add(refusal);
+    public void add(RejectedMeasurement rejection) {
+        rejections.add(rejection);
     }
 
     public Collection<Figure> figures() {
@@ -48,15 +48,15 @@ public final class Findings {
                 .toList();
     }
 
-    public List<Refusal> refusals() {
-        return refusals;
+    public List<RejectedMeasurement> rejections() {
+        return rejections;
     }
 
     /// Returns the spread of a figure over a peer's rounds. Empty if there are no samples or any
     /// round of the workload was rejected, because a median of only the successful rounds would be
     /// biased.
     public Optional<Spread> spread(Figure figure, String peer) {
-        if (refusals.stream()
+        if (rejections.stream()
                 .anyMatch(each -> each.work().equals(figure.work()) && each.peer().equals(peer))) {
             return Optional.empty();
         }

@@ -9,7 +9,7 @@ import dev.odradek.benchmarks.load.Topic;
 import dev.odradek.benchmarks.peer.Peer;
 import dev.odradek.benchmarks.result.FigureUnit;
 import dev.odradek.benchmarks.result.Findings;
-import dev.odradek.benchmarks.result.Refusal;
+import dev.odradek.benchmarks.result.RejectedMeasurement;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.PageCache;
 import java.time.Duration;
@@ -34,9 +34,9 @@ public record Backlog(String name, Producers writers, int partitions, long bytes
 
     @Override
     public void run(Peer peer, int round, Pace pace, Findings findings, Progress progress)
-            throws RefusedException {
+            throws MeasurementRejectedException {
         long size = pace.scaled(bytes, 100_000_000);
-        progress.doing(name);
+        progress.stepStarted(name);
         try (Node node = peer.node("bench-" + peer.key(), Map.of())) {
             node.start(peer.kind());
             Topic topic;
@@ -45,14 +45,14 @@ public record Backlog(String name, Producers writers, int partitions, long bytes
                 topic = broker.createForLoad("backlog", partitions);
                 TopicFiller.Load load = TopicFiller.fill(broker, topic, writers, size);
                 acknowledged = load.records();
-                broker.found(
+                broker.recordFigure(
                         name,
                         "rss-load",
                         "resident set under load",
                         FigureUnit.MIB,
                         load.residentMib());
                 MeasuredBroker.pause(SETTLE);
-                broker.found(
+                broker.recordFigure(
                         name,
                         "rss",
                         "resident set after load",
@@ -63,24 +63,24 @@ public record Backlog(String name, Producers writers, int partitions, long bytes
             var again = FirstRecord.of(peer, node, topic.name());
             try (var broker = new MeasuredBroker(peer, round, pace, findings, node)) {
                 broker.checkRecords(topic, acknowledged + 1);
-                broker.found(
+                broker.recordFigure(
                         name,
                         "restart",
                         "restart after kill -9, to the first acknowledged record",
                         FigureUnit.SECONDS,
                         again.wallSeconds());
-                broker.found(
+                broker.recordFigure(
                         name,
                         "restart-cpu",
                         "CPU during the restart",
                         FigureUnit.CPU_SECONDS,
                         again.cpuSeconds());
-                progress.doing(COLD);
+                progress.stepStarted(COLD);
                 PageCache.drop(node.directory(), node.dataDirectory());
                 try {
                     coldReader(broker, topic);
-                } catch (RefusedException e) {
-                    findings.add(new Refusal(COLD, peer.key(), round, e.reason()));
+                } catch (MeasurementRejectedException e) {
+                    findings.add(new RejectedMeasurement(COLD, peer.key(), round, e.reason()));
                 }
             }
             node.kill();
@@ -89,7 +89,7 @@ public record Backlog(String name, Producers writers, int partitions, long bytes
 
     /// Runs producers at a fixed rate, first alone and then while a consumer reads the whole
     /// backlog.
-    private void coldReader(MeasuredBroker broker, Topic backlog) throws RefusedException {
+    private void coldReader(MeasuredBroker broker, Topic backlog) throws MeasurementRejectedException {
         Topic topic = broker.createForLoad(COLD, live.partitions());
         long written = broker.records(backlog);
         LoadMeter.Reading alone = live.produce(broker, topic);
@@ -117,7 +117,7 @@ public record Backlog(String name, Producers writers, int partitions, long bytes
                 beside = meter.measureNow(schedule, broker.pace().measured());
                 readBytes = read.counts().bytes();
                 if (broker.pace().scale() >= 1 && read.counts().records() >= written) {
-                    throw new RefusedException("the consumer reached the end of the backlog before the measurement" + " ended");
+                    throw new MeasurementRejectedException("the consumer reached the end of the backlog before the measurement" + " ended");
                 }
             }
             reader.repeat(false);
@@ -125,18 +125,18 @@ public record Backlog(String name, Producers writers, int partitions, long bytes
         }
         String errors = read.errors();
         if (errors != null) {
-            throw new RefusedException(errors);
+            throw new MeasurementRejectedException(errors);
         }
         broker.checkRecords(topic, before + produced.counts().records());
         CommonFigures.latencies(broker, COLD, "produce during cold read", beside.latencies());
         CommonFigures.lateness(broker, COLD, beside.lateness());
-        broker.found(
+        broker.recordFigure(
                 COLD,
                 "p99-alone",
                 "produce p99 without cold read",
                 FigureUnit.MILLIS,
                 alone.latencies().getValueAtPercentile(99) / 1e6);
-        broker.found(
+        broker.recordFigure(
                 COLD,
                 "read",
                 "cold read throughput",

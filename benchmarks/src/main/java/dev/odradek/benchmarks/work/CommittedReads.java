@@ -16,14 +16,14 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 /// of which were aborted.
 ///
 /// @param records the number of records per transaction
-public record CommittedReads(String name, int records) implements Work {
+public record CommittedReads(String name, int records) implements Workload {
     private static final int TRANSACTIONS = 1000;
     private static final int ABORTED_EVERY = 10;
     private static final int VALUE_BYTES = 1024;
     private static final Duration POLL = Duration.ofSeconds(1);
 
     @Override
-    public void run(MeasuredBroker broker) throws RefusedException {
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
         Topic topic = broker.createForLoad(name, 1);
         var partition = new TopicPartition(topic.name(), 0);
         try (var producer = Transactions.producer(broker, name);
@@ -31,14 +31,14 @@ public record CommittedReads(String name, int records) implements Work {
             write(producer, topic, TRANSACTIONS, records, VALUE_BYTES);
             consumer.assign(List.of(partition));
             read(consumer, partition, Transactions.warmUp(broker));
-            ProcessorTime before = broker.processor();
+            ProcessorTime before = broker.cpuTime();
             long start = System.nanoTime();
             long read = read(consumer, partition, broker.pace().measured());
             double seconds = (System.nanoTime() - start) / 1e9;
             double megabytes = (double) read * VALUE_BYTES / 1e6;
-            broker.found(name, "rate", "read", FigureUnit.MB_PER_SECOND, megabytes / seconds);
+            broker.recordFigure(name, "rate", "read", FigureUnit.MB_PER_SECOND, megabytes / seconds);
             CommonFigures.perGigabyte(
-                    broker, name, "broker CPU", broker.processor().minus(before), megabytes / 1e3);
+                    broker, name, "broker CPU", broker.cpuTime().minus(before), megabytes / 1e3);
         }
         broker.delete(topic);
     }

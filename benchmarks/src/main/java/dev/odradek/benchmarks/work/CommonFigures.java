@@ -12,13 +12,13 @@ final class CommonFigures {
     /// The minimum number of samples above a reported percentile. Fewer could result from one or
     /// two stalls of the machine, each of which delays all requests in flight and those that
     /// follow.
-    private static final double BEYOND_MIN = 20;
+    private static final double TAIL_SAMPLES_MIN = 20;
 
     private CommonFigures() {}
 
     /// Records CPU time per gigabyte, separately for the broker's work and for JIT compilation.
     static void perGigabyte(MeasuredBroker broker, String work, LoadMeter.Reading reading) {
-        perGigabyte(broker, work, "broker CPU", reading.processor(), reading.gigabytes());
+        perGigabyte(broker, work, "broker CPU", reading.cpuTime(), reading.gigabytes());
     }
 
     /// Records CPU time per gigabyte for a measurement that did not use [LoadMeter].
@@ -29,19 +29,19 @@ final class CommonFigures {
             ProcessorTime processor,
             double gigabytes) {
         FigureUnit unit = FigureUnit.CPU_SECONDS_PER_GB;
-        broker.found(work, "cpu", title, unit, processor.work() / gigabytes);
-        broker.noted(work, "gc", "of which GC", unit, processor.collector() / gigabytes);
-        broker.noted(work, "jit", "JIT compilation", unit, processor.compilers() / gigabytes);
+        broker.recordFigure(work, "cpu", title, unit, processor.work() / gigabytes);
+        broker.recordDetail(work, "gc", "of which GC", unit, processor.collector() / gigabytes);
+        broker.recordDetail(work, "jit", "JIT compilation", unit, processor.compilers() / gigabytes);
     }
 
     /// Records CPU time per request, separately for the broker's work and for JIT compilation.
     static void perRequest(MeasuredBroker broker, String work, LoadMeter.Reading reading) {
-        double each = MICROS_PER_SECOND / reading.counts().answered();
+        double each = MICROS_PER_SECOND / reading.counts().completed();
         FigureUnit unit = FigureUnit.CPU_MICROS_PER_REQUEST;
-        broker.found(work, "cpu", "broker CPU", unit, reading.processor().work() * each);
-        broker.noted(
-                work, "gc", "of which GC", unit, reading.processor().collector() * each);
-        broker.noted(work, "jit", "JIT compilation", unit, reading.processor().compilers() * each);
+        broker.recordFigure(work, "cpu", "broker CPU", unit, reading.cpuTime().work() * each);
+        broker.recordDetail(
+                work, "gc", "of which GC", unit, reading.cpuTime().collector() * each);
+        broker.recordDetail(work, "jit", "JIT compilation", unit, reading.cpuTime().compilers() * each);
     }
 
     /// Records client latencies, measured from each request's due time. A percentile is reported
@@ -50,7 +50,7 @@ final class CommonFigures {
         percentile(broker, work, "p50", what + " p50", nanos, 50);
         percentile(broker, work, "p99", what + " p99", nanos, 99);
         percentile(broker, work, "p999", what + " p99.9", nanos, 99.9);
-        broker.noted(
+        broker.recordDetail(
                 work,
                 "max",
                 what + " max",
@@ -61,7 +61,7 @@ final class CommonFigures {
     /// Records how late requests were sent, which is the part of the latency caused by the client
     /// or the machine.
     static void lateness(MeasuredBroker broker, String work, Histogram nanos) {
-        broker.noted(
+        broker.recordDetail(
                 work,
                 "late",
                 "client send delay p99.9",
@@ -77,8 +77,8 @@ final class CommonFigures {
             Histogram nanos,
             double percentile) {
         double beyond = nanos.getTotalCount() * (100 - percentile) / 100;
-        if (beyond >= BEYOND_MIN) {
-            broker.found(
+        if (beyond >= TAIL_SAMPLES_MIN) {
+            broker.recordFigure(
                     work,
                     name,
                     title,

@@ -23,17 +23,17 @@ import org.apache.kafka.common.config.ConfigResource;
 /// @param leaving the number of members that leave together, several times; 0 for none
 public record ConsumerGroups(
         String name, int groups, int members, int partitions, int leaving, double perSecond)
-        implements Work {
+        implements Workload {
     private static final int CONNECTIONS = 50;
     private static final int TOPIC_PARTITIONS = 1000;
     private static final int DEPARTURES = 3;
     private static final Duration POLL = Duration.ofMillis(5);
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private static final Duration BETWEEN_DEPARTURES = Duration.ofMillis(500);
 
     @Override
-    public void run(MeasuredBroker broker) throws RefusedException {
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
         scaled(broker.pace()).measure(broker);
     }
 
@@ -48,12 +48,12 @@ public record ConsumerGroups(
                 perSecond);
     }
 
-    private void measure(MeasuredBroker broker) throws RefusedException {
+    private void measure(MeasuredBroker broker) throws MeasurementRejectedException {
         List<String> topics = new ArrayList<>();
-        for (int made = 0; made < partitions; made += TOPIC_PARTITIONS) {
-            String topic = name + "-" + made;
+        for (int created = 0; created < partitions; created += TOPIC_PARTITIONS) {
+            String topic = name + "-" + created;
             topics.add(topic);
-            var _ = broker.create(topic, Math.min(TOPIC_PARTITIONS, partitions - made));
+            var _ = broker.create(topic, Math.min(TOPIC_PARTITIONS, partitions - created));
         }
         // Use the admin client first, because it waits until a coordinator is available.
         MeasuredBroker.get(
@@ -76,24 +76,24 @@ public record ConsumerGroups(
             try (var schedule = new OpenLoop(clients, perSecond)) {
                 reading = meter.measure(schedule);
                 if (leaving > 0) {
-                    depart(broker, tally, clients, "settle", "fixed-rate heartbeats");
+                    measureDepartures(broker, tally, clients, "settle", "fixed-rate heartbeats");
                 }
             }
             meter.finish();
             if (leaving > 0) {
-                ask(clients);
-                depart(broker, tally, clients, "settle-busy", "back-to-back heartbeats");
+                startHeartbeats(clients);
+                measureDepartures(broker, tally, clients, "settle-busy", "back-to-back heartbeats");
                 clients.forEach(client -> client.repeat(false));
                 meter.finish();
             }
-            broker.found(
+            broker.recordFigure(
                     name,
                     "heap",
                     "heap per member",
                     FigureUnit.BYTES,
                     (double) (liveBytes(broker) - heapBefore) / (groups * members));
         }
-        broker.found(
+        broker.recordFigure(
                 name,
                 "rss",
                 "resident set increase",
@@ -126,11 +126,11 @@ public record ConsumerGroups(
     /// Joins all members as fast as the broker allows, then keeps sending heartbeats to warm it up.
     private void join(
             MeasuredBroker broker, LoadMeter meter, Tally tally, List<HeartbeatClient> clients)
-            throws RefusedException {
+            throws MeasurementRejectedException {
         long start = System.nanoTime();
-        ask(clients);
+        startHeartbeats(clients);
         awaitSettled(tally, clients);
-        broker.found(
+        broker.recordFigure(
                 name,
                 "join",
                 "time until all members have their assignments",
@@ -159,26 +159,26 @@ public record ConsumerGroups(
         }
     }
 
-    private static void ask(List<HeartbeatClient> clients) {
+    private static void startHeartbeats(List<HeartbeatClient> clients) {
         for (HeartbeatClient client : clients) {
             client.repeat(true);
             client.send(System.nanoTime());
         }
     }
 
-    private void depart(
+    private void measureDepartures(
             MeasuredBroker broker,
             Tally tally,
             List<HeartbeatClient> clients,
             String figure,
             String load)
-            throws RefusedException {
+            throws MeasurementRejectedException {
         for (int time = 0; time < DEPARTURES; time++) {
             MeasuredBroker.pause(BETWEEN_DEPARTURES);
             long start = System.nanoTime();
             clients.subList(0, leaving).forEach(client -> client.leave(start));
             awaitSettled(tally, clients);
-            broker.found(
+            broker.recordFigure(
                     name,
                     figure,
                     "rebalance after %d members leave, %s".formatted(leaving, load),
@@ -188,21 +188,21 @@ public record ConsumerGroups(
     }
 
     /// Waits until every partition is assigned and the assignment is balanced.
-    private void awaitSettled(Tally tally, List<HeartbeatClient> clients) throws RefusedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+    private void awaitSettled(Tally tally, List<HeartbeatClient> clients) throws MeasurementRejectedException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
-            List<Integer> shares =
+            List<Integer> assignmentSizes =
                     clients.stream().flatMap(client -> client.partitions().stream()).toList();
-            int owned = shares.stream().mapToInt(Integer::intValue).sum();
-            int least = shares.stream().mapToInt(Integer::intValue).min().orElse(0);
-            if (owned == groups * partitions && least >= owned / shares.size()) {
+            int owned = assignmentSizes.stream().mapToInt(Integer::intValue).sum();
+            int least = assignmentSizes.stream().mapToInt(Integer::intValue).min().orElse(0);
+            if (owned == groups * partitions && least >= owned / assignmentSizes.size()) {
                 return;
             }
             if (tally.errors() instanceof String errors) {
-                throw new RefusedException(errors);
+                throw new MeasurementRejectedException(errors);
             }
             if (System.nanoTime() > deadline) {
-                throw new RefusedException(
+                throw new MeasurementRejectedException(
                         ("rebalance timed out: %d of %d partitions are assigned, and the" + " smallest assignment has %d").formatted(owned, groups * partitions, least));
             }
             MeasuredBroker.pause(POLL);

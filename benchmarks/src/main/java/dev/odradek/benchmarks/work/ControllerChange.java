@@ -36,9 +36,9 @@ public record ControllerChange(String name, int partitions) implements Stage {
 
     @Override
     public void run(Peer peer, int round, Pace pace, Findings findings, Progress progress)
-            throws RefusedException {
+            throws MeasurementRejectedException {
         int count = Math.toIntExact(pace.scaled(partitions, TOPIC_PARTITIONS));
-        progress.doing(name + " with " + count + " partitions");
+        progress.stepStarted(name + " with " + count + " partitions");
         try (var cluster =
                 peer.cluster(
                         "bench-" + peer.key(),
@@ -47,20 +47,20 @@ public record ControllerChange(String name, int partitions) implements Stage {
                         port -> port)) {
             cluster.start();
             List<Member> members = cluster.members();
-            Member first = FirstDecision.await(members, "none", 0).by();
+            Member first = ActiveControllerProbe.await(members, "none", 0).controller();
             try (var _ = FakeBroker.register(first.controllerPort())) {
-                for (int made = 0; made < count; made += TOPIC_PARTITIONS) {
-                    FirstDecision.await(List.of(first), "idle-" + made, TOPIC_PARTITIONS);
+                for (int created = 0; created < count; created += TOPIC_PARTITIONS) {
+                    ActiveControllerProbe.await(List.of(first), "idle-" + created, TOPIC_PARTITIONS);
                 }
-                double stopped = change(members, first, Member::stop, "stopped");
+                double stopped = failOver(members, first, Member::stop, "stopped");
                 findings.add(sample(peer, round, "stopped", "after a clean shutdown", stopped));
                 first.start();
-                Member second = FirstDecision.await(members, "between", 1).by();
-                double killed = change(members, second, Member::kill, "killed");
+                Member second = ActiveControllerProbe.await(members, "between", 1).controller();
+                double killed = failOver(members, second, Member::kill, "killed");
                 findings.add(sample(peer, round, "killed", "after kill -9", killed));
             }
         } catch (IOException e) {
-            throw new RefusedException(e.toString());
+            throw new MeasurementRejectedException(e.toString());
         }
     }
 
@@ -75,14 +75,14 @@ public record ControllerChange(String name, int partitions) implements Stage {
     /// Stops the active controller.
     ///
     /// @return the seconds until another controller has created a topic
-    private static double change(
+    private static double failOver(
             List<Member> members, Member active, Consumer<Member> end, String topic)
-            throws RefusedException {
+            throws MeasurementRejectedException {
         MeasuredBroker.pause(SETTLE);
         List<Member> others = members.stream().filter(member -> member != active).toList();
         long start = System.nanoTime();
         Thread ending = Thread.ofPlatform().name("end").start(() -> end.accept(active));
-        FirstDecision decision = FirstDecision.await(others, topic, 1);
+        ActiveControllerProbe decision = ActiveControllerProbe.await(others, topic, 1);
         try {
             ending.join();
         } catch (InterruptedException e) {

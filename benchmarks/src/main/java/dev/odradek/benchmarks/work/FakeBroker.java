@@ -35,23 +35,23 @@ final class FakeBroker implements AutoCloseable {
     /// Registers with the active controller.
     ///
     /// @param controllerPort the active controller's port
-    static FakeBroker register(int controllerPort) throws IOException, RefusedException {
+    static FakeBroker register(int controllerPort) throws IOException, MeasurementRejectedException {
         var port = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
         var client = new BlockingClient(controllerPort);
         var broker = new FakeBroker(port, client);
         try {
             broker.register();
             return broker;
-        } catch (IOException | RefusedException | RuntimeException e) {
+        } catch (IOException | MeasurementRejectedException | RuntimeException e) {
             broker.close();
             throw e;
         }
     }
 
-    private void register() throws IOException, RefusedException {
+    private void register() throws IOException, MeasurementRejectedException {
         var listener = new Listener().name("PLAINTEXT").host("127.0.0.1").port(port.getLocalPort());
         var registered =
-                client.ask(
+                client.call(
                         Apis.BROKER_REGISTRATION,
                         new BrokerRegistrationRequest()
                                 .brokerId(ID)
@@ -62,7 +62,7 @@ final class FakeBroker implements AutoCloseable {
                                 .logDirs(List.of(random())));
         check("registration", registered.errorCode());
         var heartbeat =
-                client.ask(
+                client.call(
                         Apis.BROKER_HEARTBEAT,
                         new BrokerHeartbeatRequest()
                                 .brokerId(ID)
@@ -73,7 +73,7 @@ final class FakeBroker implements AutoCloseable {
                                 .wantFence(false));
         check("heartbeat", heartbeat.errorCode());
         if (heartbeat.isFenced()) {
-            throw new RefusedException("the controller did not unfence the fake broker");
+            throw new MeasurementRejectedException("the controller did not unfence the fake broker");
         }
     }
 
@@ -85,7 +85,7 @@ final class FakeBroker implements AutoCloseable {
                         .clientSoftwareVersion("1");
         List<Feature> features = new ArrayList<>();
         for (SupportedFeatureKey each :
-                client.ask(Apis.API_VERSIONS, request).supportedFeatures()) {
+                client.call(Apis.API_VERSIONS, request).supportedFeatures()) {
             features.add(
                     new Feature()
                             .name(each.name())
@@ -95,9 +95,9 @@ final class FakeBroker implements AutoCloseable {
         return features;
     }
 
-    private static void check(String what, short error) throws RefusedException {
+    private static void check(String what, short error) throws MeasurementRejectedException {
         if (error != 0) {
-            throw new RefusedException("the fake broker's %s failed: %s".formatted(what, ErrorCode.of(error)));
+            throw new MeasurementRejectedException("the fake broker's %s failed: %s".formatted(what, ErrorCode.of(error)));
         }
     }
 

@@ -18,23 +18,23 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 ///
 /// @param cpuSeconds the CPU time used until then, including the start script
 record FirstRecord(double wallSeconds, double cpuSeconds) {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     /// Starts the node and leaves it running.
     ///
-    /// @throws RefusedException if no record is acknowledged
-    static FirstRecord of(Peer peer, Node node, String topic) throws RefusedException {
+    /// @throws MeasurementRejectedException if no record is acknowledged
+    static FirstRecord of(Peer peer, Node node, String topic) throws MeasurementRejectedException {
         try (var producer = producer(node.bootstrap())) {
             long start = System.nanoTime();
             Child process = node.launch(peer.kind());
             try {
                 producer.send(new ProducerRecord<>(topic, new byte[100]))
-                        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new RefusedException("interrupted");
+                throw new MeasurementRejectedException("interrupted");
             } catch (ExecutionException | TimeoutException e) {
-                throw new RefusedException("the first record was not acknowledged: " + e + "\n" + process.printed());
+                throw new MeasurementRejectedException("the first record was not acknowledged: " + e + "\n" + process.printed());
             }
             return new FirstRecord(
                     (System.nanoTime() - start) / 1e9,
@@ -48,8 +48,8 @@ record FirstRecord(double wallSeconds, double cpuSeconds) {
                         "bootstrap.servers", bootstrap,
                         "acks", "all",
                         "linger.ms", "0",
-                        "max.block.ms", PATIENCE.toMillis(),
-                        "delivery.timeout.ms", Math.toIntExact(PATIENCE.toMillis()),
+                        "max.block.ms", TIMEOUT.toMillis(),
+                        "delivery.timeout.ms", Math.toIntExact(TIMEOUT.toMillis()),
                         "reconnect.backoff.ms", "5",
                         "reconnect.backoff.max.ms", "5",
                         "retry.backoff.ms", "5",

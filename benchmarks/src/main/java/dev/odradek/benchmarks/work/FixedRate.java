@@ -11,10 +11,10 @@ import java.util.List;
 ///
 /// @param times multiplier of the standard measurement time
 public record FixedRate(String name, Producers producers, int partitions, Rate rate, int times)
-        implements Work {
+        implements Workload {
 
     @Override
-    public void run(MeasuredBroker broker) throws RefusedException {
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
         Topic topic = broker.createForLoad(name, partitions);
         LoadMeter.Reading reading = produce(broker, topic);
         switch (rate) {
@@ -27,7 +27,7 @@ public record FixedRate(String name, Producers producers, int partitions, Rate r
     }
 
     /// Runs the workload on a topic that may already contain records.
-    LoadMeter.Reading produce(MeasuredBroker broker, Topic topic) throws RefusedException {
+    LoadMeter.Reading produce(MeasuredBroker broker, Topic topic) throws MeasurementRejectedException {
         long before = broker.records(topic);
         double perSecond = perSecond(topic);
         var tally = new Tally();
@@ -35,7 +35,7 @@ public record FixedRate(String name, Producers producers, int partitions, Rate r
         try (var loop = LoadLoop.realtime()) {
             List<ProduceClient> clients = producers.connect(loop, tally, topic);
             var meter = new LoadMeter(broker, loop, tally);
-            meter.heat(clients);
+            meter.warmUpJit(clients);
             try (var schedule = new OpenLoop(clients, perSecond)) {
                 reading = meter.measure(schedule, broker.pace().measured().multipliedBy(times));
             }

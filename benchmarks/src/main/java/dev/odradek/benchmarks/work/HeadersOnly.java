@@ -10,7 +10,7 @@ import org.apache.kafka.common.config.ConfigResource;
 /// result for normal validation in the same round is used.
 ///
 /// @param strict the same workload with full validation, under its own name
-public record HeadersOnly(FixedRate load, FixedRate strict) implements Work {
+public record HeadersOnly(FixedRate load, FixedRate strict) implements Workload {
     private static final String SETTING = "odradek.produce.records.checked";
     private static final ConfigResource ALL_BROKERS =
             new ConfigResource(ConfigResource.Type.BROKER, "");
@@ -21,9 +21,9 @@ public record HeadersOnly(FixedRate load, FixedRate strict) implements Work {
     }
 
     @Override
-    public void run(MeasuredBroker broker) throws RefusedException {
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
         if (!broker.peer().isOdradek()) {
-            if (!broker.foundBefore(strict.name(), name())) {
+            if (!broker.copySamples(strict.name(), name())) {
                 load.run(broker);
             }
             return;

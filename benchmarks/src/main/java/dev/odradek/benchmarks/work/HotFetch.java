@@ -12,12 +12,12 @@ import java.util.List;
 /// Consumers repeatedly read a topic that is still in the page cache, first for the warm-up time
 /// and then for the measurement time.
 public record HotFetch(String name, Producers producers, int partitions, long bytes)
-        implements Work {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+        implements Workload {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofMillis(1);
 
     @Override
-    public void run(MeasuredBroker broker) throws RefusedException {
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
         Topic topic = broker.createForLoad(name, partitions);
         long records =
                 TopicFiller.fill(broker, topic, producers, broker.pace().scaled(bytes, 50_000_000))
@@ -27,7 +27,7 @@ public record HotFetch(String name, Producers producers, int partitions, long by
         LoadMeter.checkClient("reading", pass.clientNanos(), pass.nanos());
         CommonFigures.perGigabyte(broker, name, "broker CPU", pass.processor(), pass.bytes() / 1e9);
         // Not compared, because the client uses half of the machine.
-        broker.noted(
+        broker.recordDetail(
                 name,
                 "rate",
                 "throughput",
@@ -49,7 +49,7 @@ public record HotFetch(String name, Producers producers, int partitions, long by
 
     /// Reads the whole topic at least once, and repeats until `time` has elapsed.
     private static Pass read(MeasuredBroker broker, Topic topic, long records, Duration time)
-            throws RefusedException {
+            throws MeasurementRejectedException {
         Pass all = read(broker, topic, records);
         while (all.nanos() < time.toNanos()) {
             all = all.plus(read(broker, topic, records));
@@ -60,7 +60,7 @@ public record HotFetch(String name, Producers producers, int partitions, long by
     /// Reads the whole topic with one consumer per partition. Uses two threads, because a single
     /// thread could not keep up with the broker.
     private static Pass read(MeasuredBroker broker, Topic topic, long records)
-            throws RefusedException {
+            throws MeasurementRejectedException {
         var tally = new Tally();
         try (var even = LoadLoop.ordinary();
                 var odd = LoadLoop.ordinary()) {
@@ -76,7 +76,7 @@ public record HotFetch(String name, Producers producers, int partitions, long by
                                             (_, _, _) -> {}))
                             .toList();
             var process = broker.process();
-            ProcessorTime before = process.processor();
+            ProcessorTime before = process.cpuTime();
             long evenBefore = even.cpuNanos();
             long oddBefore = odd.cpuNanos();
             long start = System.nanoTime();
@@ -89,20 +89,20 @@ public record HotFetch(String name, Producers producers, int partitions, long by
             return new Pass(
                     tally.counts().bytes(),
                     nanos,
-                    process.processor().minus(before),
+                    process.cpuTime().minus(before),
                     Math.max(even.cpuNanos() - evenBefore, odd.cpuNanos() - oddBefore));
         }
     }
 
-    private static void await(Tally tally, long records, long startNanos) throws RefusedException {
+    private static void await(Tally tally, long records, long startNanos) throws MeasurementRejectedException {
         while (tally.counts().records() < records) {
             String errors = tally.errors();
             if (errors != null) {
-                throw new RefusedException(errors);
+                throw new MeasurementRejectedException(errors);
             }
-            if (System.nanoTime() - startNanos > PATIENCE.toNanos()) {
-                throw new RefusedException(
-                        "only %d of %d records were read within %s".formatted(tally.counts().records(), records, PATIENCE));
+            if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
+                throw new MeasurementRejectedException(
+                        "only %d of %d records were read within %s".formatted(tally.counts().records(), records, TIMEOUT));
             }
             MeasuredBroker.pause(POLL);
         }

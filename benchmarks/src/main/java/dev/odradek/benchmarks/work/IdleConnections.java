@@ -12,14 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Measures the cost of open connections that send nothing.
-public record IdleConnections(String name, int connections) implements Work {
+public record IdleConnections(String name, int connections) implements Workload {
     private static final int WAVE = 40;
     private static final Duration SETTLE = Duration.ofSeconds(2);
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration POLL = Duration.ofMillis(1);
 
     @Override
-    public void run(MeasuredBroker broker) throws RefusedException {
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
         int count = Math.toIntExact(broker.pace().scaled(connections, 100));
         var process = broker.process();
         int port = broker.node().port();
@@ -37,17 +37,17 @@ public record IdleConnections(String name, int connections) implements Work {
                     channel.configureBlocking(false);
                     channel.connect(address);
                 }
-                List<SocketChannel> begun = open.subList(open.size() - wave, open.size());
-                await("timed out establishing the connections", () -> areConnected(begun));
+                List<SocketChannel> pending = open.subList(open.size() - wave, open.size());
+                await("timed out establishing the connections", () -> areConnected(pending));
                 // The kernel completes connections before the broker accepts them.
                 await(
                         "timed out waiting for the broker to accept the connections",
                         () -> AcceptedConnections.count(port) >= open.size());
             }
             MeasuredBroker.pause(SETTLE);
-            broker.found(
-                    name, "cpu", "CPU", FigureUnit.PERCENT_OF_A_CORE, Idle.share(broker, process));
-            broker.found(
+            broker.recordFigure(
+                    name, "cpu", "CPU", FigureUnit.PERCENT_OF_A_CORE, Idle.cpuPercent(broker, process));
+            broker.recordFigure(
                     name, "rss", "resident set with the connections open", FigureUnit.MIB, process.residentMib());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -65,16 +65,16 @@ public record IdleConnections(String name, int connections) implements Work {
         return true;
     }
 
-    private interface Claim {
+    private interface WaitCondition {
         boolean holds() throws IOException;
     }
 
-    /// @param inVain the reason for rejecting the measurement if the wait times out
-    private static void await(String inVain, Claim claim) throws IOException, RefusedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (!claim.holds()) {
+    /// @param timeoutMessage the reason for rejecting the measurement if the wait times out
+    private static void await(String timeoutMessage, WaitCondition condition) throws IOException, MeasurementRejectedException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (!condition.holds()) {
             if (System.nanoTime() > deadline) {
-                throw new RefusedException(inVain);
+                throw new MeasurementRejectedException(timeoutMessage);
             }
             MeasuredBroker.pause(POLL);
         }

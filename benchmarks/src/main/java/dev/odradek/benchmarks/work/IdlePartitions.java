@@ -15,24 +15,24 @@ import java.util.Map;
 ///   first step
 public record IdlePartitions(String name, List<Integer> counts) implements Stage {
     private static final Duration SETTLE = Duration.ofSeconds(5);
-    private static final Duration STOP = Duration.ofMinutes(5);
+    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(5);
     private static final int SCALED_MIN = 20;
 
     @Override
     public void run(Peer peer, int round, Pace pace, Findings findings, Progress progress)
-            throws RefusedException {
-        progress.doing(name);
+            throws MeasurementRejectedException {
+        progress.stepStarted(name);
         try (Node node = peer.node("bench-" + peer.key(), Map.of())) {
             FirstRecord.of(peer, node, "first");
             try (var broker = new MeasuredBroker(peer, round, pace, findings, node)) {
                 MeasuredBroker.pause(SETTLE);
                 double resident = broker.process().residentMib();
-                int made = 0;
+                int created = 0;
                 for (int count : counts) {
                     int scaled = Math.toIntExact(pace.scaled(count, SCALED_MIN));
-                    progress.doing(name + " " + scaled);
-                    make(broker, made, scaled);
-                    made = scaled;
+                    progress.stepStarted(name + " " + scaled);
+                    createPartitions(broker, created, scaled);
+                    created = scaled;
                     MeasuredBroker.pause(SETTLE);
                     describe(broker, count, scaled, resident);
                 }
@@ -41,11 +41,11 @@ public record IdlePartitions(String name, List<Integer> counts) implements Stage
         }
     }
 
-    private void make(MeasuredBroker broker, int from, int to) {
+    private void createPartitions(MeasuredBroker broker, int from, int to) {
         long start = System.nanoTime();
         broker.createIdle(from, to);
         if (from == 0) {
-            broker.found(
+            broker.recordFigure(
                     name,
                     "create",
                     "creating the first " + to + " partitions",
@@ -55,48 +55,48 @@ public record IdlePartitions(String name, List<Integer> counts) implements Stage
     }
 
     /// @param count the unscaled number of partitions, as used in goals and figure names
-    /// @param made the actual number of partitions
-    private void describe(MeasuredBroker broker, int count, int made, double residentBefore) {
+    /// @param created the actual number of partitions
+    private void describe(MeasuredBroker broker, int count, int created, double residentBefore) {
         BrokerProcess process = broker.process();
-        String of = made + " partitions: ";
+        String prefix = created + " partitions: ";
         String suffix = "-" + count;
-        broker.found(
+        broker.recordFigure(
                 name,
                 "cpu" + suffix,
-                of + "CPU",
+                prefix + "CPU",
                 FigureUnit.PERCENT_OF_A_CORE,
-                Idle.share(broker, process));
-        broker.found(
+                Idle.cpuPercent(broker, process));
+        broker.recordFigure(
                 name,
                 "rss" + suffix,
-                of + "resident set increase",
+                prefix + "resident set increase",
                 FigureUnit.MIB,
                 Math.max(0, process.residentMib() - residentBefore));
-        broker.found(name, "files" + suffix, of + "open files", FigureUnit.COUNT, process.files());
-        broker.found(name, "maps" + suffix, of + "memory mappings", FigureUnit.COUNT, process.maps());
+        broker.recordFigure(name, "files" + suffix, prefix + "open files", FigureUnit.COUNT, process.files());
+        broker.recordFigure(name, "maps" + suffix, prefix + "memory mappings", FigureUnit.COUNT, process.maps());
     }
 
     private void restart(Peer peer, int round, Pace pace, Findings findings, Node node)
-            throws RefusedException {
+            throws MeasurementRejectedException {
         long stop = System.nanoTime();
-        node.stop(STOP);
+        node.stop(STOP_TIMEOUT);
         double stopped = (System.nanoTime() - stop) / 1e9;
-        var again = FirstRecord.of(peer, node, "first");
+        var restarted = FirstRecord.of(peer, node, "first");
         try (var broker = new MeasuredBroker(peer, round, pace, findings, node)) {
-            String of = pace.scaled(counts.getLast(), SCALED_MIN) + " partitions: ";
-            broker.found(name, "stop", of + "clean shutdown", FigureUnit.SECONDS, stopped);
-            broker.found(
+            String prefix = pace.scaled(counts.getLast(), SCALED_MIN) + " partitions: ";
+            broker.recordFigure(name, "stop", prefix + "clean shutdown", FigureUnit.SECONDS, stopped);
+            broker.recordFigure(
                     name,
                     "start",
-                    of + "startup, to the first acknowledged record",
+                    prefix + "startup, to the first acknowledged record",
                     FigureUnit.SECONDS,
-                    again.wallSeconds());
-            broker.found(
+                    restarted.wallSeconds());
+            broker.recordFigure(
                     name,
                     "start-cpu",
-                    of + "CPU during startup",
+                    prefix + "CPU during startup",
                     FigureUnit.CPU_SECONDS,
-                    again.cpuSeconds());
+                    restarted.cpuSeconds());
         }
     }
 }

@@ -26,23 +26,23 @@ import java.util.Set;
 ///
 /// @param producers the number of transactional IDs, and also of idempotent producers that have
 ///   written one record each
-public record IdleProducers(String name, int producers) implements Work {
+public record IdleProducers(String name, int producers) implements Workload {
     private static final int PRODUCERS_MIN = 1000;
     private static final int TRANSACTION_TIMEOUT_MS = 60_000;
     private static final Duration BACK_OFF = Duration.ofMillis(20);
 
     /// Retriable errors, such as those from a coordinator that has not loaded its log yet.
-    private static final Set<Short> NOT_YET =
+    private static final Set<Short> RETRIABLE_ERRORS =
             Set.of(
                     ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code(),
                     ErrorCode.COORDINATOR_NOT_AVAILABLE.code(),
                     ErrorCode.NOT_COORDINATOR.code(),
                     ErrorCode.CONCURRENT_TRANSACTIONS.code());
 
-    private static final int ACK_WITHIN_MS = 30_000;
+    private static final int PRODUCE_TIMEOUT_MS = 30_000;
 
     @Override
-    public void run(MeasuredBroker broker) throws RefusedException {
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
         int count = Math.toIntExact(broker.pace().scaled(producers, PRODUCERS_MIN));
         Topic topic = broker.create(name, 1);
         try (var client = new BlockingClient(broker.node().port())) {
@@ -50,21 +50,21 @@ public record IdleProducers(String name, int producers) implements Work {
             Transactions.producer(broker, name).close();
             write(client, topic, 0, 1);
             long before = liveBytes(broker);
-            beTransactional(client, count);
+            initTransactionalIds(client, count);
             long withIds = liveBytes(broker);
             write(client, topic, 1, count);
             long withAll = liveBytes(broker);
             broker.checkRecords(topic, count + 1);
-            found(broker, "transactional id", withIds - before, count);
-            found(broker, "idempotent producer", withAll - withIds, count);
+            recordHeapPerProducer(broker, "transactional id", withIds - before, count);
+            recordHeapPerProducer(broker, "idempotent producer", withAll - withIds, count);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         broker.delete(topic);
     }
 
-    private void found(MeasuredBroker broker, String what, long bytes, int count) {
-        broker.found(
+    private void recordHeapPerProducer(MeasuredBroker broker, String what, long bytes, int count) {
+        broker.recordFigure(
                 name,
                 what.replace(' ', '-'),
                 "heap per " + what,
@@ -76,37 +76,37 @@ public record IdleProducers(String name, int producers) implements Work {
         return LiveHeap.bytes(broker.node().directory(), broker.process().pid());
     }
 
-    private void beTransactional(BlockingClient client, int count)
-            throws IOException, RefusedException {
+    private void initTransactionalIds(BlockingClient client, int count)
+            throws IOException, MeasurementRejectedException {
         for (int id = 0; id < count; id++) {
             var request =
                     new InitProducerIdRequest()
                             .transactionalId(name + "-" + id)
                             .transactionTimeoutMs(TRANSACTION_TIMEOUT_MS);
-            short error = client.ask(Apis.INIT_PRODUCER_ID, request).errorCode();
-            while (NOT_YET.contains(error)) {
+            short error = client.call(Apis.INIT_PRODUCER_ID, request).errorCode();
+            while (RETRIABLE_ERRORS.contains(error)) {
                 MeasuredBroker.pause(BACK_OFF);
-                error = client.ask(Apis.INIT_PRODUCER_ID, request).errorCode();
+                error = client.call(Apis.INIT_PRODUCER_ID, request).errorCode();
             }
             if (error != 0) {
-                throw new RefusedException("InitProducerId: error code " + error);
+                throw new MeasurementRejectedException("InitProducerId: error code " + error);
             }
         }
     }
 
     /// @param from the first producer ID
     private static void write(BlockingClient client, Topic topic, int from, int count)
-            throws IOException, RefusedException {
+            throws IOException, MeasurementRejectedException {
         for (long producerId = from; producerId < from + count; producerId++) {
             short error =
-                    client.ask(Apis.PRODUCE, oneRecord(topic, producerId))
+                    client.call(Apis.PRODUCE, oneRecord(topic, producerId))
                             .responses()
                             .getFirst()
                             .partitionResponses()
                             .getFirst()
                             .errorCode();
             if (error != 0) {
-                throw new RefusedException("Produce: error code " + error);
+                throw new MeasurementRejectedException("Produce: error code " + error);
             }
         }
     }
@@ -121,7 +121,7 @@ public record IdleProducers(String name, int producers) implements Work {
         var data = new PartitionProduceData().index(0).records(new BufferedRecords(batch));
         return new ProduceRequest()
                 .acks(Producers.ALL)
-                .timeoutMs(ACK_WITHIN_MS)
+                .timeoutMs(PRODUCE_TIMEOUT_MS)
                 .topicData(
                         List.of(
                                 new TopicProduceData()

@@ -48,7 +48,7 @@ public record LargeState(
 
     @Override
     public void run(Peer peer, int round, Pace pace, Findings findings, Progress progress)
-            throws RefusedException {
+            throws MeasurementRejectedException {
         var state =
                 new StateDirectory(
                         Math.toIntExact(pace.scaled(partitions, PARTITIONS_MIN)),
@@ -56,16 +56,16 @@ public record LargeState(
                         Math.toIntExact(pace.scaled(offsets, PARTITIONS_MIN)));
         checkOpenFiles(peer, state);
         try {
-            progress.doing(name + ": writing the directory");
+            progress.stepStarted(name + ": writing the directory");
             state.prepare();
             for (int heapGib : heapsGib) {
                 String part = part(name, heapGib);
-                progress.doing(part);
+                progress.stepStarted(part);
                 try (Node node = state.node("bench-" + peer.key())) {
                     peer.configureJvm(node, heapGib, List.of(GcLog.FLAG));
                     double startSeconds = start(peer, node, state);
                     try (var broker = new MeasuredBroker(peer, round, pace, findings, node)) {
-                        broker.found(
+                        broker.recordFigure(
                                 part,
                                 "start",
                                 "startup, until records and commits are accepted",
@@ -81,11 +81,11 @@ public record LargeState(
         }
     }
 
-    private static void checkOpenFiles(Peer peer, StateDirectory state) throws RefusedException {
+    private static void checkOpenFiles(Peer peer, StateDirectory state) throws MeasurementRejectedException {
         int needed = state.partitions() * state.segments() + OTHER_OPEN_FILES;
         int allowed = new BrokerProcess(ProcessHandle.current().pid()).filesMax();
         if (!peer.isOdradek() && allowed < needed) {
-            throw new RefusedException(
+            throw new MeasurementRejectedException(
                     "Kafka keeps each segment open and needs %d open files, but ulimit -n is %d"
                             .formatted(needed, allowed));
         }
@@ -93,7 +93,7 @@ public record LargeState(
 
     /// @return the seconds until a record is acknowledged and all committed offsets are loaded
     private static double start(Peer peer, Node node, StateDirectory state)
-            throws RefusedException, IOException {
+            throws MeasurementRejectedException, IOException {
         double firstRecord =
                 FirstRecord.of(peer, node, StateDirectory.TOPIC_PREFIX + 0).wallSeconds();
         long start = System.nanoTime();
@@ -110,22 +110,22 @@ public record LargeState(
     }
 
     private static void measure(MeasuredBroker broker, String part, StateDirectory state)
-            throws RefusedException, IOException {
+            throws MeasurementRejectedException, IOException {
         Node node = broker.node();
-        int pausesOfStart = GcLog.pausesMs(node.directory()).size();
+        int startupPauses = GcLog.pausesMs(node.directory()).size();
         serve(broker, state);
         // Read the pauses first, because measuring the live heap triggers a full GC.
         List<Double> pauses = GcLog.pausesMs(node.directory());
-        broker.found(part, "pause", "longest GC pause", FigureUnit.MILLIS, longest(pauses));
-        broker.noted(
+        broker.recordFigure(part, "pause", "longest GC pause", FigureUnit.MILLIS, longest(pauses));
+        broker.recordDetail(
                 part,
                 "pause-load",
                 "longest GC pause after startup",
                 FigureUnit.MILLIS,
-                longest(pauses.subList(pausesOfStart, pauses.size())));
-        broker.noted(part, "pauses", "GC pauses", FigureUnit.COUNT, pauses.size());
-        broker.found(part, "rss", "resident set", FigureUnit.MIB, broker.process().residentMib());
-        broker.found(
+                longest(pauses.subList(startupPauses, pauses.size())));
+        broker.recordDetail(part, "pauses", "GC pauses", FigureUnit.COUNT, pauses.size());
+        broker.recordFigure(part, "rss", "resident set", FigureUnit.MIB, broker.process().residentMib());
+        broker.recordFigure(
                 part,
                 "heap",
                 "live heap",
@@ -140,7 +140,7 @@ public record LargeState(
     /// Sends small Produce requests, along with Metadata requests for all topics and offset commits
     /// for whole topics.
     private static void serve(MeasuredBroker broker, StateDirectory state)
-            throws RefusedException, IOException {
+            throws MeasurementRejectedException, IOException {
         long rounds =
                 WIDE_REQUESTS_PER_SECOND
                         * LOAD_TIMES_MEASURED

@@ -14,14 +14,14 @@ import java.time.Duration;
 /// seconds. The benchmark syncs the file system at this interval, so that the result does not
 /// depend on the machine's `vm.dirty_expire_centisecs` or on the phase of the write-back.
 public record LightPartitions(String name, Producers producers, int partitions, Rate rate)
-        implements Work {
+        implements Workload {
     private static final Duration WRITE_BACK = Duration.ofSeconds(30);
     private static final Duration WRITE_BACK_MIN = Duration.ofSeconds(2);
     private static final int MEASURED_INTERVALS = 2;
     private static final int PARTITIONS_MIN = 50;
 
     @Override
-    public void run(MeasuredBroker broker) throws RefusedException {
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
         Pace pace = broker.pace();
         Topic topic = broker.create(name, Math.toIntExact(pace.scaled(partitions, PARTITIONS_MIN)));
         Duration interval = pace.scaled(WRITE_BACK, WRITE_BACK_MIN);
@@ -50,15 +50,15 @@ public record LightPartitions(String name, Producers producers, int partitions, 
         BlockDevice.Writes writes = device.writes().minus(before);
         long produced = tally.counts().bytes() - producedBefore;
         double seconds = (System.nanoTime() - start) / 1e9;
-        broker.noted(
+        broker.recordDetail(
                 name, "produced", "produced", FigureUnit.MB_PER_SECOND, produced / 1e6 / seconds);
-        broker.found(
+        broker.recordFigure(
                 name,
                 "bytes",
                 "written to disk",
                 FigureUnit.DISK_MB_PER_SECOND,
                 writes.bytes() / 1e6 / seconds);
-        broker.found(
+        broker.recordFigure(
                 name,
                 "writes",
                 "disk write requests",

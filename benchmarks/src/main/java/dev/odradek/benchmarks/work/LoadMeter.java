@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Measures a broker under load, and rejects measurements that are not comparable.
 final class LoadMeter {
-    private static final double CLIENT_SHARE_MAX = 0.85;
-    private static final double BORNE_SHARE_MIN = 0.97;
-    private static final Duration LAST_ANSWERS = Duration.ofSeconds(30);
+    private static final double CLIENT_UTILIZATION_MAX = 0.85;
+    private static final double COMPLETED_FRACTION_MIN = 0.97;
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(5);
-    private static final Duration HEAT = Duration.ofSeconds(2);
+    private static final Duration JIT_WARM_UP = Duration.ofSeconds(2);
     // Limited to what the disk can absorb during the measured load's own warm-up.
-    private static final long HEAT_BYTES_MAX = 250_000_000;
+    private static final long JIT_WARM_UP_BYTES_MAX = 250_000_000;
 
     private final MeasuredBroker broker;
     private final LoadLoop loop;
@@ -41,13 +41,13 @@ final class LoadMeter {
 
     /// The result of one measurement window.
     ///
-    /// @param processor the broker's CPU time
+    /// @param cpuTime the broker's CPU time
     /// @param counts the requests sent and completed in the window
     /// @param deliveredBytes the bytes delivered to consumers in the window
     /// @param lateness the send delays of the schedule; empty for a closed loop
     record Reading(
             double seconds,
-            ProcessorTime processor,
+            ProcessorTime cpuTime,
             Tally.Counts counts,
             long deliveredBytes,
             Tally tally,
@@ -66,41 +66,41 @@ final class LoadMeter {
     /// Waits for the warm-up time, then measures.
     ///
     /// @param schedule the load's schedule, or null for a closed loop
-    /// @throws RefusedException if the client was saturated or the broker did not sustain the
+    /// @throws MeasurementRejectedException if the client was saturated or the broker did not sustain the
     ///   offered load
-    Reading measure(@Nullable OpenLoop schedule) throws RefusedException {
+    Reading measure(@Nullable OpenLoop schedule) throws MeasurementRejectedException {
         return measure(schedule, broker.pace().measured());
     }
 
     /// Waits for the warm-up time, then measures for the given duration.
-    Reading measure(@Nullable OpenLoop schedule, Duration length) throws RefusedException {
+    Reading measure(@Nullable OpenLoop schedule, Duration length) throws MeasurementRejectedException {
         MeasuredBroker.pause(broker.pace().warmUp());
         return measureNow(schedule, length);
     }
 
     /// Measures immediately, for a load that has already warmed up.
-    Reading measureNow(@Nullable OpenLoop schedule, Duration length) throws RefusedException {
+    Reading measureNow(@Nullable OpenLoop schedule, Duration length) throws MeasurementRejectedException {
         Tally.Counts countsBefore = tally.counts();
         long deliveredBefore = readers.stream().mapToLong(each -> each.counts().bytes()).sum();
-        ProcessorTime before = broker.processor();
+        ProcessorTime before = broker.cpuTime();
         long loopBefore = loop.cpuNanos();
         long scheduleBefore = schedule == null ? 0 : schedule.cpuNanos();
         if (schedule != null) {
-            schedule.forgetLateness();
+            schedule.resetLateness();
         }
         long start = System.nanoTime();
-        tally.open(start);
+        tally.openWindow(start);
         MeasuredBroker.pause(length);
         long nanos = System.nanoTime() - start;
-        tally.shut(start + nanos);
-        ProcessorTime after = broker.processor();
+        tally.closeWindow(start + nanos);
+        ProcessorTime after = broker.cpuTime();
         Tally.Counts counts = tally.counts().minus(countsBefore);
         checkClient("reading responses", loop.cpuNanos() - loopBefore, nanos);
         if (schedule != null) {
             checkClient("sending", schedule.cpuNanos() - scheduleBefore, nanos);
-            if (counts.answered() < BORNE_SHARE_MIN * counts.sent()) {
-                throw new RefusedException(
-                        ("the broker did not sustain the offered load: %d requests sent, %d" + " completed").formatted(counts.sent(), counts.answered()));
+            if (counts.completed() < COMPLETED_FRACTION_MIN * counts.sent()) {
+                throw new MeasurementRejectedException(
+                        ("the broker did not sustain the offered load: %d requests sent, %d" + " completed").formatted(counts.sent(), counts.completed()));
             }
         }
         return new Reading(
@@ -116,14 +116,14 @@ final class LoadMeter {
     /// measured rate, a JVM would need a minute to compile its hot code.
     ///
     /// @param clients clients that use this meter's loop and tally
-    void heat(List<? extends LoadClient> clients) throws RefusedException {
+    void warmUpJit(List<? extends LoadClient> clients) throws MeasurementRejectedException {
         long start = System.nanoTime();
         for (LoadClient client : clients) {
             client.repeat(true);
             client.send(start);
         }
-        while (System.nanoTime() - start < HEAT.toNanos()
-                && tally.counts().bytes() < HEAT_BYTES_MAX
+        while (System.nanoTime() - start < JIT_WARM_UP.toNanos()
+                && tally.counts().bytes() < JIT_WARM_UP_BYTES_MAX
                 && tally.errors() == null) {
             MeasuredBroker.pause(POLL);
         }
@@ -131,11 +131,11 @@ final class LoadMeter {
         finish();
     }
 
-    /// @throws RefusedException if the client thread was saturated
-    static void checkClient(String what, long cpuNanos, long nanos) throws RefusedException {
+    /// @throws MeasurementRejectedException if the client thread was saturated
+    static void checkClient(String what, long cpuNanos, long nanos) throws MeasurementRejectedException {
         double share = (double) cpuNanos / nanos;
-        if (share > CLIENT_SHARE_MAX) {
-            throw new RefusedException(
+        if (share > CLIENT_UTILIZATION_MAX) {
+            throw new MeasurementRejectedException(
                     String.format(
                             Locale.ROOT,
                             "the client was saturated: %s took %.0f %% of a core",
@@ -147,34 +147,34 @@ final class LoadMeter {
     /// Waits for the outstanding responses of a stopped load, and until all consumers have caught
     /// up.
     ///
-    /// @throws RefusedException if there was an error or a response is missing
-    void finish() throws RefusedException {
-        long deadline = System.nanoTime() + LAST_ANSWERS.toNanos();
+    /// @throws MeasurementRejectedException if there was an error or a response is missing
+    void finish() throws MeasurementRejectedException {
+        long deadline = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
         while (true) {
             String errors = tally.errors();
             if (errors != null) {
-                throw new RefusedException(errors);
+                throw new MeasurementRejectedException(errors);
             }
             Tally.Counts counts = tally.counts();
-            boolean answered = counts.answered() == counts.sent();
-            if (answered && haveAll(counts.records())) {
+            boolean allCompleted = counts.completed() == counts.sent();
+            if (allCompleted && readersCaughtUp(counts.records())) {
                 return;
             }
             if (System.nanoTime() > deadline) {
-                throw new RefusedException(
-                        answered
+                throw new MeasurementRejectedException(
+                        allCompleted
                                 ? "a consumer did not receive all records"
-                                : "%d of %d requests received no response".formatted(counts.sent() - counts.answered(), counts.sent()));
+                                : "%d of %d requests received no response".formatted(counts.sent() - counts.completed(), counts.sent()));
             }
             MeasuredBroker.pause(POLL);
         }
     }
 
-    private boolean haveAll(long records) throws RefusedException {
+    private boolean readersCaughtUp(long records) throws MeasurementRejectedException {
         for (Tally reader : readers) {
             String errors = reader.errors();
             if (errors != null) {
-                throw new RefusedException(errors);
+                throw new MeasurementRejectedException(errors);
             }
             if (reader.counts().records() < records) {
                 return false;

@@ -8,7 +8,7 @@ import dev.odradek.benchmarks.peer.Peer;
 import dev.odradek.benchmarks.result.Figure;
 import dev.odradek.benchmarks.result.FigureUnit;
 import dev.odradek.benchmarks.result.Findings;
-import dev.odradek.benchmarks.result.Refusal;
+import dev.odradek.benchmarks.result.RejectedMeasurement;
 import dev.odradek.benchmarks.result.Sample;
 import dev.odradek.compat.harness.Home;
 import dev.odradek.compat.harness.Node;
@@ -89,9 +89,9 @@ public final class MeasuredBroker implements AutoCloseable {
     }
 
     /// Returns the total CPU time of all nodes so far.
-    ProcessorTime processor() {
+    ProcessorTime cpuTime() {
         return processes.stream()
-                .map(BrokerProcess::processor)
+                .map(BrokerProcess::cpuTime)
                 .reduce(ProcessorTime::plus)
                 .orElseThrow();
     }
@@ -101,21 +101,21 @@ public final class MeasuredBroker implements AutoCloseable {
     }
 
     /// Runs a workload, and records a rejected measurement if it fails.
-    void undergo(Work work) {
+    void runWorkload(Workload work) {
         try {
             work.run(this);
-        } catch (RefusedException | RuntimeException | AssertionError e) {
-            findings.add(new Refusal(work.name(), peer.key(), round, RefusedException.reasonOf(e)));
+        } catch (MeasurementRejectedException | RuntimeException | AssertionError e) {
+            findings.add(new RejectedMeasurement(work.name(), peer.key(), round, MeasurementRejectedException.reasonOf(e)));
         }
     }
 
     /// Records a figure that is compared between peers.
-    public void found(String work, String name, String title, FigureUnit unit, double value) {
+    public void recordFigure(String work, String name, String title, FigureUnit unit, double value) {
         findings.add(new Sample(new Figure(work, name, title, unit), peer.key(), round, value));
     }
 
     /// Records a figure that is displayed but not compared.
-    public void noted(String work, String name, String title, FigureUnit unit, double value) {
+    public void recordDetail(String work, String name, String title, FigureUnit unit, double value) {
         findings.add(
                 new Sample(new Figure(work, name, title, unit, false), peer.key(), round, value));
     }
@@ -123,13 +123,13 @@ public final class MeasuredBroker implements AutoCloseable {
     /// Copies a workload's samples from this round to another workload name.
     ///
     /// @return whether there were any samples
-    boolean foundBefore(String work, String again) {
+    boolean copySamples(String work, String copyName) {
         List<Sample> samples = findings.samples(work, peer.key(), round);
         for (Sample sample : samples) {
             Figure was = sample.figure();
             findings.add(
                     new Sample(
-                            new Figure(again, was.name(), was.title(), was.unit(), was.compared()),
+                            new Figure(copyName, was.name(), was.title(), was.unit(), was.compared()),
                             peer.key(),
                             round,
                             sample.value()));
@@ -168,10 +168,10 @@ public final class MeasuredBroker implements AutoCloseable {
     /// @param from the current number of idle partitions
     /// @param to the target number of idle partitions
     void createIdle(int from, int to) {
-        for (int made = from; made < to; ) {
-            int count = Math.min(IDLE_TOPIC_PARTITIONS, to - made);
-            Topic _ = create("idle-" + made, count);
-            made += count;
+        for (int created = from; created < to; ) {
+            int count = Math.min(IDLE_TOPIC_PARTITIONS, to - created);
+            Topic _ = create("idle-" + created, count);
+            created += count;
         }
     }
 
@@ -232,18 +232,18 @@ public final class MeasuredBroker implements AutoCloseable {
 
     /// Returns the total number of records in the topic.
     public long records(Topic topic) {
-        return ends(topic).stream().mapToLong(ListOffsetsResultInfo::offset).sum();
+        return endOffsets(topic).stream().mapToLong(ListOffsetsResultInfo::offset).sum();
     }
 
     /// Returns the highest leader epoch of the topic's partitions.
     int leaderEpoch(Topic topic) {
-        return ends(topic).stream()
+        return endOffsets(topic).stream()
                 .mapToInt(end -> end.leaderEpoch().orElseThrow())
                 .max()
                 .orElseThrow();
     }
 
-    private Collection<ListOffsetsResultInfo> ends(Topic topic) {
+    private Collection<ListOffsetsResultInfo> endOffsets(Topic topic) {
         Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
         for (int partition = 0; partition < topic.partitions(); partition++) {
             latest.put(new TopicPartition(topic.name(), partition), OffsetSpec.latest());
@@ -251,11 +251,11 @@ public final class MeasuredBroker implements AutoCloseable {
         return get(admin.listOffsets(latest).all()).values();
     }
 
-    /// @throws RefusedException if the number of records in the topic differs from `acknowledged`
-    void checkRecords(Topic topic, long acknowledged) throws RefusedException {
+    /// @throws MeasurementRejectedException if the number of records in the topic differs from `acknowledged`
+    void checkRecords(Topic topic, long acknowledged) throws MeasurementRejectedException {
         long found = records(topic);
         if (found != acknowledged) {
-            throw new RefusedException(
+            throw new MeasurementRejectedException(
                     "%d records were acknowledged, but topic %s has %d".formatted(acknowledged, topic.name(), found));
         }
     }

@@ -13,30 +13,30 @@ final class NewConnections {
 
     /// Opens a connection, completes an exchange on it, and closes it.
     @FunctionalInterface
-    interface Visit {
-        void happen() throws IOException;
+    interface ConnectionExchange {
+        void run() throws IOException;
     }
 
-    static void measure(MeasuredBroker broker, String work, Visit visit) throws RefusedException {
+    static void measure(MeasuredBroker broker, String work, ConnectionExchange exchange) throws MeasurementRejectedException {
         try {
-            Settling.<IOException>settle(broker, work, length -> visit(visit, length));
-            ProcessorTime before = broker.processor();
-            int count = visit(visit, broker.pace().measured());
+            Settling.<IOException>settle(broker, work, length -> exchange(exchange, length));
+            ProcessorTime before = broker.cpuTime();
+            int count = exchange(exchange, broker.pace().measured());
             double each = MICROS_PER_SECOND / count;
-            ProcessorTime used = broker.processor().minus(before);
+            ProcessorTime used = broker.cpuTime().minus(before);
             FigureUnit unit = FigureUnit.CPU_MICROS_PER_CONNECTION;
-            broker.found(work, "cpu", "broker CPU", unit, used.work() * each);
-            broker.noted(work, "jit", "JIT compilation", unit, used.compilers() * each);
+            broker.recordFigure(work, "cpu", "broker CPU", unit, used.work() * each);
+            broker.recordDetail(work, "jit", "JIT compilation", unit, used.compilers() * each);
         } catch (IOException e) {
-            throw new RefusedException("a connection failed: " + e);
+            throw new MeasurementRejectedException("a connection failed: " + e);
         }
     }
 
-    private static int visit(Visit visit, Duration length) throws IOException {
+    private static int exchange(ConnectionExchange exchange, Duration length) throws IOException {
         long end = System.nanoTime() + length.toNanos();
         int count = 0;
         do {
-            visit.happen();
+            exchange.run();
             count++;
         } while (System.nanoTime() < end);
         return count;

@@ -12,10 +12,10 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /// Commits offsets at a fixed rate, with one connection per group.
-public record OffsetCommits(String name, int groups, double requestsPerSecond) implements Work {
+public record OffsetCommits(String name, int groups, double requestsPerSecond) implements Workload {
 
     @Override
-    public void run(MeasuredBroker broker) throws RefusedException {
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
         Topic topic = broker.create(name, 1);
         List<String> names = new ArrayList<>();
         for (int group = 0; group < groups; group++) {
@@ -39,7 +39,7 @@ public record OffsetCommits(String name, int groups, double requestsPerSecond) i
                             .map(group -> new OffsetCommitClient(loop, tally, topic, 0, group))
                             .toList();
             var meter = new LoadMeter(broker, loop, tally);
-            meter.heat(clients);
+            meter.warmUpJit(clients);
             try (var schedule = new OpenLoop(clients, requestsPerSecond)) {
                 reading = meter.measure(schedule);
             }

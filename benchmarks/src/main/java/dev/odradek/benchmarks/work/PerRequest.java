@@ -13,7 +13,7 @@ import java.util.OptionalDouble;
 /// down, so it runs separately from all timed workloads, and after them.
 ///
 /// @param load the workload to run; its name is the prefix of this workload's name
-public record PerRequest(FixedRate load) implements Work {
+public record PerRequest(FixedRate load) implements Workload {
 
     @Override
     public String name() {
@@ -21,7 +21,7 @@ public record PerRequest(FixedRate load) implements Work {
     }
 
     @Override
-    public void run(MeasuredBroker broker) throws RefusedException {
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
         Topic topic = broker.create(name(), load.partitions());
         var tally = new Tally();
         try (var loop = LoadLoop.realtime()) {
@@ -36,18 +36,18 @@ public record PerRequest(FixedRate load) implements Work {
         broker.delete(topic);
     }
 
-    private void systemCalls(MeasuredBroker broker, Tally tally) throws RefusedException {
+    private void systemCalls(MeasuredBroker broker, Tally tally) throws MeasurementRejectedException {
         int seconds = Math.toIntExact(broker.pace().measured().toSeconds());
-        long before = tally.counts().answered();
+        long before = tally.counts().completed();
         long start = System.nanoTime();
         OptionalDouble calls =
                 SystemCalls.perSecond(broker.node().directory(), broker.process().pid(), seconds);
         double requests =
-                (tally.counts().answered() - before) / ((System.nanoTime() - start) / 1e9);
+                (tally.counts().completed() - before) / ((System.nanoTime() - start) / 1e9);
         if (calls.isEmpty() || requests <= 0) {
-            throw new RefusedException("neither perf nor strace can count system calls here");
+            throw new MeasurementRejectedException("neither perf nor strace can count system calls here");
         }
-        broker.found(
+        broker.recordFigure(
                 name(),
                 "calls",
                 "system calls",
@@ -59,11 +59,11 @@ public record PerRequest(FixedRate load) implements Work {
         try (var allocation = new Allocation(broker.process().pid())) {
             MeasuredBroker.pause(broker.pace().warmUp());
             long bytesBefore = allocation.bytes();
-            long before = tally.counts().answered();
+            long before = tally.counts().completed();
             MeasuredBroker.pause(broker.pace().measured());
             long bytes = allocation.bytes() - bytesBefore;
-            long requests = tally.counts().answered() - before;
-            broker.found(
+            long requests = tally.counts().completed() - before;
+            broker.recordFigure(
                     name(),
                     "allocated",
                     "heap allocated",

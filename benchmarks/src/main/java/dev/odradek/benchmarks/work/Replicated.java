@@ -14,28 +14,28 @@ import java.util.Map;
 /// Runs workloads on three combined broker and controller nodes, with replication factor 3 and a
 /// minimum ISR of 2. CPU time is summed over all nodes.
 ///
-/// @param works the workloads, in run order
+/// @param workloads the workloads, in run order
 /// @param delay the one-way delay added between nodes; zero connects them directly
-public record Replicated(String name, List<Work> works, Duration delay) implements Stage {
+public record Replicated(String name, List<Workload> workloads, Duration delay) implements Stage {
     private static final int NODES = 3;
 
     @Override
     public List<String> parts() {
-        return works.stream().map(Work::name).toList();
+        return workloads.stream().map(Workload::name).toList();
     }
 
     @Override
     public void run(Peer peer, int round, Pace pace, Findings findings, Progress progress)
-            throws RefusedException {
+            throws MeasurementRejectedException {
         try (var links = new Links();
                 var cluster =
                         peer.cluster(
                                 "bench-" + peer.key(),
                                 Shape.combined(NODES),
                                 Map.of(),
-                                delay.isZero() ? port -> port : links::doorTo)) {
+                                delay.isZero() ? port -> port : links::proxyTo)) {
             links.join(cluster);
-            progress.doing(name + ": start");
+            progress.stepStarted(name + ": start");
             cluster.start();
             links.delay(delay);
             List<Node> nodes = new ArrayList<>();
@@ -43,9 +43,9 @@ public record Replicated(String name, List<Work> works, Duration delay) implemen
                 nodes.add(member.node());
             }
             try (var broker = new MeasuredBroker(peer, round, pace, findings, nodes)) {
-                for (Work work : works) {
-                    progress.doing(work.name());
-                    broker.undergo(work);
+                for (Workload work : workloads) {
+                    progress.stepStarted(work.name());
+                    broker.runWorkload(work);
                 }
             }
         }

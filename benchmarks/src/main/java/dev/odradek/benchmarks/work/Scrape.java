@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 ///
 /// @param sizeBytes the size of the response body
 record Scrape(double millis, long sizeBytes) {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /// Scrapes repeatedly over one connection.
     static final class Client implements AutoCloseable {
@@ -23,12 +23,12 @@ record Scrape(double millis, long sizeBytes) {
         Client(int port) {
             request =
                     HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/metrics"))
-                            .timeout(PATIENCE)
+                            .timeout(TIMEOUT)
                             .build();
         }
 
-        /// @throws RefusedException if the request fails or the status is not 200
-        Scrape scrape() throws RefusedException {
+        /// @throws MeasurementRejectedException if the request fails or the status is not 200
+        Scrape scrape() throws MeasurementRejectedException {
             var sizeBytes = new AtomicLong();
             long start = System.nanoTime();
             int status;
@@ -41,13 +41,13 @@ record Scrape(double millis, long sizeBytes) {
                                                         sizeBytes.addAndGet(bytes.length))))
                                 .statusCode();
             } catch (IOException e) {
-                throw new RefusedException("no response from " + request.uri() + ": " + e);
+                throw new MeasurementRejectedException("no response from " + request.uri() + ": " + e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new RefusedException("interrupted");
+                throw new MeasurementRejectedException("interrupted");
             }
             if (status != 200) {
-                throw new RefusedException(
+                throw new MeasurementRejectedException(
                         request.uri() + " returned HTTP status " + status);
             }
             return new Scrape((System.nanoTime() - start) / 1e6, sizeBytes.get());

@@ -20,7 +20,7 @@ import org.apache.kafka.common.TopicPartition;
 /// @param counts the increasing number of partitions after each step
 /// @param groups the number of groups with a committed offset
 public record Scrapes(String name, List<Integer> counts, int groups) implements Stage {
-    private static final int LEAST = 20;
+    private static final int SCALED_MIN = 20;
     private static final int SCRAPES_MIN = 4;
     private static final int SCRAPES_MAX = 100;
 
@@ -29,32 +29,32 @@ public record Scrapes(String name, List<Integer> counts, int groups) implements 
 
     @Override
     public void run(Peer peer, int round, Pace pace, Findings findings, Progress progress)
-            throws RefusedException {
-        progress.doing(name);
+            throws MeasurementRejectedException {
+        progress.stepStarted(name);
         int port = Ports.free();
         try (Node node = peer.nodeWithMetrics("bench-" + peer.key(), port)) {
             FirstRecord.of(peer, node, "first");
             try (var broker = new MeasuredBroker(peer, round, pace, findings, node);
                     var client = new Scrape.Client(port)) {
-                commit(broker, Math.toIntExact(pace.scaled(groups, LEAST)));
-                int made = 0;
+                commit(broker, Math.toIntExact(pace.scaled(groups, SCALED_MIN)));
+                int created = 0;
                 for (int count : counts) {
-                    int scaled = Math.toIntExact(pace.scaled(count, LEAST));
+                    int scaled = Math.toIntExact(pace.scaled(count, SCALED_MIN));
                     if (!peer.isOdradek() && scaled > broker.process().filesMax()) {
                         // Apache Kafka keeps a file open per partition, and would exit at the
                         // limit.
                         break;
                     }
-                    progress.doing(name + " " + scaled);
-                    broker.createIdle(made, scaled);
-                    made = scaled;
-                    measure(broker, client, count, made);
+                    progress.stepStarted(name + " " + scaled);
+                    broker.createIdle(created, scaled);
+                    created = scaled;
+                    measure(broker, client, count, created);
                 }
             }
         }
     }
 
-    private static void commit(MeasuredBroker broker, int groups) throws RefusedException {
+    private static void commit(MeasuredBroker broker, int groups) throws MeasurementRejectedException {
         var offset = Map.of(new TopicPartition("first", 0), new OffsetAndMetadata(0));
         List<AlterConsumerGroupOffsetsResult> commits = new ArrayList<>();
         for (int i = 0; i < groups; i++) {
@@ -65,9 +65,9 @@ public record Scrapes(String name, List<Integer> counts, int groups) implements 
                 commit.all().get();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new RefusedException("interrupted");
+                throw new MeasurementRejectedException("interrupted");
             } catch (ExecutionException e) {
-                throw new RefusedException("an offset commit failed: " + e.getCause());
+                throw new MeasurementRejectedException("an offset commit failed: " + e.getCause());
             }
         }
     }
@@ -75,9 +75,9 @@ public record Scrapes(String name, List<Integer> counts, int groups) implements 
     /// Uses only the second half of the scrapes, after class loading and JIT compilation.
     ///
     /// @param count the unscaled number of partitions, as used in goals and figure names
-    /// @param made the actual number of partitions
-    private void measure(MeasuredBroker broker, Scrape.Client client, int count, int made)
-            throws RefusedException {
+    /// @param created the actual number of partitions
+    private void measure(MeasuredBroker broker, Scrape.Client client, int count, int created)
+            throws MeasurementRejectedException {
         List<Double> millis = new ArrayList<>();
         long sizeBytes = 0;
         long end = System.nanoTime() + SCRAPING.toNanos();
@@ -87,16 +87,16 @@ public record Scrapes(String name, List<Integer> counts, int groups) implements 
             millis.add(scrape.millis());
             sizeBytes = scrape.sizeBytes();
         }
-        broker.found(
+        broker.recordFigure(
                 name,
                 "time-" + count,
-                made + " partitions: scrape time",
+                created + " partitions: scrape time",
                 FigureUnit.MILLIS,
                 Spread.of(millis.subList(millis.size() / 2, millis.size())).median());
-        broker.noted(
+        broker.recordDetail(
                 name,
                 "size-" + count,
-                made + " partitions: scrape size",
+                created + " partitions: scrape size",
                 FigureUnit.MIB,
                 sizeBytes / (double) (1024 * 1024));
     }

@@ -23,30 +23,30 @@ public record Secured(String name) implements Stage {
 
     @Override
     public void run(Peer peer, int round, Pace pace, Findings findings, Progress progress)
-            throws RefusedException {
+            throws MeasurementRejectedException {
         var certificates = Certificates.make(Home.work().resolve("bench-certificates"), "node");
         Map<String, String> settings = new HashMap<>(certificates.settings("node"));
-        settings.putAll(ScramLogins.listenerSettings("LOGIN"));
+        settings.putAll(ScramAuthentications.listenerSettings("LOGIN"));
         settings.put(
                 "listener.security.protocol.map",
                 "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,TLS:SSL,LOGIN:SASL_PLAINTEXT");
         try (Node node = peer.node("bench-" + peer.key(), settings)) {
-            progress.doing(name + ": start");
+            progress.stepStarted(name + ": start");
             node.start(peer.kind());
             try (var broker = new MeasuredBroker(peer, round, pace, findings, node)) {
-                Map<String, String> access = new HashMap<>(certificates.trust());
-                access.put("security.protocol", "SSL");
-                access.put("bootstrap.servers", node.bootstrap("TLS"));
-                for (Work work :
+                Map<String, String> clientSettings = new HashMap<>(certificates.trust());
+                clientSettings.put("security.protocol", "SSL");
+                clientSettings.put("bootstrap.servers", node.bootstrap("TLS"));
+                for (Workload work :
                         List.of(
-                                new StockClients(TLS_CLIENTS, MEGABYTES_PER_SECOND, access),
+                                new StockClients(TLS_CLIENTS, MEGABYTES_PER_SECOND, clientSettings),
                                 new TlsConnections(
                                         TLS_CONNECTIONS,
                                         node.port("TLS"),
                                         certificates.certificate("node")),
-                                new ScramLogins(SCRAM_LOGINS, node.port("LOGIN")))) {
-                    progress.doing(work.name());
-                    broker.undergo(work);
+                                new ScramAuthentications(SCRAM_LOGINS, node.port("LOGIN")))) {
+                    progress.stepStarted(work.name());
+                    broker.runWorkload(work);
                 }
             }
         }

@@ -10,8 +10,8 @@ import java.util.Map;
 
 /// Runs workloads on a single fresh node, and also measures its cold start and shutdown.
 ///
-/// @param works the workloads, in run order
-public record Serving(List<Work> works) implements Stage {
+/// @param workloads the workloads, in run order
+public record Serving(List<Workload> workloads) implements Stage {
     private static final String START = "cold-start";
     private static final String STOP = "stop";
 
@@ -23,36 +23,36 @@ public record Serving(List<Work> works) implements Stage {
     @Override
     public List<String> parts() {
         List<String> parts = new ArrayList<>(List.of(name(), START, STOP));
-        works.forEach(work -> parts.add(work.name()));
+        workloads.forEach(work -> parts.add(work.name()));
         return parts;
     }
 
     @Override
     public void run(Peer peer, int round, Pace pace, Findings findings, Progress progress)
-            throws RefusedException {
-        progress.doing(START);
+            throws MeasurementRejectedException {
+        progress.stepStarted(START);
         try (Node node = peer.node("bench-" + peer.key(), Map.of())) {
             var first = FirstRecord.of(peer, node, "first");
             try (var broker = new MeasuredBroker(peer, round, pace, findings, node)) {
-                broker.found(
+                broker.recordFigure(
                         START,
                         "wall",
                         "time to the first acknowledged record",
                         FigureUnit.SECONDS,
                         first.wallSeconds());
-                broker.found(
+                broker.recordFigure(
                         START, "cpu", "CPU during startup", FigureUnit.CPU_SECONDS, first.cpuSeconds());
-                for (Work work : works) {
-                    progress.doing(work.name());
-                    broker.undergo(work);
+                for (Workload work : workloads) {
+                    progress.stepStarted(work.name());
+                    broker.runWorkload(work);
                 }
-                progress.doing(STOP);
+                progress.stepStarted(STOP);
                 long start = System.nanoTime();
                 node.stop();
                 double seconds = (System.nanoTime() - start) / 1e9;
                 // The tuned peer has run fewer workloads, so its shutdown is not comparable.
                 if (!peer.isTuned()) {
-                    broker.found(
+                    broker.recordFigure(
                             STOP, "wall", "clean shutdown after all workloads", FigureUnit.SECONDS, seconds);
                 }
             }

@@ -41,14 +41,14 @@ final class Settling {
         Duration window = broker.pace().warmUp();
         long windowsMax = broker.pace().scaled(WINDOWS_MAX, 1);
         List<Cost> costs = new ArrayList<>();
-        ProcessorTime before = broker.processor();
+        ProcessorTime before = broker.cpuTime();
         while (costs.size() < windowsMax && !isSettled(costs)) {
             double done = load.run(window);
-            ProcessorTime now = broker.processor();
+            ProcessorTime now = broker.cpuTime();
             costs.add(Cost.of(now.minus(before), done));
             before = now;
         }
-        broker.noted(
+        broker.recordDetail(
                 work,
                 "settled",
                 "warm-up until CPU usage is steady",

@@ -19,7 +19,7 @@ import java.util.List;
 /// all records are consumed, a new group starts.
 ///
 /// @param fetchBytesMax the value of `fetch.max.bytes`
-public record ShareConsumers(String name, int members, int fetchBytesMax) implements Work {
+public record ShareConsumers(String name, int members, int fetchBytesMax) implements Workload {
     private static final Producers PRODUCERS =
             new Producers(RecordShape.plain(100, 145), 4, Producers.ALL);
     private static final long BYTES = 400_000_000;
@@ -27,7 +27,7 @@ public record ShareConsumers(String name, int members, int fetchBytesMax) implem
     private static final Duration POLL = Duration.ofMillis(1);
 
     @Override
-    public void run(MeasuredBroker broker) throws RefusedException {
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
         Topic topic = broker.createForLoad(name, 1);
         long records =
                 TopicFiller.fill(broker, topic, PRODUCERS, broker.pace().scaled(BYTES, BYTES_MIN))
@@ -37,7 +37,7 @@ public record ShareConsumers(String name, int members, int fetchBytesMax) implem
         read(broker, topic, records, "warm-up", broker.pace().warmUp().multipliedBy(3));
         Pass pass = read(broker, topic, records, "measured", broker.pace().measured());
         LoadMeter.checkClient("reading", pass.clientNanos(), pass.nanos());
-        broker.found(
+        broker.recordFigure(
                 name,
                 "rate",
                 "consumed",
@@ -45,9 +45,9 @@ public record ShareConsumers(String name, int members, int fetchBytesMax) implem
                 pass.records() / (pass.nanos() / 1e9));
         double each = 1e6 / pass.records();
         FigureUnit unit = FigureUnit.CPU_MICROS_PER_RECORD;
-        broker.found(name, "cpu", "broker CPU", unit, pass.processor().work() * each);
-        broker.noted(name, "gc", "of which GC", unit, pass.processor().collector() * each);
-        broker.noted(name, "jit", "JIT compilation", unit, pass.processor().compilers() * each);
+        broker.recordFigure(name, "cpu", "broker CPU", unit, pass.processor().work() * each);
+        broker.recordDetail(name, "gc", "of which GC", unit, pass.processor().collector() * each);
+        broker.recordDetail(name, "jit", "JIT compilation", unit, pass.processor().compilers() * each);
         broker.delete(topic);
     }
 
@@ -64,7 +64,7 @@ public record ShareConsumers(String name, int members, int fetchBytesMax) implem
     /// Runs one group after another until `time` has elapsed.
     private Pass read(
             MeasuredBroker broker, Topic topic, long records, String groups, Duration time)
-            throws RefusedException {
+            throws MeasurementRejectedException {
         Pass all = read(broker, topic, records, name + "-" + groups + "-0", time.toNanos());
         for (int group = 1; all.nanos() < time.toNanos(); group++) {
             all =
@@ -81,7 +81,7 @@ public record ShareConsumers(String name, int members, int fetchBytesMax) implem
 
     /// Runs a new group until it has consumed all records or the time is up.
     private Pass read(MeasuredBroker broker, Topic topic, long records, String group, long nanosMax)
-            throws RefusedException {
+            throws MeasurementRejectedException {
         try {
             ShareGroupStart.start(broker.admin(), topic, group);
         } catch (IOException e) {
@@ -95,7 +95,7 @@ public record ShareConsumers(String name, int members, int fetchBytesMax) implem
             for (int member = 0; member < members; member++) {
                 clients.add(new ShareClient(loop, tally, topic, group, fetchBytesMax, deliveries));
             }
-            ProcessorTime before = broker.processor();
+            ProcessorTime before = broker.cpuTime();
             long clientBefore = loop.cpuNanos();
             long start = System.nanoTime();
             for (ShareClient client : clients) {
@@ -111,14 +111,14 @@ public record ShareConsumers(String name, int members, int fetchBytesMax) implem
                     new Pass(
                             tally.counts().records(),
                             System.nanoTime() - start,
-                            broker.processor().minus(before),
+                            broker.cpuTime().minus(before),
                             loop.cpuNanos() - clientBefore);
             clients.forEach(client -> client.repeat(false));
             new LoadMeter(broker, loop, tally).finish();
         }
         String faults = deliveries.faults();
         if (faults != null) {
-            throw new RefusedException(faults);
+            throw new MeasurementRejectedException(faults);
         }
         return pass;
     }

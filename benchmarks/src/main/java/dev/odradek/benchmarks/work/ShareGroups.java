@@ -8,22 +8,22 @@ import java.util.Map;
 
 /// Runs the share group workloads on one node.
 ///
-/// @param works the workloads, in run order
-public record ShareGroups(String name, List<ShareConsumers> works) implements Stage {
+/// @param workloads the workloads, in run order
+public record ShareGroups(String name, List<ShareConsumers> workloads) implements Stage {
     @Override
     public List<String> parts() {
-        return works.stream().map(Work::name).toList();
+        return workloads.stream().map(Workload::name).toList();
     }
 
     @Override
     public void run(Peer peer, int round, Pace pace, Findings findings, Progress progress) {
         try (Node node = peer.node("bench-" + peer.key(), Map.of())) {
-            progress.doing(name + ": start");
+            progress.stepStarted(name + ": start");
             node.start(peer.kind());
             try (var broker = new MeasuredBroker(peer, round, pace, findings, node)) {
-                for (Work work : works) {
-                    progress.doing(work.name());
-                    broker.undergo(work);
+                for (Workload work : workloads) {
+                    progress.stepStarted(work.name());
+                    broker.runWorkload(work);
                 }
             }
         }

@@ -11,7 +11,7 @@ import java.util.Map;
 ///
 /// @param delay the delay added to each flush; see [DiskFaults]
 /// @param settings the node's settings
-public record SlowFlushes(Work load, Duration delay, Map<String, String> settings)
+public record SlowFlushes(Workload load, Duration delay, Map<String, String> settings)
         implements Stage {
     @Override
     public String name() {
@@ -20,15 +20,15 @@ public record SlowFlushes(Work load, Duration delay, Map<String, String> setting
 
     @Override
     public void run(Peer peer, int round, Pace pace, Findings findings, Progress progress)
-            throws RefusedException {
-        progress.doing(name());
+            throws MeasurementRejectedException {
+        progress.stepStarted(name());
         try (Node node = peer.node("bench-" + peer.key(), settings)) {
             var faults = DiskFaults.compile(node.directory().resolve("faults"));
             faults.applyTo(node);
             FirstRecord.of(peer, node, "first");
             faults.directory(node.dataDirectory()).delayFlushes(delay);
             try (var broker = new MeasuredBroker(peer, round, pace, findings, node)) {
-                broker.undergo(load);
+                broker.runWorkload(load);
             }
         }
     }

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 /// @param load the workload that writes to the first partitions of the topic
 /// @param partitions the total number of partitions
 /// @param minBytes the consumer's `fetch.min.bytes`
-public record SparsePartitions(FixedRate load, int partitions, int minBytes) implements Work {
+public record SparsePartitions(FixedRate load, int partitions, int minBytes) implements Workload {
 
     @Override
     public String name() {
@@ -22,7 +22,7 @@ public record SparsePartitions(FixedRate load, int partitions, int minBytes) imp
     }
 
     @Override
-    public void run(MeasuredBroker broker) throws RefusedException {
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
         int all = Math.toIntExact(broker.pace().scaled(partitions, 100));
         Topic topic = broker.create(name(), all);
         var active = topic.first(load.partitions());
@@ -42,7 +42,7 @@ public record SparsePartitions(FixedRate load, int partitions, int minBytes) imp
             reader.repeat(true);
             reader.send(System.nanoTime());
             var meter = new LoadMeter(broker, loop, produced, List.of(read));
-            meter.heat(clients);
+            meter.warmUpJit(clients);
             try (var schedule = new OpenLoop(clients, load.perSecond(active))) {
                 reading = meter.measure(schedule);
             }

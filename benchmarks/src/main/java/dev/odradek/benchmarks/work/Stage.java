@@ -17,13 +17,13 @@ public interface Stage {
 
     /// @param round the round number, starting at 1
     /// @param progress notified of each step
-    /// @throws RefusedException if the measurement is not comparable
+    /// @throws MeasurementRejectedException if the measurement is not comparable
     void run(Peer peer, int round, Pace pace, Findings findings, Progress progress)
-            throws RefusedException;
+            throws MeasurementRejectedException;
 
     /// Notified when a stage begins a new step.
     @FunctionalInterface
     interface Progress {
-        void doing(String work);
+        void stepStarted(String work);
     }
 }

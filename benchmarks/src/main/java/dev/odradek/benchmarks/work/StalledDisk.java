@@ -37,8 +37,8 @@ public record StalledDisk(String name, Producers producers, int requestsPerSecon
 
     @Override
     public void run(Peer peer, int round, Pace pace, Findings findings, Progress progress)
-            throws RefusedException {
-        progress.doing(name);
+            throws MeasurementRejectedException {
+        progress.stepStarted(name);
         String folder = "bench-" + peer.key();
         Path home = Home.work().resolve(folder);
         Map<String, String> settings =
@@ -61,7 +61,7 @@ public record StalledDisk(String name, Producers producers, int requestsPerSecon
     }
 
     private void measure(MeasuredBroker broker, Path healthy, DiskFaults.Directory stalling)
-            throws RefusedException {
+            throws MeasurementRejectedException {
         Topic topic = broker.createForLoad(name, PARTITIONS);
         Duration length = broker.pace().scaled(stall, STALL_MIN);
         int epochBefore = broker.leaderEpoch(topic);
@@ -77,8 +77,8 @@ public record StalledDisk(String name, Producers producers, int requestsPerSecon
                             .connect(loop, blocked, topic, partitionsIn(stalling.path(), topic));
             var normalMeter = new LoadMeter(broker, loop, normal);
             var stallMeter = new LoadMeter(broker, loop, duringStall);
-            normalMeter.heat(first);
-            stallMeter.heat(second);
+            normalMeter.warmUpJit(first);
+            stallMeter.warmUpJit(second);
             try (var _ = new OpenLoop(victims, STALLED_REQUESTS_PER_SECOND)) {
                 try (var _ = new OpenLoop(first, requestsPerSecond)) {
                     MeasuredBroker.pause(broker.pace().warmUp());
@@ -93,40 +93,40 @@ public record StalledDisk(String name, Producers producers, int requestsPerSecon
         }
         report(broker, normal.latencies(), duringStall.latencies());
         double fenced = Math.ceil((broker.leaderEpoch(topic) - epochBefore) / EPOCHS_PER_FENCING);
-        broker.noted(name, "fenced", "times fenced", FigureUnit.COUNT, fenced);
+        broker.recordDetail(name, "fenced", "times fenced", FigureUnit.COUNT, fenced);
     }
 
     /// Unlike [LoadMeter], tolerates a broker that does not keep up, because that is a valid result
     /// here.
     private static void record(Tally latencies, Duration length) {
-        latencies.open(System.nanoTime());
+        latencies.openWindow(System.nanoTime());
         MeasuredBroker.pause(length);
-        latencies.shut(System.nanoTime());
+        latencies.closeWindow(System.nanoTime());
     }
 
     private static void stall(
             DiskFaults.Directory directory, Duration length, Tally healthy, Tally blocked)
-            throws RefusedException {
+            throws MeasurementRejectedException {
         long sentBefore = blocked.counts().sent();
         directory.stall();
         record(healthy, length);
-        long answered = blocked.counts().answered() - sentBefore;
+        long completed = blocked.counts().completed() - sentBefore;
         directory.resume();
-        if (answered > STALLED_REQUESTS_PER_SECOND) {
-            throw new RefusedException(answered + " writes to the stalled directory succeeded");
+        if (completed > STALLED_REQUESTS_PER_SECOND) {
+            throw new MeasurementRejectedException(completed + " writes to the stalled directory succeeded");
         }
     }
 
     private void report(MeasuredBroker broker, Histogram normal, Histogram duringStall) {
         double normalNanos = normal.getValueAtPercentile(99);
-        broker.found(
+        broker.recordFigure(
                 name,
                 "p99-normal",
                 "healthy disk p99 before the stall",
                 FigureUnit.MILLIS,
                 normalNanos / 1e6);
         CommonFigures.latencies(broker, name, "healthy disk during the stall", duringStall);
-        broker.noted(
+        broker.recordDetail(
                 name,
                 "p99-factor",
                 "p99 during the stall relative to p99 before",
@@ -134,14 +134,14 @@ public record StalledDisk(String name, Producers producers, int requestsPerSecon
                 duringStall.getValueAtPercentile(99) / normalNanos);
     }
 
-    private static List<Integer> partitionsIn(Path directory, Topic topic) throws RefusedException {
+    private static List<Integer> partitionsIn(Path directory, Topic topic) throws MeasurementRejectedException {
         List<Integer> found =
                 MeasuredBroker.partitions(topic).stream()
                         .filter(partition ->
                                 Files.exists(directory.resolve(topic.name() + "-" + partition)))
                         .toList();
         if (found.isEmpty()) {
-            throw new RefusedException("no partition of " + topic.name() + " is in " + directory);
+            throw new MeasurementRejectedException("no partition of " + topic.name() + " is in " + directory);
         }
         return found;
     }

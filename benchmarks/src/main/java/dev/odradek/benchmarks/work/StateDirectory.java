@@ -30,7 +30,7 @@ record StateDirectory(int partitions, int segments, int offsets) {
     private static final int TOPIC_PARTITIONS = 200;
     private static final int OFFSETS_PARTITIONS = 50;
     private static final int BUILD_HEAP_GIB = 2;
-    private static final Duration STOP = Duration.ofMinutes(10);
+    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(10);
     // Longer than the default of segment.ms, so that each record starts a segment.
     private static final Duration BETWEEN_SEGMENTS = Duration.ofDays(8);
     // Shorter than the default of offsets.retention.minutes.
@@ -112,7 +112,7 @@ record StateDirectory(int partitions, int segments, int offsets) {
     }
 
     void stop(Node node) throws IOException {
-        node.stop(STOP);
+        node.stop(STOP_TIMEOUT);
         Files.createFile(cleanMarker());
     }
 

@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
 /// more and smaller requests for the same records, and so appears more expensive.
 ///
 /// @param megabytesPerSecond the rate of record values
-/// @param access additional client settings, such as those for another listener
-public record StockClients(String name, double megabytesPerSecond, Map<String, String> access)
-        implements Work {
+/// @param clientSettings additional client settings, such as those for another listener
+public record StockClients(String name, double megabytesPerSecond, Map<String, String> clientSettings)
+        implements Workload {
     private static final int PARTITIONS = 4;
     private static final String REQUEST_BYTES = Integer.toString(64 * 1024);
     private static final Duration POLL = Duration.ofMillis(100);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Override
-    public void run(MeasuredBroker broker) throws RefusedException {
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
         Topic topic = broker.createForLoad(name, PARTITIONS);
         var acknowledged = new AtomicLong();
         var consumed = new AtomicLong();
@@ -56,31 +56,31 @@ public record StockClients(String name, double megabytesPerSecond, Map<String, S
                         pace.send(megabytesPerSecond, length);
                         return acknowledged.get() - earlier;
                     });
-            before = broker.process().processor();
+            before = broker.process().cpuTime();
             long first = acknowledged.get();
             pace.send(megabytesPerSecond, broker.pace().measured());
-            after = broker.process().processor();
+            after = broker.process().cpuTime();
             records = acknowledged.get() - first;
             producer.flush();
         } finally {
             stop.set(acknowledged.get());
         }
         try {
-            reader.join(PATIENCE);
+            reader.join(TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         Exception failed = failure.get();
         if (failed != null) {
-            throw new RefusedException("a Java client failed: " + failed);
+            throw new MeasurementRejectedException("a Java client failed: " + failed);
         }
         if (consumed.get() != acknowledged.get()) {
-            throw new RefusedException(
+            throw new MeasurementRejectedException(
                     "%d records were acknowledged, but %d were consumed".formatted(acknowledged.get(), consumed.get()));
         }
         double offered = megabytesPerSecond * 1e6 * broker.pace().measured().toMillis() / 1e3;
         if (records * (double) PacedProducer.VALUE_BYTES < 0.9 * offered) {
-            throw new RefusedException("the Java producer did not keep up with its schedule");
+            throw new MeasurementRejectedException("the Java producer did not keep up with its schedule");
         }
         CommonFigures.perGigabyte(
                 broker,
@@ -95,7 +95,7 @@ public record StockClients(String name, double megabytesPerSecond, Map<String, S
     private Map<String, Object> settings(MeasuredBroker broker, Map<String, String> own) {
         Map<String, Object> settings = new HashMap<>(own);
         settings.put("bootstrap.servers", broker.node().bootstrap());
-        settings.putAll(access);
+        settings.putAll(clientSettings);
         return settings;
     }
 
@@ -128,7 +128,7 @@ public record StockClients(String name, double megabytesPerSecond, Map<String, S
             while (consumed.get() < until.get() && System.nanoTime() < deadline) {
                 consumed.addAndGet(consumer.poll(POLL).count());
                 if (until.get() != Long.MAX_VALUE && deadline == Long.MAX_VALUE) {
-                    deadline = System.nanoTime() + PATIENCE.toNanos() / 2;
+                    deadline = System.nanoTime() + TIMEOUT.toNanos() / 2;
                 }
             }
         } catch (RuntimeException e) {

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 /// partitions. Delivery latency is measured from the time at which the batch was due to be sent.
 ///
 /// @param load the produce workload, which must have one connection per partition
-public record TailReaders(FixedRate load, int readers) implements Work {
+public record TailReaders(FixedRate load, int readers) implements Workload {
 
     @Override
     public String name() {
@@ -22,8 +22,8 @@ public record TailReaders(FixedRate load, int readers) implements Work {
     }
 
     @Override
-    public void run(MeasuredBroker broker) throws RefusedException {
-        heat(broker);
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
+        warmUpJit(broker);
         Topic topic = broker.createForLoad(name(), load.partitions());
         var produced = new Tally();
         var delivered = new Tally();
@@ -47,9 +47,9 @@ public record TailReaders(FixedRate load, int readers) implements Work {
             var meter = new LoadMeter(broker, loop, produced, tails.read);
             try (var open = new OpenLoop(clients, load.perSecond(topic))) {
                 schedule.set(open);
-                delivered.open(open.dueNanos(0, 0) + broker.pace().warmUp().toNanos());
+                delivered.openWindow(open.dueNanos(0, 0) + broker.pace().warmUp().toNanos());
                 reading = meter.measure(open);
-                delivered.shut(System.nanoTime());
+                delivered.closeWindow(System.nanoTime());
             }
             meter.finish();
             tails.end();
@@ -59,7 +59,7 @@ public record TailReaders(FixedRate load, int readers) implements Work {
                 broker,
                 name(),
                 "broker CPU, in and out",
-                reading.processor(),
+                reading.cpuTime(),
                 reading.gigabytes() + reading.deliveredBytes() / 1e9);
         CommonFigures.latencies(broker, name(), "delivery", delivered.latencies());
         CommonFigures.lateness(broker, name(), reading.lateness());
@@ -68,13 +68,13 @@ public record TailReaders(FixedRate load, int readers) implements Work {
 
     /// Warms up on a separate topic, so that offsets in the measured topic still identify when each
     /// batch was due.
-    private void heat(MeasuredBroker broker) throws RefusedException {
+    private void warmUpJit(MeasuredBroker broker) throws MeasurementRejectedException {
         Topic topic = broker.createForLoad(name() + "-heat", load.partitions());
         var produced = new Tally();
         try (var loop = LoadLoop.realtime()) {
             List<ProduceClient> clients = load.producers().connect(loop, produced, topic);
             var tails = new Tails(loop, topic, (_, _, _) -> {});
-            new LoadMeter(broker, loop, produced, tails.read).heat(clients);
+            new LoadMeter(broker, loop, produced, tails.read).warmUpJit(clients);
             tails.end();
         }
         broker.delete(topic);

@@ -8,14 +8,14 @@ import dev.odradek.benchmarks.result.FigureUnit;
 import java.util.List;
 
 /// Produces in a closed loop with five requests in flight per connection, like the Java producer.
-public record Throughput(String name, Producers producers, int partitions) implements Work {
-    static final int ON_THEIR_WAY = 5;
+public record Throughput(String name, Producers producers, int partitions) implements Workload {
+    static final int MAX_IN_FLIGHT = 5;
 
     @Override
-    public void run(MeasuredBroker broker) throws RefusedException {
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
         Topic topic = broker.createForLoad(name, partitions);
         LoadMeter.Reading reading = produce(broker, topic, producers, LoadLoop.ordinary());
-        broker.found(
+        broker.recordFigure(
                 name,
                 "rate",
                 "throughput",
@@ -30,7 +30,7 @@ public record Throughput(String name, Producers producers, int partitions) imple
     /// @param loop the loop that reads the responses; closed by this method
     static LoadMeter.Reading produce(
             MeasuredBroker broker, Topic topic, Producers producers, LoadLoop loop)
-            throws RefusedException {
+            throws MeasurementRejectedException {
         var tally = new Tally();
         LoadMeter.Reading reading;
         try (loop) {
@@ -48,7 +48,7 @@ public record Throughput(String name, Producers producers, int partitions) imple
     static void start(List<ProduceClient> clients) {
         for (ProduceClient client : clients) {
             client.repeat(true);
-            for (int i = 0; i < ON_THEIR_WAY; i++) {
+            for (int i = 0; i < MAX_IN_FLIGHT; i++) {
                 client.send(System.nanoTime());
             }
         }

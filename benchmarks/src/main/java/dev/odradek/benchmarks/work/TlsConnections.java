@@ -17,15 +17,15 @@ import javax.net.ssl.TrustManagerFactory;
 ///
 /// @param port the port of the TLS listener
 /// @param trusted the broker's certificate
-record TlsConnections(String name, int port, Certificate trusted) implements Work {
+record TlsConnections(String name, int port, Certificate trusted) implements Workload {
 
     @Override
-    public void run(MeasuredBroker broker) throws RefusedException {
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
         TrustManager[] trust = trust();
-        NewConnections.measure(broker, name, () -> visit(trust));
+        NewConnections.measure(broker, name, () -> connect(trust));
     }
 
-    private void visit(TrustManager[] trust) throws IOException {
+    private void connect(TrustManager[] trust) throws IOException {
         // A new context has no session to resume.
         SSLContext fresh;
         try {
@@ -37,7 +37,7 @@ record TlsConnections(String name, int port, Certificate trusted) implements Wor
         var socket = fresh.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port);
         try (var client = new BlockingClient(socket)) {
             var _ =
-                    client.ask(
+                    client.call(
                             Apis.API_VERSIONS,
                             new ApiVersionsRequest()
                                     .clientSoftwareName("odradek-benchmark")

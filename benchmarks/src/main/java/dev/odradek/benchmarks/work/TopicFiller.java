@@ -19,9 +19,9 @@ final class TopicFiller {
 
     /// Writes at least `bytes` of record batches.
     ///
-    /// @throws RefusedException if there was an error or a record is missing
+    /// @throws MeasurementRejectedException if there was an error or a record is missing
     static Load fill(MeasuredBroker broker, Topic topic, Producers producers, long bytes)
-            throws RefusedException {
+            throws MeasurementRejectedException {
         var tally = new Tally();
         double residentMib;
         try (var loop = LoadLoop.ordinary()) {

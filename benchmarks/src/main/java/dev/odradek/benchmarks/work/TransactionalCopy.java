@@ -21,13 +21,13 @@ import org.apache.kafka.common.TopicPartition;
 /// repeatedly.
 ///
 /// @param records the maximum number of records per transaction
-public record TransactionalCopy(String name, int records) implements Work {
+public record TransactionalCopy(String name, int records) implements Workload {
     private static final int INPUT_TRANSACTIONS = 500;
     private static final int VALUE_BYTES = 100;
     private static final Duration POLL = Duration.ofSeconds(1);
 
     @Override
-    public void run(MeasuredBroker broker) throws RefusedException {
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
         Topic input = broker.createForLoad(name + "-input", 1);
         Topic output = broker.create(name, 1);
         var from = new TopicPartition(input.name(), 0);
@@ -36,12 +36,12 @@ public record TransactionalCopy(String name, int records) implements Work {
             CommittedReads.write(producer, input, INPUT_TRANSACTIONS, records, VALUE_BYTES);
             consumer.assign(List.of(from));
             copy(consumer, producer, from, output, Transactions.warmUp(broker));
-            ProcessorTime before = broker.processor();
+            ProcessorTime before = broker.cpuTime();
             long start = System.nanoTime();
             Histogram nanos = copy(consumer, producer, from, output, broker.pace().measured());
-            Transactions.found(broker, name, nanos, start, broker.processor().minus(before));
+            Transactions.recordFigures(broker, name, nanos, start, broker.cpuTime().minus(before));
         } catch (RuntimeException e) {
-            throw new RefusedException("a transaction failed: " + e);
+            throw new MeasurementRejectedException("a transaction failed: " + e);
         }
         broker.delete(input);
         broker.delete(output);

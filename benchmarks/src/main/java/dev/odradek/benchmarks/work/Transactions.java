@@ -19,11 +19,11 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /// @param producers the number of producers, each with its own transactional ID
 /// @param records the number of records per transaction, sent round-robin to all partitions
 public record Transactions(String name, int producers, int records, int partitions)
-        implements Work {
+        implements Workload {
     private static final int VALUE_BYTES = 100;
 
     @Override
-    public void run(MeasuredBroker broker) throws RefusedException {
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
         Topic topic = broker.createForLoad(name, partitions);
         var failures = new ConcurrentLinkedQueue<RuntimeException>();
         List<KafkaProducer<byte[], byte[]>> clients = new ArrayList<>();
@@ -35,17 +35,17 @@ public record Transactions(String name, int producers, int records, int partitio
                 clients.add(producer(broker, name + "-" + id));
             }
             commitAll(clients, topic, warmUp(broker), failures);
-            ProcessorTime before = broker.processor();
+            ProcessorTime before = broker.cpuTime();
             start = System.nanoTime();
             nanos = commitAll(clients, topic, broker.pace().measured(), failures);
-            spent = broker.processor().minus(before);
+            spent = broker.cpuTime().minus(before);
         } finally {
             clients.forEach(client -> client.close(Duration.ZERO));
         }
         if (!failures.isEmpty()) {
-            throw new RefusedException("a transaction failed: " + failures.element());
+            throw new MeasurementRejectedException("a transaction failed: " + failures.element());
         }
-        found(broker, name, nanos, start, spent);
+        recordFigures(broker, name, nanos, start, spent);
         broker.delete(topic);
     }
 
@@ -55,12 +55,12 @@ public record Transactions(String name, int producers, int records, int partitio
     }
 
     /// Records the commit rate since `start`, the CPU time per transaction and the latencies.
-    static void found(
+    static void recordFigures(
             MeasuredBroker broker, String work, Histogram nanos, long start, ProcessorTime spent) {
         double seconds = (System.nanoTime() - start) / 1e9;
         long commits = nanos.getTotalCount();
-        broker.found(work, "rate", "committed", FigureUnit.COMMITS_PER_SECOND, commits / seconds);
-        broker.found(
+        broker.recordFigure(work, "rate", "committed", FigureUnit.COMMITS_PER_SECOND, commits / seconds);
+        broker.recordFigure(
                 work,
                 "cpu",
                 "broker CPU per transaction",

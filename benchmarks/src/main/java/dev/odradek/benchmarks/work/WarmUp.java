@@ -12,7 +12,7 @@ import java.util.List;
 
 /// Runs a fixed-rate load on a fresh node, and measures how long its CPU usage takes to fall to
 /// within 20% of the steady state. The steady state is measured afterwards with the same load.
-public record WarmUp(FixedRate load, int seconds) implements Work {
+public record WarmUp(FixedRate load, int seconds) implements Workload {
     private static final Duration STEP = Duration.ofSeconds(1);
     private static final double STEADY = 1.2;
     private static final double MILLIS_PER_SECOND = 1e3;
@@ -23,7 +23,7 @@ public record WarmUp(FixedRate load, int seconds) implements Work {
     }
 
     @Override
-    public void run(MeasuredBroker broker) throws RefusedException {
+    public void run(MeasuredBroker broker) throws MeasurementRejectedException {
         Topic topic = broker.createForLoad(name(), load.partitions());
         var tally = new Tally();
         List<ProcessorTime> steps = new ArrayList<>();
@@ -31,10 +31,10 @@ public record WarmUp(FixedRate load, int seconds) implements Work {
             var clients = load.producers().connect(loop, tally, topic);
             var process = broker.process();
             try (var _ = new OpenLoop(clients, load.perSecond(topic))) {
-                ProcessorTime before = process.processor();
+                ProcessorTime before = process.cpuTime();
                 for (int step = 0; step < seconds; step++) {
                     MeasuredBroker.pause(STEP);
-                    ProcessorTime now = process.processor();
+                    ProcessorTime now = process.cpuTime();
                     steps.add(now.minus(before));
                     before = now;
                 }
@@ -43,20 +43,20 @@ public record WarmUp(FixedRate load, int seconds) implements Work {
         }
         LoadMeter.Reading steady = load.produce(broker, topic);
         double perStep =
-                steady.processor().total() / steady.seconds() * STEP.toMillis() / MILLIS_PER_SECOND;
-        broker.found(
+                steady.cpuTime().total() / steady.seconds() * STEP.toMillis() / MILLIS_PER_SECOND;
+        broker.recordFigure(
                 name(),
                 "wall",
                 "time until within 20% of steady CPU, at most " + seconds,
                 FigureUnit.SECONDS,
                 steadyAfter(steps, perStep) * STEP.toMillis() / MILLIS_PER_SECOND);
-        broker.found(
+        broker.recordFigure(
                 name(),
                 "cpu",
                 "CPU above steady state in " + seconds + " s, including JIT",
                 FigureUnit.CPU_SECONDS,
                 Math.max(0, steps.stream().mapToDouble(each -> each.total() - perStep).sum()));
-        broker.noted(
+        broker.recordDetail(
                 name(),
                 "jit",
                 "total JIT compilation",

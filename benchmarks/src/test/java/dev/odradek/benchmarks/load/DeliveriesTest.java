@@ -8,14 +8,14 @@ class DeliveriesTest {
     private final Deliveries deliveries = new Deliveries();
 
     @Test
-    void allCameOnceInAnyOrder() {
+    void acceptsExactlyOnceDeliveryInAnyOrder() {
         deliveries.add(10, 19);
         deliveries.add(0, 9);
         assertThat(deliveries.faults()).isNull();
     }
 
     @Test
-    void tellsWhatIsMissing() {
+    void reportsMissingRecords() {
         deliveries.add(0, 4);
         deliveries.add(10, 19);
         assertThat(deliveries.faults())
@@ -23,7 +23,7 @@ class DeliveriesTest {
     }
 
     @Test
-    void tellsWhatCameTwice() {
+    void reportsDuplicateDeliveries() {
         deliveries.add(0, 9);
         deliveries.add(9, 19);
         assertThat(deliveries.faults())

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class DueTimesTest {
     @Test
-    void timesComeOutInTheOrderInWhichTheyWentInHoweverManyThereAre() {
+    void preservesOrderWhileGrowing() {
         var due = new DueTimes();
         long next = 0;
         long removed = 0;
@@ -25,7 +25,7 @@ class DueTimesTest {
     }
 
     @Test
-    void anAnswerThatNothingAskedForIsAnError() {
+    void rejectsResponseWithNoRequestInFlight() {
         var due = new DueTimes();
         due.add(1);
         due.remove();

@@ -18,7 +18,7 @@ class RecordShapeTest {
 
     @ParameterizedTest
     @EnumSource(Compression.class)
-    void batchesAreWhatABrokerTakes(Compression codec) {
+    void batchesPassBrokerValidation(Compression codec) {
         ByteBuf batch = new RecordShape(VALUE_BYTES, RECORDS, codec, Values.JSON).batch(1);
 
         var outcome =
@@ -34,7 +34,7 @@ class RecordShapeTest {
 
     @ParameterizedTest
     @EnumSource(value = Compression.class, mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void jsonIsMadeSmallerAndRandomBytesAreNot(Compression codec) {
+    void jsonCompressesAndRandomBytesDoNot(Compression codec) {
         int raw = VALUE_BYTES * RECORDS;
 
         assertThat(new RecordShape(VALUE_BYTES, RECORDS, codec, Values.JSON).batch(1))

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class AcceptedConnectionsTest {
     @Test
-    void whatWaitsInTheBacklogDoesNotCount() throws Exception {
+    void ignoresConnectionsInListenBacklog() throws Exception {
         try (var server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
                 var first = new Socket();
                 var second = new Socket()) {

@@ -16,10 +16,10 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 
 class MicrobenchmarksTest {
     /// These have no Kafka counterpart: Kafka relies on a Java agent for the Prometheus format.
-    private static final Set<String> WITHOUT_KAFKAS = Set.of("ScrapeBenchmark");
+    private static final Set<String> WITHOUT_KAFKA_COUNTERPART = Set.of("ScrapeBenchmark");
 
     @Test
-    void eachRunsAndEachPartHasKafkasBesideOurs() throws RunnerException {
+    void everyBenchmarkRunsAndHasKafkaCounterpart() throws RunnerException {
         // One invocation per benchmark does not disturb another JMH run on this machine.
         System.setProperty("jmh.ignoreLock", "true");
         Collection<RunResult> results =
@@ -47,7 +47,7 @@ class MicrobenchmarksTest {
                         "OffsetCommitBenchmark",
                         "ScrapeBenchmark",
                         "ValidationBenchmark");
-        parts.removeAll(WITHOUT_KAFKAS);
+        parts.removeAll(WITHOUT_KAFKA_COUNTERPART);
         assertThat(parts(results, "kafka")).isEqualTo(parts);
 
         long ours = results.stream().filter(result -> method(result).startsWith("odradek")).count();

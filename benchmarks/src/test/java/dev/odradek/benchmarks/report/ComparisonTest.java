@@ -8,11 +8,11 @@ import org.junit.jupiter.api.Test;
 
 class ComparisonTest {
     @Test
-    void shareOfACostIsOdradeksMedianDividedByTheRivals() {
+    void costRatioIsOdradekMedianDividedByRivalMedian() {
         Comparison comparison =
                 new Example()
-                        .found(Example.CPU, "kafka", 4, 100, 5)
-                        .found(Example.CPU, "odradek", 1, 1.5, 0)
+                        .samples(Example.CPU, "kafka", 4, 100, 5)
+                        .samples(Example.CPU, "odradek", 1, 1.5, 0)
                         .comparison();
 
         assertThat(comparison.share(Example.CPU, "kafka"))
@@ -21,11 +21,11 @@ class ComparisonTest {
     }
 
     @Test
-    void shareOfAThroughputIsTurnedSoThatBelowOneIsBetter() {
+    void throughputRatioIsInvertedSoThatBelowOneIsBetter() {
         Comparison faster =
                 new Example()
-                        .found(Example.THROUGHPUT, "kafka", 100)
-                        .found(Example.THROUGHPUT, "odradek", 160)
+                        .samples(Example.THROUGHPUT, "kafka", 100)
+                        .samples(Example.THROUGHPUT, "odradek", 160)
                         .comparison();
 
         assertThat(faster.share(Example.THROUGHPUT, "kafka"))
@@ -36,14 +36,14 @@ class ComparisonTest {
     }
 
     @Test
-    void refusedRoundGivesNoShareAndNoVerdictOnThatWork() {
+    void rejectedRoundYieldsNoRatioOrVerdictForItsWorkload() {
         Comparison comparison =
                 new Example()
-                        .found(Example.CPU, "kafka", 4)
-                        .found(Example.CPU, "odradek", 1)
-                        .found(Example.CALLS, "kafka", 16)
-                        .found(Example.CALLS, "odradek", 4)
-                        .refused("bulk-1k", "kafka", "3 records lost")
+                        .samples(Example.CPU, "kafka", 4)
+                        .samples(Example.CPU, "odradek", 1)
+                        .samples(Example.CALLS, "kafka", 16)
+                        .samples(Example.CALLS, "odradek", 4)
+                        .rejected("bulk-1k", "kafka", "3 records lost")
                         .goal(new Goal("bulk", "bulk-1k/cpu", 0.33))
                         .goal(new Goal("calls", "single/calls", 0.5))
                         .comparison();
@@ -55,62 +55,62 @@ class ComparisonTest {
                         new Verdict.NotMeasured(
                                 new Goal("bulk", "bulk-1k/cpu", 0.33),
                                 "bulk-1k was rejected for kafka"));
-        assertThat(comparison.verdicts().getLast().word()).isEqualTo("met");
+        assertThat(comparison.verdicts().getLast().outcome()).isEqualTo("met");
     }
 
     @Test
-    void nothingIsDividedByZero() {
+    void omitsRatiosWithZeroDivisor() {
         Comparison comparison =
                 new Example()
-                        .found(Example.CPU, "kafka", 0)
-                        .found(Example.CPU, "odradek", 0)
-                        .found(Example.THROUGHPUT, "kafka", 5)
-                        .found(Example.THROUGHPUT, "odradek", 0)
+                        .samples(Example.CPU, "kafka", 0)
+                        .samples(Example.CPU, "odradek", 0)
+                        .samples(Example.THROUGHPUT, "kafka", 5)
+                        .samples(Example.THROUGHPUT, "odradek", 0)
                         .goal(new Goal("bulk", "bulk-1k/cpu", 0.33))
                         .comparison();
 
         assertThat(comparison.shares("kafka")).isEmpty();
-        assertThat(comparison.verdicts().getFirst().word()).isEqualTo("not measured");
+        assertThat(comparison.verdicts().getFirst().outcome()).isEqualTo("not measured");
     }
 
     @Test
     void absoluteGoalIgnoresKafkasFigure() {
         Comparison comparison =
                 new Example()
-                        .found(Example.CALLS, "kafka", 0)
-                        .found(Example.CALLS, "odradek", 2)
+                        .samples(Example.CALLS, "kafka", 0)
+                        .samples(Example.CALLS, "odradek", 2)
                         .goal(Goal.atMost("few", "single/calls", 2))
                         .goal(Goal.atMost("none", "single/calls", 0))
                         .comparison();
 
         assertThat(comparison.verdicts())
-                .extracting(Verdict::word)
+                .extracting(Verdict::outcome)
                 .containsExactly("met", "missed");
         assertThat(new MarkdownReport(comparison).text()).contains("absolute 2");
     }
 
     @Test
-    void goalOfAThroughputIsJudgedAsItIsStated() {
+    void throughputGoalIsLowerBound() {
         Comparison comparison =
                 new Example()
-                        .found(Example.THROUGHPUT, "kafka", 100)
-                        .found(Example.THROUGHPUT, "odradek", 129)
+                        .samples(Example.THROUGHPUT, "kafka", 100)
+                        .samples(Example.THROUGHPUT, "odradek", 129)
                         .goal(new Goal("fast", "bulk-1k/throughput", 1.3))
                         .goal(new Goal("fairly fast", "bulk-1k/throughput", 1.25))
                         .comparison();
 
         assertThat(comparison.verdicts())
-                .extracting(Verdict::word)
+                .extracting(Verdict::outcome)
                 .containsExactly("missed", "met");
         assertThat(((Verdict.Judged) comparison.verdicts().getFirst()).reached())
                 .isEqualTo(1.29, within(1e-12));
     }
 
     @Test
-    void figureThatOneOfBothLacksAndOneThatNobodyHasAreNotMeasured() {
+    void goalWithMissingFigureIsNotMeasured() {
         Comparison comparison =
                 new Example()
-                        .found(Example.CPU, "kafka", 5)
+                        .samples(Example.CPU, "kafka", 5)
                         .goal(new Goal("bulk", "bulk-1k/cpu", 0.33))
                         .goal(new Goal("other", "other/cpu", 0.33))
                         .comparison();

@@ -6,7 +6,7 @@ import dev.odradek.benchmarks.result.Findings;
 import dev.odradek.benchmarks.result.Goal;
 import dev.odradek.benchmarks.result.HostFacts;
 import dev.odradek.benchmarks.result.PeerFacts;
-import dev.odradek.benchmarks.result.Refusal;
+import dev.odradek.benchmarks.result.RejectedMeasurement;
 import dev.odradek.benchmarks.result.Results;
 import dev.odradek.benchmarks.result.Sample;
 import java.time.Duration;
@@ -29,15 +29,15 @@ final class Example {
     private final List<Goal> goals = new ArrayList<>();
 
     /// Adds one sample per round, starting at round 1.
-    Example found(Figure figure, String peer, double... values) {
+    Example samples(Figure figure, String peer, double... values) {
         for (int at = 0; at < values.length; at++) {
             findings.add(new Sample(figure, peer, at + 1, values[at]));
         }
         return this;
     }
 
-    Example refused(String work, String peer, String reason) {
-        findings.add(new Refusal(work, peer, 2, reason));
+    Example rejected(String work, String peer, String reason) {
+        findings.add(new RejectedMeasurement(work, peer, 2, reason));
         return this;
     }
 

@@ -13,12 +13,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 class JsonReportTest {
     @Test
-    void eachSampleIsThereUnroundedAndSharesBesideIt() throws IOException {
+    void containsUnroundedSamplesAndRatios() throws IOException {
         JsonNode figure =
                 parsed(
                                 new Example()
-                                        .found(Example.THROUGHPUT, "kafka", 100.123456, 99, 101)
-                                        .found(Example.THROUGHPUT, "odradek", 200.246912))
+                                        .samples(Example.THROUGHPUT, "kafka", 100.123456, 99, 101)
+                                        .samples(Example.THROUGHPUT, "odradek", 200.246912))
                         .at("/figures/0");
 
         assertThat(figure.at("/key").asText()).isEqualTo("bulk-1k/throughput");
@@ -32,13 +32,13 @@ class JsonReportTest {
     }
 
     @Test
-    void refusedWorkKeepsItsSamplesButHasNoMedian() throws IOException {
+    void rejectedWorkloadKeepsSamplesButHasNoMedian() throws IOException {
         JsonNode root =
                 parsed(
                         new Example()
-                                .found(Example.CPU, "kafka", 5)
-                                .found(Example.CPU, "odradek", 1)
-                                .refused("bulk-1k", "odradek", "\"3\" records\nlost"));
+                                .samples(Example.CPU, "kafka", 5)
+                                .samples(Example.CPU, "odradek", 1)
+                                .rejected("bulk-1k", "odradek", "\"3\" records\nlost"));
 
         JsonNode peer = root.at("/figures/0/peers/odradek");
         assertThat(peer.get("refused").asBoolean()).isTrue();
@@ -49,12 +49,12 @@ class JsonReportTest {
     }
 
     @Test
-    void goalsHaveTheirOutcomeAndAreCounted() throws IOException {
+    void reportsGoalOutcomesAndCounts() throws IOException {
         JsonNode root =
                 parsed(
                         new Example()
-                                .found(Example.CALLS, "kafka", 4)
-                                .found(Example.CALLS, "odradek", 4)
+                                .samples(Example.CALLS, "kafka", 4)
+                                .samples(Example.CALLS, "odradek", 4)
                                 .goal(new Goal("met", "single/calls", 1))
                                 .goal(new Goal("missed", "single/calls", 1, 3))
                                 .goal(new Goal("none", "other/calls", 1)));
@@ -72,9 +72,9 @@ class JsonReportTest {
     }
 
     @Test
-    void bothFilesAreWrittenAndReplaceOlderOnes(@TempDir Path directory) throws IOException {
+    void writesBothFilesAndReplacesExistingOnes(@TempDir Path directory) throws IOException {
         Path target = directory.resolve("a/b");
-        Report.write(new Example().found(Example.CPU, "kafka", 5).results(), target);
+        Report.write(new Example().samples(Example.CPU, "kafka", 5).results(), target);
 
         Report.write(new Example().results(), target);
 

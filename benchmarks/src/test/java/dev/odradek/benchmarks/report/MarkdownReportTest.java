@@ -11,7 +11,7 @@ class MarkdownReportTest {
     private final Locale before = Locale.getDefault();
 
     @AfterEach
-    void putTheLocaleBack() {
+    void restoreLocale() {
         Locale.setDefault(before);
     }
 
@@ -20,11 +20,11 @@ class MarkdownReportTest {
         String text =
                 Report.text(
                         new Example()
-                                .found(Example.CPU, "kafka", 4.7412, 4.6, 5.02)
-                                .found(Example.CPU, "kafka-tuned", 4, 3.9, 4.1)
-                                .found(Example.CPU, "odradek", 1, 1.1, 0.95)
-                                .found(Example.THROUGHPUT, "kafka", 12_345, 12_345, 12_345)
-                                .found(Example.THROUGHPUT, "odradek", 11_000, 11_000, 11_000)
+                                .samples(Example.CPU, "kafka", 4.7412, 4.6, 5.02)
+                                .samples(Example.CPU, "kafka-tuned", 4, 3.9, 4.1)
+                                .samples(Example.CPU, "odradek", 1, 1.1, 0.95)
+                                .samples(Example.THROUGHPUT, "kafka", 12_345, 12_345, 12_345)
+                                .samples(Example.THROUGHPUT, "odradek", 11_000, 11_000, 11_000)
                                 .results());
 
         assertThat(row(text, "broker CPU"))
@@ -40,7 +40,7 @@ class MarkdownReportTest {
 
     @Test
     void columnsOfATableAreAligned() {
-        String text = Report.text(new Example().found(Example.CPU, "kafka", 5, 6, 7).results());
+        String text = Report.text(new Example().samples(Example.CPU, "kafka", 5, 6, 7).results());
 
         assertThat(
                         text.lines()
@@ -52,13 +52,13 @@ class MarkdownReportTest {
     }
 
     @Test
-    void refusedPeerHasADashAndALineOfItsOwn() {
+    void rejectedMeasurementShowsDashAndReason() {
         String text =
                 Report.text(
                         new Example()
-                                .found(Example.CPU, "kafka", 5, 5, 5)
-                                .found(Example.CPU, "odradek", 1, 1, 1)
-                                .refused(
+                                .samples(Example.CPU, "kafka", 5, 5, 5)
+                                .samples(Example.CPU, "odradek", 1, 1, 1)
+                                .rejected(
                                         "bulk-1k", "odradek", "the client\nwas \u001b[2J saturated")
                                 .results());
 
@@ -68,14 +68,14 @@ class MarkdownReportTest {
     }
 
     @Test
-    void goalsAreStatedReachedAndCounted() {
+    void reportsGoalBoundsOutcomesAndCount() {
         String text =
                 Report.text(
                         new Example()
-                                .found(Example.CALLS, "kafka", 20)
-                                .found(Example.CALLS, "odradek", 5.5)
-                                .found(Example.THROUGHPUT, "kafka", 100)
-                                .found(Example.THROUGHPUT, "odradek", 150)
+                                .samples(Example.CALLS, "kafka", 20)
+                                .samples(Example.CALLS, "odradek", 5.5)
+                                .samples(Example.THROUGHPUT, "kafka", 100)
+                                .samples(Example.THROUGHPUT, "odradek", 150)
                                 .goal(new Goal("Calls", "single/calls", 0.3, 5))
                                 .goal(new Goal("Throughput", "bulk-1k/throughput", 1.3))
                                 .goal(new Goal("Cold start", "cold/wall", 0.15))
@@ -91,22 +91,22 @@ class MarkdownReportTest {
     }
 
     @Test
-    void fewerRoundsThanTheRunHadAreSaid() {
-        String text = Report.text(new Example().found(Example.CPU, "kafka", 5, 6).results());
+    void notesFigureWithFewerRoundsThanRun() {
+        String text = Report.text(new Example().samples(Example.CPU, "kafka", 5, 6).results());
 
         assertThat(row(text, "broker CPU")).contains("| 5.5 (5..6) over 2 rounds |");
     }
 
     @Test
-    void flagsAndPromisesOfEachPeerAreThere() {
+    void listsJvmFlagsAndDurabilitySettingsOfEachPeer() {
         assertThat(Report.text(new Example().results()))
                 .contains("\n- odradek: `-Xmx64m -server`\n")
                 .contains("\n- odradek: {min.insync.replicas=1, validation=strict}\n");
     }
 
     @Test
-    void localeOfTheMachineIsOfNoAccount() {
-        var example = new Example().found(Example.CPU, "kafka", 4.5, 5.5);
+    void outputIsIndependentOfDefaultLocale() {
+        var example = new Example().samples(Example.CPU, "kafka", 4.5, 5.5);
         String text = Report.text(example.results());
 
         Locale.setDefault(Locale.forLanguageTag("ar-EG-u-nu-arab"));

@@ -15,27 +15,27 @@ class SettlingTest {
     }
 
     @Test
-    void workThatStillGetsCheaperIsNotSettled() {
+    void notSettledWhileCostIsFalling() {
         assertThat(isSettled(9, 8, 7, 6, 5.5, 5, 4.5, 4)).isFalse();
     }
 
     @Test
-    void workThatHardlyGetsCheaperIsSettled() {
+    void settledWhenCostBarelyFalls() {
         assertThat(isSettled(9, 4.1, 4.1, 4, 4.1, 4, 4, 4)).isTrue();
     }
 
     @Test
-    void oneDearWindowDoesNotDecide() {
+    void ignoresSingleExpensiveWindow() {
         assertThat(isSettled(4, 4, 9, 4, 4, 4, 4, 4)).isTrue();
     }
 
     @Test
-    void fewWindowsSayNothing() {
+    void notSettledWithTooFewWindows() {
         assertThat(isSettled(4, 4, 4, 4, 4, 4, 4)).isFalse();
     }
 
     @Test
-    void busyCompilersAreNotSettledYet() {
+    void notSettledWhileJitIsBusy() {
         List<Cost> costs = Stream.generate(() -> new Cost(4, 1)).limit(20).toList();
 
         assertThat(Settling.isSettled(costs)).isFalse();

@@ -9,32 +9,32 @@ import org.junit.jupiter.api.Test;
 
 class WarmUpTest {
     @Test
-    void steadyIsWhatNoLaterStepExceedsByMoreThanAFifth() {
+    void steadyOnceNoLaterStepExceedsTwentyPercent() {
         assertThat(WarmUp.steadyAfter(steps(9, 5, 3, 1.1, 1, 1, 1, 1), 1)).isEqualTo(3);
     }
 
     @Test
-    void oneDearStepDoesNotDecide() {
+    void ignoresSingleExpensiveStep() {
         assertThat(WarmUp.steadyAfter(steps(9, 5, 1, 1, 4, 1, 1, 1), 1)).isEqualTo(2);
     }
 
     @Test
-    void twoDearStepsAreNotSteadyYet() {
+    void twoExpensiveStepsDelaySteadyState() {
         assertThat(WarmUp.steadyAfter(steps(1, 1, 4, 4, 1, 1, 1), 1)).isEqualTo(4);
     }
 
     @Test
-    void whatIsSteadyFromTheStartTakesNoTime() {
+    void returnsZeroWhenSteadyFromStart() {
         assertThat(WarmUp.steadyAfter(steps(1, 1, 1, 1, 1), 1)).isZero();
     }
 
     @Test
-    void whatNeverComesDownTakesAllOfIt() {
+    void returnsAllStepsWhenNeverSteady() {
         assertThat(WarmUp.steadyAfter(steps(2, 2, 2, 2), 1)).isEqualTo(4);
     }
 
     @Test
-    void whatCompilersTakeCountsToo() {
+    void includesJitCompilationTime() {
         List<ProcessorTime> steps =
                 List.of(
                         new ProcessorTime(1, 0, 3),

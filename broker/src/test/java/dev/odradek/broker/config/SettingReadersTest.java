@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /// through its constant. A node logs these levels at startup.
 class SettingReadersTest {
     /// Classes that only validate values. A setting that no other class reads has no effect.
-    private static final Set<String> CHECKS =
+    private static final Set<String> VALIDATORS =
             Set.of(
                     "CrossChecks",
                     "GroupChecks",
@@ -43,7 +43,7 @@ class SettingReadersTest {
                     "MetadataOutline",
                     "StartupWarnings");
 
-    private static final Set<SupportLevel> ACTS =
+    private static final Set<SupportLevel> EFFECTIVE_LEVELS =
             EnumSet.of(
                     SupportLevel.SUPPORTED,
                     SupportLevel.READ_AT_STARTUP,
@@ -97,7 +97,7 @@ class SettingReadersTest {
                 .filter(reader -> !reader.equals(constant.getOwner()))
                 .map(SettingReadersTest::outermost)
                 .map(JavaClass::getSimpleName)
-                .filter(reader -> !CHECKS.contains(reader))
+                .filter(reader -> !VALIDATORS.contains(reader))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
@@ -118,20 +118,20 @@ class SettingReadersTest {
     }
 
     @Test
-    void aSettingIsSaidToActIfAndOnlyIfSomeCodeReadsIt() {
-        Map<String, String> wrong = new TreeMap<>();
+    void settingIsDeclaredSupportedIfAndOnlyIfCodeReadsIt() {
+        Map<String, String> mismatches = new TreeMap<>();
         for (Setting<?> setting : Settings.all()) {
             Set<String> actors = actors(setting);
-            boolean isSaidToAct = ACTS.contains(setting.supportLevel());
-            if (isSaidToAct == actors.isEmpty()) {
-                wrong.put(
+            boolean isDeclaredEffective = EFFECTIVE_LEVELS.contains(setting.supportLevel());
+            if (isDeclaredEffective == actors.isEmpty()) {
+                mismatches.put(
                         setting.scope() + " " + setting,
-                        isSaidToAct
+                        isDeclaredEffective
                                 ? "is never read: its definition needs noEffect()"
                                 : "is read by " + actors + ": its support level must not be " + setting.supportLevel());
             }
         }
-        assertThat(wrong).isEmpty();
+        assertThat(mismatches).isEmpty();
     }
 
     /// A warning is not enough for security settings: a node that starts must honor them.
@@ -157,7 +157,7 @@ class SettingReadersTest {
 
     /// A value also has no effect if it is read into a record component that is never accessed.
     @Test
-    void whatIsReadIsUsed() {
+    void everyRecordComponentReadFromSettingsIsUsed() {
         Set<String> unused = new TreeSet<>();
         for (JavaClass carrier : carriers()) {
             for (JavaField component : carrier.getFields()) {

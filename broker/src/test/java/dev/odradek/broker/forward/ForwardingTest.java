@@ -48,7 +48,7 @@ class ForwardingTest {
                         throw new AssertionError(name, failure);
                     });
     private final ColdReads coldReads = new ColdReads(tasks.pool("cold-read", 1), 4, clock);
-    private final List<String> asked = new CopyOnWriteArrayList<>();
+    private final List<String> received = new CopyOnWriteArrayList<>();
     private volatile LeaderAndEpoch leader = new LeaderAndEpoch(2, 1);
     private final NetworkServer node2 = node("node 2", controller("node 2", 2));
     private final NetworkServer node3 = node("node 3", controller("node 3", 3));
@@ -66,10 +66,10 @@ class ForwardingTest {
         return new ControllerChannel() {
             @Override
             public <Q extends Message, R extends Message> void send(
-                    Api<Q, R> api, ControllerContext context, Q request, Consumer<R> reply) {
-                asked.add(name + " " + api.key() + " " + context.isForwarded());
+                    Api<Q, R> api, ControllerContext context, Q request, Consumer<R> callback) {
+                received.add(name + " " + api.key() + " " + context.isForwarded());
                 boolean active = leader.isLeader(id);
-                reply.accept(
+                callback.accept(
                         api.errorReply(
                                 request,
                                 context.apiVersion(),
@@ -138,8 +138,8 @@ class ForwardingTest {
     }
 
     private List<QuorumEndpoint> endpoints() {
-        NetworkServer leads = leader.isLeader(2) ? node2 : node3;
-        return List.of(new QuorumEndpoint("CONTROLLER", "127.0.0.1", leads.port("CONTROLLER")));
+        NetworkServer active = leader.isLeader(2) ? node2 : node3;
+        return List.of(new QuorumEndpoint("CONTROLLER", "127.0.0.1", active.port("CONTROLLER")));
     }
 
     private short unregister(RawClient client, int correlationId) throws IOException {
@@ -150,7 +150,7 @@ class ForwardingTest {
     }
 
     @Test
-    void aClientIsAnsweredByWhicheverControllerIsActive() throws IOException {
+    void forwardsToCurrentActiveController() throws IOException {
         try (var client = new RawClient(node1.port("PLAINTEXT"))) {
             assertThat(unregister(client, 1)).isEqualTo(ErrorCode.BROKER_ID_NOT_REGISTERED.code());
             leader = new LeaderAndEpoch(3, 2);
@@ -162,7 +162,7 @@ class ForwardingTest {
             assertThat(unregister(client, 4)).isEqualTo(ErrorCode.BROKER_ID_NOT_REGISTERED.code());
         }
 
-        assertThat(asked)
+        assertThat(received)
                 .containsExactly(
                         "node 2 UNREGISTER_BROKER true",
                         "node 3 UNREGISTER_BROKER true",
@@ -171,7 +171,7 @@ class ForwardingTest {
     }
 
     @Test
-    void aRequestOfAnyFormComesBackInOrder() throws IOException {
+    void respondsInOrderForMixedRequestVersions() throws IOException {
         try (var client = new RawClient(node1.port("PLAINTEXT"))) {
             for (int i = 0; i < 20; i++) {
                 var request = new CreateTopicsRequest();

@@ -1,6 +1,6 @@
 package dev.odradek.broker.simulation;
 
-import dev.odradek.broker.simulation.CoordinatorClient.Question;
+import dev.odradek.broker.simulation.CoordinatorClient.CoordinatorCall;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
@@ -45,7 +45,7 @@ final class ClassicMembership implements GroupMember.Membership {
     private String memberId = "";
     private int generation = NO_GENERATION;
     private int assigned;
-    private boolean leads;
+    private boolean isLeader;
     private long sentMs;
 
     /// @param topics the topics that the member subscribes to
@@ -74,7 +74,7 @@ final class ClassicMembership implements GroupMember.Membership {
     @Override
     public void leave() {
         member.ask(
-                new Question<>(
+                new CoordinatorCall<>(
                         Apis.LEAVE_GROUP,
                         () ->
                                 new LeaveGroupRequest()
@@ -85,15 +85,15 @@ final class ClassicMembership implements GroupMember.Membership {
     }
 
     private void join() {
-        member.giveUp(member.held());
+        member.revoke(member.held());
         generation = NO_GENERATION;
         member.ask(
-                new Question<>(Apis.JOIN_GROUP, this::joinRequest, JoinGroupResponse::errorCode),
+                new CoordinatorCall<>(Apis.JOIN_GROUP, this::joinRequest, JoinGroupResponse::errorCode),
                 (error, response) -> {
                     if (error == ErrorCode.NONE) {
                         memberId = response.memberId();
                         generation = response.generationId();
-                        leads = memberId.equals(response.leader());
+                        isLeader = memberId.equals(response.leader());
                         sync(response);
                     } else if (error == ErrorCode.MEMBER_ID_REQUIRED) {
                         memberId = response.memberId();
@@ -128,14 +128,14 @@ final class ClassicMembership implements GroupMember.Membership {
         if (error == ErrorCode.UNKNOWN_MEMBER_ID) {
             memberId = "";
         }
-        member.act(ClusterClient.BACKOFF_MS, this::join);
+        member.schedule(ClusterClient.BACKOFF_MS, this::join);
     }
 
     private void sync(JoinGroupResponse joined) {
         List<SyncGroupRequestAssignment> assignments =
-                leads && !joined.skipAssignment() ? assign(joined.members()) : List.of();
+                isLeader && !joined.skipAssignment() ? assign(joined.members()) : List.of();
         member.ask(
-                new Question<>(
+                new CoordinatorCall<>(
                         Apis.SYNC_GROUP,
                         () -> {
                             sentMs = member.nowMs();
@@ -150,7 +150,7 @@ final class ClassicMembership implements GroupMember.Membership {
                         SyncGroupResponse::errorCode),
                 (error, response) -> {
                     if (error == ErrorCode.NONE) {
-                        member.heard(sentMs, true);
+                        member.onRecognized(sentMs, true);
                         member.take(partitionsIn(response.assignment()));
                         heartbeatLater();
                     } else {
@@ -192,10 +192,10 @@ final class ClassicMembership implements GroupMember.Membership {
     }
 
     private void heartbeatLater() {
-        member.act(
+        member.schedule(
                 HEARTBEAT_MS,
                 () -> {
-                    if (leads && assigned < partitions.size()) {
+                    if (isLeader && assigned < partitions.size()) {
                         join();
                     } else {
                         heartbeat();
@@ -205,7 +205,7 @@ final class ClassicMembership implements GroupMember.Membership {
 
     private void heartbeat() {
         member.ask(
-                new Question<>(
+                new CoordinatorCall<>(
                         Apis.HEARTBEAT,
                         () -> {
                             sentMs = member.nowMs();
@@ -217,10 +217,10 @@ final class ClassicMembership implements GroupMember.Membership {
                         HeartbeatResponse::errorCode),
                 (error, _) -> {
                     if (error == ErrorCode.NONE) {
-                        member.heard(sentMs, true);
+                        member.onRecognized(sentMs, true);
                         heartbeatLater();
                     } else if (error == ErrorCode.REBALANCE_IN_PROGRESS) {
-                        member.heard(sentMs, false);
+                        member.onRecognized(sentMs, false);
                         join();
                     } else {
                         joinLater(error);

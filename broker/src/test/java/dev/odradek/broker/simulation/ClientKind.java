@@ -14,7 +14,7 @@ enum ClientKind {
     SHARING;
 
     /// Returns the kind selected by the system property `transactions`, `groups` or `shares`.
-    static ClientKind asked() {
+    static ClientKind fromSystemProperties() {
         return Boolean.getBoolean("transactions")
                 ? TRANSACTIONAL
                 : Boolean.getBoolean("groups")

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 /// topics.
 final class ClusterAdmin {
     private static final int TIMEOUT_MS = 5_000;
-    private static final int PARTITIONS_MAX = 6;
+    private static final int MAX_PARTITIONS = 6;
     private static final byte TOPIC = 2;
     private static final byte SET = 0;
     private static final byte PREFERRED = 0;
@@ -42,8 +42,8 @@ final class ClusterAdmin {
     private final Map<String, Integer> partitionCounts = new TreeMap<>();
     private final Map<String, Integer> requestedCounts = new TreeMap<>();
     private Consumer<String> notes = _ -> {};
-    private boolean over;
-    private int passing;
+    private boolean stopped;
+    private int temporaryTopics;
 
     /// @param losesNothing whether unflushed data is never lost. If it can be lost, no partition is
     ///   reassigned, because the removed replicas could be the only complete ones, and at least two
@@ -100,20 +100,20 @@ final class ClusterAdmin {
                                                 .name(key)
                                                 .value(value)));
         client.send(
-                client.any(),
+                client.anyBroker(),
                 Apis.CREATE_TOPICS,
                 _ -> new CreateTopicsRequest().timeoutMs(TIMEOUT_MS).topics(List.of(topic)),
                 outcome -> {
-                    if (outcome instanceof PeerOutcome.Responded<CreateTopicsResponse> answer
-                            && isThere(answer.response().topics().getFirst().errorCode())) {
-                        grown(name, partitionCount);
+                    if (outcome instanceof PeerOutcome.Responded<CreateTopicsResponse> responded
+                            && exists(responded.response().topics().getFirst().errorCode())) {
+                        onPartitionsCreated(name, partitionCount);
                     } else {
                         later(() -> createTopic(name, partitionCount, configs));
                     }
                 });
     }
 
-    private static boolean isThere(short error) {
+    private static boolean exists(short error) {
         return error == ErrorCode.NONE.code()
                 || error == ErrorCode.TOPIC_ALREADY_EXISTS.code()
                 || error == ErrorCode.INVALID_PARTITIONS.code();
@@ -123,7 +123,7 @@ final class ClusterAdmin {
         client.loop().schedule(ClusterClient.BACKOFF_MS, task);
     }
 
-    private void grown(String name, int partitionCount) {
+    private void onPartitionsCreated(String name, int partitionCount) {
         Integer before = partitionCounts.put(name, partitionCount);
         for (int index = before == null ? 0 : before; index < partitionCount; index++) {
             onPartition.accept(new TopicPartition(name, index));
@@ -136,7 +136,7 @@ final class ClusterAdmin {
                 .schedule(
                         random.nextLong(2 * meanGapMs),
                         () -> {
-                            if (!over) {
+                            if (!stopped) {
                                 if (!partitionCounts.isEmpty()) {
                                     change();
                                 }
@@ -147,7 +147,7 @@ final class ClusterAdmin {
 
     /// Stops making changes.
     void end() {
-        over = true;
+        stopped = true;
     }
 
     private void change() {
@@ -158,9 +158,9 @@ final class ClusterAdmin {
             case 0 -> grow(name);
             case 1, 2 -> reassign(name, index);
             case 3 -> send(Apis.ELECT_LEADERS, election(name, index));
-            case 4 -> send(Apis.INCREMENTAL_ALTER_CONFIGS, minInSync(name));
+            case 4 -> send(Apis.INCREMENTAL_ALTER_CONFIGS, alterMinIsr(name));
             default -> {
-                String other = "passing" + passing++;
+                String other = "passing" + temporaryTopics++;
                 var topic =
                         new CreateTopicsRequest.CreatableTopic()
                                 .name(other)
@@ -189,7 +189,7 @@ final class ClusterAdmin {
     private <Q extends Message, R extends Message> void send(Api<Q, R> api, Q request) {
         notes.accept("admin: " + request);
         client.send(
-                client.any(),
+                client.anyBroker(),
                 api,
                 _ -> request,
                 outcome -> notes.accept("admin receives " + outcome));
@@ -197,13 +197,13 @@ final class ClusterAdmin {
 
     private void grow(String name) {
         int count = requireNonNull(partitionCounts.get(name)) + 1;
-        if (count > PARTITIONS_MAX) {
+        if (count > MAX_PARTITIONS) {
             return;
         }
         requestedCounts.merge(name, count, Math::max);
         notes.accept("admin: increase " + name + " to " + count + " partitions");
         client.send(
-                client.any(),
+                client.anyBroker(),
                 Apis.CREATE_PARTITIONS,
                 _ ->
                         new CreatePartitionsRequest()
@@ -215,10 +215,10 @@ final class ClusterAdmin {
                                                         .count(count)
                                                         .assignments(null))),
                 outcome -> {
-                    if (outcome instanceof PeerOutcome.Responded<CreatePartitionsResponse> answer
-                            && isThere(answer.response().results().getFirst().errorCode())
+                    if (outcome instanceof PeerOutcome.Responded<CreatePartitionsResponse> responded
+                            && exists(responded.response().results().getFirst().errorCode())
                             && partitionCounts.get(name) < count) {
-                        grown(name, count);
+                        onPartitionsCreated(name, count);
                     }
                 });
     }
@@ -254,7 +254,7 @@ final class ClusterAdmin {
                                         .partitions(List.of(index))));
     }
 
-    private IncrementalAlterConfigsRequest minInSync(String name) {
+    private IncrementalAlterConfigsRequest alterMinIsr(String name) {
         int least = losesNothing ? 1 : Math.min(2, plan.replicas());
         int wanted = Math.max(least, 1 + random.nextInt(plan.replicas()));
         var config =

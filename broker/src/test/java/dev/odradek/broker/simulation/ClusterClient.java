@@ -62,7 +62,7 @@ final class ClusterClient {
     }
 
     /// Returns a random bootstrap broker.
-    PeerAddress any() {
+    PeerAddress anyBroker() {
         return bootstrap.get(random.nextInt(bootstrap.size()));
     }
 
@@ -96,18 +96,18 @@ final class ClusterClient {
         }
         refreshing = true;
         send(
-                any(),
+                anyBroker(),
                 Apis.METADATA,
                 _ -> new MetadataRequest().topics(null).allowAutoTopicCreation(false),
                 outcome -> {
                     refreshing = false;
-                    if (outcome instanceof PeerOutcome.Responded<MetadataResponse> answer) {
-                        take(answer.response());
+                    if (outcome instanceof PeerOutcome.Responded<MetadataResponse> responded) {
+                        updateMetadata(responded.response());
                     }
                 });
     }
 
-    private void take(MetadataResponse response) {
+    private void updateMetadata(MetadataResponse response) {
         for (var broker : response.brokers()) {
             brokers.put(broker.nodeId(), new PeerAddress(broker.host(), broker.port()));
         }

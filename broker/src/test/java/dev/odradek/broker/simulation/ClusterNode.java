@@ -47,11 +47,11 @@ final class ClusterNode {
     private final Consumer<Throwable> onFailure;
     private final TaskQueue operator;
     private final boolean flushes;
-    private final Map<Partition, ReplicationLedger.Seen> seen = new HashMap<>();
+    private final Map<Partition, ReplicationLedger.ReplicaObservation> seen = new HashMap<>();
     private @Nullable EmbeddedNode node;
     private RequestMemory memory;
     private boolean serving;
-    private boolean isLeaving;
+    private boolean isShuttingDown;
     // True from the time the node may have lost unflushed records until all replicas have caught
     // up.
     private boolean lacksRecords;
@@ -104,7 +104,7 @@ final class ClusterNode {
                     feature(
                             Feature.SHARE_VERSION.featureName(),
                             Feature.SHARE_VERSION.latestProduction()));
-            features.add(fromTheBeginning(ShareGroupHistory.EARLIEST_GROUP));
+            features.add(earliestOffsetReset(ShareGroupHistory.EARLIEST_GROUP));
         }
         try {
             var directories = new LinkedHashSet<>(config.logDirs());
@@ -121,7 +121,7 @@ final class ClusterNode {
         }
     }
 
-    private static VersionedRecord fromTheBeginning(String groupId) {
+    private static VersionedRecord earliestOffsetReset(String groupId) {
         return VersionedRecord.of(
                 new ConfigRecord()
                         .resourceType(ConfigResource.Type.GROUP.code())
@@ -140,7 +140,7 @@ final class ClusterNode {
         seen.clear();
         memory = new RequestMemory(machine.clock());
         serving = false;
-        isLeaving = false;
+        isShuttingDown = false;
         lacksRecords = !flushes;
         SimProcess process = machine.start();
         process.queue("main", 10).execute(() -> boot(process));
@@ -156,7 +156,7 @@ final class ClusterNode {
                             machine.disk().mount(),
                             SimNodeNetwork.on(machine, memory),
                             random.split(),
-                            failure -> givesUp(process, failure));
+                            failure -> onFatalError(process, failure));
             node = opened;
             var _ =
                     opened.start()
@@ -164,18 +164,18 @@ final class ClusterNode {
                                 if (failure == null) {
                                     serving = true;
                                 } else {
-                                    givesUp(process, failure);
+                                    onFatalError(process, failure);
                                 }
                             });
         } catch (Exception e) {
-            givesUp(process, e);
+            onFatalError(process, e);
         }
     }
 
     /// Handles a fatal error: the process exits, and its supervisor restarts it. After a disk error
     /// the page cache may hold data that never reached the device, so the power is cut and the node
     /// restarts with only the data on the device.
-    private void givesUp(SimProcess process, Throwable failure) {
+    private void onFatalError(SimProcess process, Throwable failure) {
         if (process.hasEnded()) {
             return;
         }
@@ -213,10 +213,10 @@ final class ClusterNode {
             machine.kill();
             return;
         }
-        if (isLeaving) {
+        if (isShuttingDown) {
             return;
         }
-        isLeaving = true;
+        isShuttingDown = true;
         serving = false;
         SimProcess process = machine.process();
         TaskQueue shutdown = process.queue("shutdown", Integer.MAX_VALUE);
@@ -267,8 +267,8 @@ final class ClusterNode {
         return true;
     }
 
-    ReplicationLedger.Seen seen(Partition partition) {
-        return seen.computeIfAbsent(partition, _ -> new ReplicationLedger.Seen());
+    ReplicationLedger.ReplicaObservation seen(Partition partition) {
+        return seen.computeIfAbsent(partition, _ -> new ReplicationLedger.ReplicaObservation());
     }
 
     boolean lacksRecords() {
@@ -276,7 +276,7 @@ final class ClusterNode {
     }
 
     /// Records that all replicas have caught up.
-    void whole() {
+    void markCaughtUp() {
         lacksRecords = false;
     }
 

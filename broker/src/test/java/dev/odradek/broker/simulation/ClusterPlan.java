@@ -14,35 +14,35 @@ import java.util.TreeMap;
 /// @param combined whether the controllers are also brokers
 /// @param brokers the number of brokers
 /// @param replicas the replication factor
-/// @param inSyncMin `min.insync.replicas`
+/// @param minIsr `min.insync.replicas`
 /// @param flushes whether records are acknowledged only after they are flushed
 record ClusterPlan(
         int controllers,
         boolean combined,
         int brokers,
         int replicas,
-        int inSyncMin,
+        int minIsr,
         boolean flushes,
-        int lagMsMax) {
+        int maxLagMs) {
     static final int BROKER_PORT = 9092;
     private static final int CONTROLLER_PORT = 9093;
 
-    /// @param brokersMax at least 1
-    static ClusterPlan draw(SplittableRandom random, int brokersMax) {
-        int brokers = 1 + random.nextInt(brokersMax);
-        int controllers = brokersMax == 1 ? 1 : 1 + random.nextInt(5);
-        boolean combined = brokersMax == 1 || random.nextBoolean();
+    /// @param maxBrokers at least 1
+    static ClusterPlan draw(SplittableRandom random, int maxBrokers) {
+        int brokers = 1 + random.nextInt(maxBrokers);
+        int controllers = maxBrokers == 1 ? 1 : 1 + random.nextInt(5);
+        boolean combined = maxBrokers == 1 || random.nextBoolean();
         int replicas =
                 Math.min(
                         Integer.getInteger("replicas", 3),
                         Math.min(brokers, random.nextInt(4) == 0 ? brokers : 3));
-        int inSyncMin = replicas == 1 ? 1 : 1 + replicas / 2;
+        int minIsr = replicas == 1 ? 1 : 1 + replicas / 2;
         return new ClusterPlan(
                 combined ? Math.min(controllers, brokers) : controllers,
                 combined,
                 brokers,
                 replicas,
-                inSyncMin,
+                minIsr,
                 random.nextBoolean(),
                 random.nextInt(1_000, 10_000));
     }
@@ -100,7 +100,7 @@ record ClusterPlan(
         values.put("controller.listener.names", "CONTROLLER");
         values.put("log.dirs", "/data");
         values.put("default.replication.factor", Integer.toString(replicas));
-        values.put("min.insync.replicas", Integer.toString(inSyncMin));
+        values.put("min.insync.replicas", Integer.toString(minIsr));
         values.put("offsets.topic.num.partitions", "1");
         values.put("offsets.topic.replication.factor", Integer.toString(replicas));
         values.put("group.min.session.timeout.ms", Integer.toString(GroupMember.SESSION_MS));
@@ -115,11 +115,11 @@ record ClusterPlan(
         values.put("group.streams.num.standby.replicas", "1");
         values.put("transaction.state.log.num.partitions", "2");
         values.put("transaction.state.log.replication.factor", Integer.toString(replicas));
-        values.put("transaction.state.log.min.isr", Integer.toString(inSyncMin));
+        values.put("transaction.state.log.min.isr", Integer.toString(minIsr));
         values.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000");
         values.put("share.coordinator.state.topic.num.partitions", "2");
         values.put("share.coordinator.state.topic.replication.factor", Integer.toString(replicas));
-        values.put("share.coordinator.state.topic.min.isr", Integer.toString(inSyncMin));
+        values.put("share.coordinator.state.topic.min.isr", Integer.toString(minIsr));
         values.put("share.coordinator.snapshot.update.records.per.snapshot", "5");
         values.put("share.coordinator.state.topic.prune.interval.ms", "1000");
         values.put("share.coordinator.cold.partition.snapshot.interval.ms", "3000");
@@ -133,9 +133,9 @@ record ClusterPlan(
                 "group.share.record.lock.duration.ms", Integer.toString(ShareGroupHistory.LOCK_MS));
         values.put(
                 "group.share.delivery.count.limit",
-                Integer.toString(ShareGroupHistory.DELIVERIES_MAX));
+                Integer.toString(ShareGroupHistory.MAX_DELIVERIES));
         values.put("group.share.partition.max.record.locks", "100");
-        values.put("replica.lag.time.max.ms", Integer.toString(lagMsMax));
+        values.put("replica.lag.time.max.ms", Integer.toString(maxLagMs));
         if (flushes) {
             values.put("log.flush.interval.messages", "1");
         }

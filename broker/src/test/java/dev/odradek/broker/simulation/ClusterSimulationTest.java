@@ -12,17 +12,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Runs random clusters under random faults, with each kind of client. [Seeds] describes the
 /// options; `-Dtrace=true` prints all frames.
 class ClusterSimulationTest {
-    private static final int BROKERS_MAX = Integer.getInteger("brokers", 5);
+    private static final int MAX_BROKERS = Integer.getInteger("brokers", 5);
 
     @ParameterizedTest
     @EnumSource
-    void everySeedKeepsTheInvariantsAndGoesOn(ClientKind kind) {
+    void everySeedKeepsInvariantsAndMakesProgress(ClientKind kind) {
         Seeds.forEach(2, seed -> run(seed, kind));
     }
 
     /// Identity hash codes and the iteration order of immutable sets differ between JVMs.
     @Test
-    void theSameSeedHasTheSameTraceInAnotherJvm() throws Exception {
+    void sameSeedHasSameTraceInAnotherJvm() throws Exception {
         long seed = 7;
         Process other =
                 new ProcessBuilder(
@@ -37,7 +37,7 @@ class ClusterSimulationTest {
                                 SimulateClusters.class.getName(),
                                 "--hash",
                                 Long.toString(seed),
-                                Integer.toString(BROKERS_MAX))
+                                Integer.toString(MAX_BROKERS))
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .start();
         long hash = run(seed, ClientKind.TRANSACTIONAL);
@@ -46,16 +46,16 @@ class ClusterSimulationTest {
     }
 
     private static long run(long seed, ClientKind kind) {
-        var world = new ClusterWorld(seed, BROKERS_MAX, kind);
+        var world = new ClusterWorld(seed, MAX_BROKERS, kind);
         if (Boolean.getBoolean("trace")) {
             world.trace(System.out::println);
         }
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         try {
             world.run();
         } catch (RuntimeException e) {
             throw new AssertionError(
-                    "bin/odradek-simulate.sh %s%d 1 %d".formatted(kind.option(), seed, BROKERS_MAX),
+                    "bin/odradek-simulate.sh %s%d 1 %d".formatted(kind.option(), seed, MAX_BROKERS),
                     e);
         }
         System.out.printf(
@@ -63,8 +63,8 @@ class ClusterSimulationTest {
                 seed,
                 world.acknowledged(),
                 world.committed(),
-                world.shared(),
-                (System.nanoTime() - begun) / 1_000_000);
+                world.shareStateWrites(),
+                (System.nanoTime() - startNanos) / 1_000_000);
         return world.traceHash();
     }
 }

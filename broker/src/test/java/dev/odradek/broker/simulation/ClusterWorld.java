@@ -33,8 +33,8 @@ final class ClusterWorld implements SimulatedRun {
 
     private static final VersionCap OLDER_CLIENT = ClusterWorld::highestOfOlderClient;
     private static final long FAULTS_MS = 60_000;
-    private static final long PROGRESS_MS_MAX = 60_000;
-    private static final long GAP_BESIDE_TRANSACTIONS_MS = 200;
+    private static final long PROGRESS_TIMEOUT_MS = 60_000;
+    private static final long WRITE_GAP_WITH_TRANSACTIONS_MS = 200;
     private static final int TOPICS_MAX = 3;
     private static final int PARTITIONS_MAX = 4;
     private static final int RECORDS_MAX = 5;
@@ -65,15 +65,15 @@ final class ClusterWorld implements SimulatedRun {
     private @Nullable ShareGroupLifecycle recreated;
     private @Nullable Throwable failure;
 
-    /// @param brokersMax the maximum number of brokers, at least 1
+    /// @param maxBrokers the maximum number of brokers, at least 1
     /// @param kind the kind of clients; the same seed gives a different run for each kind
-    ClusterWorld(long seed, int brokersMax, ClientKind kind) {
+    ClusterWorld(long seed, int maxBrokers, ClientKind kind) {
         var root = new SplittableRandom(seed);
         this.tasks = new SimTasks(new SimClock(), root.split());
         this.network = new SimNetwork(tasks, root.split());
         this.workload = root.split();
         SplittableRandom shape = root.split();
-        this.plan = ClusterPlan.draw(shape, brokersMax);
+        this.plan = ClusterPlan.draw(shape, maxBrokers);
         MetadataOrder order = shape.nextInt(4) == 0 ? MetadataOrder.ANY : MetadataOrder.JOURNALLED;
         TaskQueue operator = tasks.queue("operator", Integer.MAX_VALUE);
         for (int id = 1; id <= plan.nodes(); id++) {
@@ -92,7 +92,7 @@ final class ClusterWorld implements SimulatedRun {
                         tasks,
                         network,
                         nodes.stream().map(node -> node.machine).toList(),
-                        possible(),
+                        survivableFaults(),
                         new Operations(),
                         root.split());
         List<PeerAddress> bootstrap = plan.bootstrap();
@@ -107,7 +107,7 @@ final class ClusterWorld implements SimulatedRun {
                         this::onPartition);
         this.ledger = new ReplicationLedger(nodes);
         List<SimMachine> bystanders = new ArrayList<>(List.of(clients));
-        List<ClusterClient> ofTransactions = new ArrayList<>();
+        List<ClusterClient> transactionClients = new ArrayList<>();
         if (kind == ClientKind.TRANSACTIONAL) {
             this.transactionVersion = (short) Math.min(root.nextInt(6), 2);
             for (VersionCap cap :
@@ -116,25 +116,25 @@ final class ClusterWorld implements SimulatedRun {
                             : List.of(OLDER_CLIENT, VersionCap.STABLE)) {
                 SimMachine machine = machine("transactions" + bystanders.size(), root, order);
                 bystanders.add(machine);
-                ofTransactions.add(new ClusterClient(machine, bootstrap, root.split(), cap));
+                transactionClients.add(new ClusterClient(machine, bootstrap, root.split(), cap));
             }
         } else {
             this.transactionVersion = 0;
         }
-        this.transactions = new TransactionalWork(ofTransactions, client, history, root.split());
+        this.transactions = new TransactionalWork(transactionClients, client, history, root.split());
         boolean isSharing = kind == ClientKind.SHARING;
         if (kind == ClientKind.IN_GROUPS || isSharing) {
-            List<ClusterClient> ofGroups = new ArrayList<>();
+            List<ClusterClient> groupClients = new ArrayList<>();
             for (int i = 0; i < GroupWork.CLIENTS; i++) {
                 SimMachine machine = machine("groups" + i, root, order);
                 bystanders.add(machine);
-                ofGroups.add(
+                groupClients.add(
                         new ClusterClient(machine, bootstrap, root.split(), VersionCap.STABLE));
             }
             this.groups =
                     new GroupWork(
                             client.loop(),
-                            ofGroups,
+                            groupClients,
                             IntStream.range(0, TOPICS_MAX).mapToObj(i -> TOPIC + i).toList(),
                             root.split(),
                             () -> clients.clock().nanoTime() / NANOS_PER_MS,
@@ -143,7 +143,7 @@ final class ClusterWorld implements SimulatedRun {
             this.groups = null;
         }
         if (isSharing) {
-            share(root.split());
+            addShareWork(root.split());
             SimMachine deleting = machine("deletions", root, order);
             SimMachine recreating = machine("recreations", root, order);
             bystanders.addAll(List.of(deleting, recreating));
@@ -162,7 +162,7 @@ final class ClusterWorld implements SimulatedRun {
                             TOPIC + 0,
                             root.split());
         }
-        faults.bystanders(bystanders);
+        faults.clientMachines(bystanders);
     }
 
     private ShareGroupHistory newShareGroup(String groupId) {
@@ -183,7 +183,7 @@ final class ClusterWorld implements SimulatedRun {
     }
 
     /// Adds workloads in which brokers act as share-partition leaders.
-    private void share(SplittableRandom random) {
+    private void addShareWork(SplittableRandom random) {
         TaskQueue elections = tasks.queue("share-elections", Integer.MAX_VALUE);
         int count = 1 + random.nextInt(SHARE_PARTITIONS_MAX);
         for (int i = 0; i < count; i++) {
@@ -208,7 +208,7 @@ final class ClusterWorld implements SimulatedRun {
     }
 
     /// Returns the kinds of fault that the cluster's configuration guarantees to survive.
-    private Set<FaultKind> possible() {
+    private Set<FaultKind> survivableFaults() {
         Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
         if (plan.flushes()) {
             kinds.remove(FaultKind.LONE_POWER_CUT);
@@ -242,14 +242,14 @@ final class ClusterWorld implements SimulatedRun {
         }
 
         @Override
-        public boolean isWhole() {
+        public boolean isFullyReplicated() {
             boolean whole =
                     cluster.isServing()
                             && cluster.isInSync()
                             && cluster.partitions()
                                     .allMatch(partition -> partition.replicas().size() > 1);
             if (whole) {
-                nodes.forEach(ClusterNode::whole);
+                nodes.forEach(ClusterNode::markCaughtUp);
             }
             return whole;
         }
@@ -292,7 +292,7 @@ final class ClusterWorld implements SimulatedRun {
             producers.add(producer);
             producer.begin();
         }
-        writeAgain(transactions.isNone() ? workload.nextLong(5, 200) : GAP_BESIDE_TRANSACTIONS_MS);
+        scheduleWrite(transactions.isDisabled() ? workload.nextLong(5, 200) : WRITE_GAP_WITH_TRANSACTIONS_MS);
         transactions.begin();
         if (groups != null) {
             groups.begin(topics);
@@ -304,12 +304,12 @@ final class ClusterWorld implements SimulatedRun {
         }
         admin.begin(workload.nextLong(500, 10_000));
         faults.begin();
-        until(() -> false, FAULTS_MS);
+        runUntil(() -> false, FAULTS_MS);
         faults.heal();
         writes = false;
         admin.end();
-        boolean there = until(() -> admin.topics() == topics, PROGRESS_MS_MAX);
-        ViolationException.check(there, PROGRESS, "the topics were not created");
+        boolean created = runUntil(() -> admin.topics() == topics, PROGRESS_TIMEOUT_MS);
+        ViolationException.check(created, PROGRESS, "the topics were not created");
         transactions.end();
         if (groups != null) {
             groups.end();
@@ -323,7 +323,7 @@ final class ClusterWorld implements SimulatedRun {
             partitions.forEach(partition -> producer.write(partition, 1));
         }
         boolean progress =
-                until(
+                runUntil(
                         () ->
                                 cluster.isServing()
                                         && producers.stream().allMatch(IdempotentProducer::isDone)
@@ -332,9 +332,9 @@ final class ClusterWorld implements SimulatedRun {
                                         && areGroupsSettled()
                                         && shares.stream().allMatch(SharePartitionWork::isDone)
                                         && isRecreatedGroupServed()
-                                        && isDecided()
+                                        && areTransactionsComplete()
                                         && cluster.isInSync(),
-                        PROGRESS_MS_MAX);
+                        PROGRESS_TIMEOUT_MS);
         if (!progress && groups != null) {
             groups.checkNothingSkipped();
         }
@@ -342,7 +342,7 @@ final class ClusterWorld implements SimulatedRun {
                 progress,
                 brokenLiveness(),
                 "%d ms after all faults ended, the cluster has not finished writing, reading" + " and replicating: %s",
-                PROGRESS_MS_MAX,
+                PROGRESS_TIMEOUT_MS,
                 this);
         history.check();
         transactions.check();
@@ -351,7 +351,7 @@ final class ClusterWorld implements SimulatedRun {
 
     /// The invariant to report if the healed cluster does not finish its work.
     private String brokenLiveness() {
-        if (!isDecided()) {
+        if (!areTransactionsComplete()) {
             return TRANSACTIONS_END;
         } else if (!areGroupsSettled()) {
             return GroupHistory.GROUPS_SETTLE;
@@ -364,7 +364,7 @@ final class ClusterWorld implements SimulatedRun {
     }
 
     /// Whether no transaction is open, in any partition.
-    private boolean isDecided() {
+    private boolean areTransactionsComplete() {
         return nodes.stream()
                 .flatMap(node -> node.partitions().stream())
                 .filter(partition -> partition.leadership() instanceof Leading)
@@ -376,11 +376,11 @@ final class ClusterWorld implements SimulatedRun {
         return groups == null || groups.isSettled();
     }
 
-    private boolean until(java.util.function.BooleanSupplier condition, long withinMs) {
+    private boolean runUntil(java.util.function.BooleanSupplier condition, long withinMs) {
         boolean met =
                 tasks.runUntil(
                         () -> {
-                            ledger.look();
+                            ledger.inspect();
                             return failure != null || condition.getAsBoolean();
                         },
                         withinMs);
@@ -393,7 +393,7 @@ final class ClusterWorld implements SimulatedRun {
         return met;
     }
 
-    private void writeAgain(long meanGapMs) {
+    private void scheduleWrite(long meanGapMs) {
         client.loop()
                 .schedule(
                         workload.nextLong(2 * meanGapMs),
@@ -403,7 +403,7 @@ final class ClusterWorld implements SimulatedRun {
                                         producers.get(workload.nextInt(producers.size())),
                                         partitions.get(workload.nextInt(partitions.size())));
                             }
-                            writeAgain(meanGapMs);
+                            scheduleWrite(meanGapMs);
                         });
     }
 
@@ -450,7 +450,7 @@ final class ClusterWorld implements SimulatedRun {
     }
 
     /// Returns the number of acknowledged writes of share-partition state.
-    long shared() {
+    long shareStateWrites() {
         return shares.stream().mapToLong(SharePartitionWork::acknowledged).sum();
     }
 

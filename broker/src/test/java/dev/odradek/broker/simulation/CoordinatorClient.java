@@ -29,7 +29,7 @@ final class CoordinatorClient {
     /// A request to a coordinator.
     ///
     /// @param error extracts the error code from the response
-    record Question<Q extends Message, R extends Message>(
+    record CoordinatorCall<Q extends Message, R extends Message>(
             Api<Q, R> api, Supplier<Q> request, Function<R, Short> error) {}
 
     CoordinatorClient(ClusterClient client) {
@@ -37,65 +37,65 @@ final class CoordinatorClient {
     }
 
     /// @param awaited whether the caller still needs the response
-    /// @param onAnswer not called for retriable errors
-    <Q extends Message, R extends Message> void ask(
+    /// @param onResponse not called for retriable errors
+    <Q extends Message, R extends Message> void send(
             Key key,
-            Question<Q, R> question,
+            CoordinatorCall<Q, R> request,
             BooleanSupplier awaited,
-            BiConsumer<ErrorCode, R> onAnswer) {
+            BiConsumer<ErrorCode, R> onResponse) {
         if (!awaited.getAsBoolean()) {
             return;
         }
-        Runnable again =
+        Runnable retry =
                 () -> {
                     known.remove(key);
                     client.refresh();
                     client.loop()
                             .schedule(
                                     ClusterClient.BACKOFF_MS,
-                                    () -> ask(key, question, awaited, onAnswer));
+                                    () -> send(key, request, awaited, onResponse));
                 };
         PeerAddress coordinator = known.get(key);
         if (coordinator == null) {
-            find(key, () -> ask(key, question, awaited, onAnswer), again);
+            find(key, () -> send(key, request, awaited, onResponse), retry);
             return;
         }
         client.send(
                 coordinator,
-                question.api(),
-                _ -> question.request().get(),
+                request.api(),
+                _ -> request.request().get(),
                 outcome -> {
-                    if (!(outcome instanceof PeerOutcome.Responded<R> answer)) {
-                        again.run();
+                    if (!(outcome instanceof PeerOutcome.Responded<R> responded)) {
+                        retry.run();
                         return;
                     }
-                    ErrorCode error = ErrorCode.of(question.error().apply(answer.response()));
+                    ErrorCode error = ErrorCode.of(request.error().apply(responded.response()));
                     if (error.retriable()) {
-                        again.run();
+                        retry.run();
                     } else if (awaited.getAsBoolean()) {
-                        onAnswer.accept(error, answer.response());
+                        onResponse.accept(error, responded.response());
                     }
                 });
     }
 
-    private void find(Key key, Runnable onFound, Runnable again) {
+    private void find(Key key, Runnable onFound, Runnable retry) {
         client.send(
-                client.any(),
+                client.anyBroker(),
                 Apis.FIND_COORDINATOR,
                 _ ->
                         new FindCoordinatorRequest()
                                 .keyType((byte) key.type().id())
                                 .coordinatorKeys(List.of(key.id())),
                 outcome -> {
-                    if (outcome instanceof PeerOutcome.Responded<FindCoordinatorResponse> answer) {
-                        var found = answer.response().coordinators().getFirst();
+                    if (outcome instanceof PeerOutcome.Responded<FindCoordinatorResponse> responded) {
+                        var found = responded.response().coordinators().getFirst();
                         if (found.errorCode() == ErrorCode.NONE.code()) {
                             known.put(key, new PeerAddress(found.host(), found.port()));
                             onFound.run();
                             return;
                         }
                     }
-                    again.run();
+                    retry.run();
                 });
     }
 }

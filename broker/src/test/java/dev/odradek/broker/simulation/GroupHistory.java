@@ -33,13 +33,13 @@ final class GroupHistory {
 
     /// Records that a partition was assigned to a member. Another member may still own it only if
     /// the coordinator could have removed one of the two by now.
-    void took(GroupMember owner, TopicPartition partition) {
+    void assigned(GroupMember owner, TopicPartition partition) {
         for (GroupMember other : members) {
             ViolationException.check(
                     other.equals(owner)
                             || !other.holds(partition)
-                            || !other.isSurelyMember()
-                            || !owner.isSurelyMember(),
+                            || !other.isCertainlyMember()
+                            || !owner.isCertainlyMember(),
                     ONE_OWNER,
                     "%s is owned by %s and assigned to %s",
                     partition,
@@ -86,11 +86,11 @@ final class GroupHistory {
     boolean isSettled(Collection<TopicPartition> partitions) {
         return partitions.stream()
                 .allMatch(partition ->
-                        members.stream().filter(each -> each.worksOn(partition)).count() == 1);
+                        members.stream().filter(each -> each.isConsuming(partition)).count() == 1);
     }
 
     @Override
     public String toString() {
-        return groupId + " " + members.stream().filter(each -> !each.isOver()).toList();
+        return groupId + " " + members.stream().filter(each -> !each.isStopped()).toList();
     }
 }

@@ -2,7 +2,7 @@ package dev.odradek.broker.simulation;
 
 import dev.odradek.broker.coordinator.CoordinatorType;
 import dev.odradek.broker.simulation.CoordinatorClient.Key;
-import dev.odradek.broker.simulation.CoordinatorClient.Question;
+import dev.odradek.broker.simulation.CoordinatorClient.CoordinatorCall;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Message;
@@ -44,9 +44,9 @@ final class GroupMember {
     private final Membership membership;
     private final Map<TopicPartition, Long> positions = new TreeMap<>();
     private long pausedUntilMs;
-    private long heardMs;
+    private long recognizedMs;
     private long undisturbedMs;
-    private boolean over;
+    private boolean stopped;
 
     /// The group protocol through which a consumer obtains its assignment from the coordinator.
     interface Membership {
@@ -92,8 +92,8 @@ final class GroupMember {
         return nowMs.getAsLong();
     }
 
-    boolean isOver() {
-        return over;
+    boolean isStopped() {
+        return stopped;
     }
 
     /// Pauses the member's process for `ms` milliseconds.
@@ -105,43 +105,43 @@ final class GroupMember {
     /// first.
     void end(boolean silently) {
         positions.clear();
-        if (!silently && !over) {
+        if (!silently && !stopped) {
             membership.leave();
         }
-        over = true;
+        stopped = true;
     }
 
     /// Runs a task after the delay and any pause, unless the member has stopped by then.
-    void act(long delayMs, Runnable task) {
+    void schedule(long delayMs, Runnable task) {
         client.loop()
                 .schedule(
                         Math.max(delayMs, pausedUntilMs - nowMs()),
                         () -> {
                             if (pausedUntilMs > nowMs()) {
-                                act(0, task);
-                            } else if (!over) {
+                                schedule(0, task);
+                            } else if (!stopped) {
                                 task.run();
                             }
                         });
     }
 
     /// Runs a task after a random time that stands for processing the current records.
-    void actLater(Runnable task) {
-        act(random.nextLong(1, WORK_MS_MAX), task);
+    void scheduleAfterProcessing(Runnable task) {
+        schedule(random.nextLong(1, WORK_MS_MAX), task);
     }
 
     /// Sends a request to the coordinator, retrying until there is a final response.
     <Q extends Message, R extends Message> void ask(
-            Question<Q, R> question, BiConsumer<ErrorCode, R> onAnswer) {
-        coordinators.ask(
+            CoordinatorCall<Q, R> request, BiConsumer<ErrorCode, R> onResponse) {
+        coordinators.send(
                 new Key(CoordinatorType.GROUP, groupId()),
-                question,
-                () -> !over,
+                request,
+                () -> !stopped,
                 (error, response) -> {
                     if (pausedUntilMs > nowMs()) {
-                        act(0, () -> onAnswer.accept(error, response));
+                        schedule(0, () -> onResponse.accept(error, response));
                     } else {
-                        onAnswer.accept(error, response);
+                        onResponse.accept(error, response);
                     }
                 });
     }
@@ -149,8 +149,8 @@ final class GroupMember {
     /// Records that the coordinator recognized this member in a request sent at `sentMs`.
     ///
     /// @param undisturbed whether the response required no revocation
-    void heard(long sentMs, boolean undisturbed) {
-        heardMs = sentMs;
+    void onRecognized(long sentMs, boolean undisturbed) {
+        recognizedMs = sentMs;
         if (undisturbed) {
             undisturbedMs = sentMs;
         }
@@ -158,20 +158,20 @@ final class GroupMember {
 
     /// Whether the coordinator has ever recognized this member.
     boolean wasMember() {
-        return heardMs > 0;
+        return recognizedMs > 0;
     }
 
     /// Whether the coordinator cannot have removed the member yet. The coordinator's timers start
     /// when it receives a request, which is after the member sent it.
-    boolean isSurelyMember() {
-        return !over && nowMs() < heardMs + SESSION_MS && nowMs() < undisturbedMs + REBALANCE_MS;
+    boolean isCertainlyMember() {
+        return !stopped && nowMs() < recognizedMs + SESSION_MS && nowMs() < undisturbedMs + REBALANCE_MS;
     }
 
     boolean holds(TopicPartition partition) {
         return positions.containsKey(partition);
     }
 
-    boolean worksOn(TopicPartition partition) {
+    boolean isConsuming(TopicPartition partition) {
         return positions.getOrDefault(partition, UNKNOWN) != UNKNOWN;
     }
 
@@ -179,31 +179,31 @@ final class GroupMember {
         return new TreeSet<>(positions.keySet());
     }
 
-    void giveUp(Collection<TopicPartition> partitions) {
+    void revoke(Collection<TopicPartition> partitions) {
         positions.keySet().removeAll(List.copyOf(partitions));
     }
 
     void take(Collection<TopicPartition> partitions) {
         for (TopicPartition partition : partitions) {
             if (positions.putIfAbsent(partition, UNKNOWN) == null) {
-                history.took(this, partition);
-                askForPosition(partition);
+                history.assigned(this, partition);
+                fetchPosition(partition);
             }
         }
     }
 
-    private void askForPosition(TopicPartition partition) {
+    private void fetchPosition(TopicPartition partition) {
         long before = history.committed(partition);
         ask(
-                new Question<>(
+                new CoordinatorCall<>(
                         Apis.OFFSET_FETCH, () -> offsetFetch(partition), GroupMember::errorOf),
                 (error, response) -> {
-                    if (!holds(partition) || worksOn(partition)) {
+                    if (!holds(partition) || isConsuming(partition)) {
                         return;
                     }
                     if (error != ErrorCode.NONE) {
                         // The member's epoch has changed, or it is no longer in the group.
-                        act(ClusterClient.BACKOFF_MS, () -> askForPosition(partition));
+                        schedule(ClusterClient.BACKOFF_MS, () -> fetchPosition(partition));
                         return;
                     }
                     long offset = Math.max(0, partitionOf(response).committedOffset());
@@ -238,7 +238,7 @@ final class GroupMember {
     }
 
     private void work() {
-        actLater(() -> {
+        scheduleAfterProcessing(() -> {
             positions.replaceAll((_, position) ->
                     position == UNKNOWN ? UNKNOWN : position + random.nextInt(RECORDS_MAX));
             if (positions.values().stream().anyMatch(position -> position > 0)) {
@@ -256,7 +256,7 @@ final class GroupMember {
 
         void send() {
             ask(
-                    new Question<>(Apis.OFFSET_COMMIT, this::request, Commit::errorOf),
+                    new CoordinatorCall<>(Apis.OFFSET_COMMIT, this::request, Commit::errorOf),
                     (error, _) -> {
                         if (error == ErrorCode.NONE) {
                             offsets.forEach((partition, offset) ->

@@ -28,7 +28,7 @@ final class GroupWork {
 
     private static final int MEMBERS_MAX = CLIENTS / GROUP_IDS.size();
     private static final int REPARTITIONS_MAX = 4;
-    private static final int TURNS = 8;
+    private static final int PROTOCOL_SWITCH_ODDS = 8;
     private static final long CHANGE_MS_MAX = 10_000;
     private static final long PAUSE_MS_MAX = 15_000;
 
@@ -132,12 +132,12 @@ final class GroupWork {
             this.read = read;
             isStreams = shares == null && random.nextInt(3) == 0;
             if (isStreams && random.nextBoolean()) {
-                turn();
+                switchProtocol();
             }
         }
 
         /// Switches the group between classic consumers and a Streams application.
-        private void turn() {
+        private void switchProtocol() {
             application =
                     application == null
                             ? new StreamsApplication(
@@ -155,7 +155,7 @@ final class GroupWork {
             }
             return application == null
                     ? history.isSettled(partitions)
-                    : history.isSettled(application.partitions()) && application.isCopied();
+                    : history.isSettled(application.partitions()) && application.hasStandbys();
         }
 
         void join() {
@@ -214,9 +214,9 @@ final class GroupWork {
             // application.
             if (isStreams
                     && members.keySet().stream().anyMatch(GroupMember::wasMember)
-                    && random.nextInt(TURNS) == 0) {
+                    && random.nextInt(PROTOCOL_SWITCH_ODDS) == 0) {
                 List.copyOf(members.keySet()).forEach(this::end);
-                turn();
+                switchProtocol();
                 return;
             }
             GroupMember one = List.copyOf(members.keySet()).get(random.nextInt(members.size()));

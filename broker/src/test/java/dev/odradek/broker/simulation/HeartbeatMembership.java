@@ -1,6 +1,6 @@
 package dev.odradek.broker.simulation;
 
-import dev.odradek.broker.simulation.CoordinatorClient.Question;
+import dev.odradek.broker.simulation.CoordinatorClient.CoordinatorCall;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
@@ -27,7 +27,7 @@ final class HeartbeatMembership implements GroupMember.Membership {
     private final List<String> topics;
     private final String memberId;
     private int epoch = JOINING;
-    private @Nullable Set<TopicPartition> told;
+    private @Nullable Set<TopicPartition> reported;
     private ConsumerGroupHeartbeatResponse.@Nullable Assignment assignment;
     private long sentMs;
 
@@ -59,14 +59,14 @@ final class HeartbeatMembership implements GroupMember.Membership {
     public void leave() {
         epoch = LEAVING;
         member.ask(
-                new Question<>(
+                new CoordinatorCall<>(
                         Apis.CONSUMER_GROUP_HEARTBEAT,
-                        this::named,
+                        this::baseRequest,
                         ConsumerGroupHeartbeatResponse::errorCode),
                 (_, _) -> {});
     }
 
-    private ConsumerGroupHeartbeatRequest named() {
+    private ConsumerGroupHeartbeatRequest baseRequest() {
         return new ConsumerGroupHeartbeatRequest()
                 .groupId(member.groupId())
                 .memberId(memberId)
@@ -75,26 +75,26 @@ final class HeartbeatMembership implements GroupMember.Membership {
 
     private void heartbeat() {
         member.ask(
-                new Question<>(
+                new CoordinatorCall<>(
                         Apis.CONSUMER_GROUP_HEARTBEAT,
                         this::request,
                         ConsumerGroupHeartbeatResponse::errorCode),
-                this::onAnswer);
+                this::onResponse);
     }
 
     /// Includes every field unless the coordinator is known to have its current value.
     private ConsumerGroupHeartbeatRequest request() {
         sentMs = member.nowMs();
         Set<TopicPartition> held = member.held();
-        ConsumerGroupHeartbeatRequest request = named();
-        if (told == null) {
+        ConsumerGroupHeartbeatRequest request = baseRequest();
+        if (reported == null) {
             request.rebalanceTimeoutMs(GroupMember.REBALANCE_MS).subscribedTopicNames(topics);
         }
-        if (!held.equals(told)) {
+        if (!held.equals(reported)) {
             request.topicPartitions(byTopic(held));
         }
         // If this heartbeat gets no response, the next one includes all fields again.
-        told = null;
+        reported = null;
         return request;
     }
 
@@ -110,22 +110,22 @@ final class HeartbeatMembership implements GroupMember.Membership {
         return new ArrayList<>(byTopic.values());
     }
 
-    private void onAnswer(ErrorCode error, ConsumerGroupHeartbeatResponse response) {
+    private void onResponse(ErrorCode error, ConsumerGroupHeartbeatResponse response) {
         if (error != ErrorCode.NONE) {
             // The member is no longer in the group, so it has lost all its partitions.
-            member.giveUp(member.held());
+            member.revoke(member.held());
             epoch = JOINING;
             assignment = null;
-            member.act(ClusterClient.BACKOFF_MS, this::heartbeat);
+            member.schedule(ClusterClient.BACKOFF_MS, this::heartbeat);
             return;
         }
         epoch = response.memberEpoch();
-        told = member.held();
+        reported = member.held();
         if (response.assignment() != null) {
             assignment = response.assignment();
         }
         boolean changed = reconcile();
-        member.act(changed ? 0 : response.heartbeatIntervalMs(), this::heartbeat);
+        member.schedule(changed ? 0 : response.heartbeatIntervalMs(), this::heartbeat);
     }
 
     /// Revokes the partitions that are no longer assigned and takes the newly assigned ones.
@@ -136,8 +136,8 @@ final class HeartbeatMembership implements GroupMember.Membership {
         Set<TopicPartition> assigned = assigned();
         Set<TopicPartition> revoked = new TreeSet<>(held);
         revoked.removeAll(assigned);
-        member.heard(sentMs, revoked.isEmpty());
-        member.giveUp(revoked);
+        member.onRecognized(sentMs, revoked.isEmpty());
+        member.revoke(revoked);
         member.take(assigned);
         return !member.held().equals(held);
     }

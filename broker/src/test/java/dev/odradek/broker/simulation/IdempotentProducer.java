@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
 final class IdempotentProducer {
     static final String SEQUENCES_GAPLESS = "SequencesGapless";
 
-    private static final int IN_FLIGHT_MAX = 5;
-    private static final int BUFFERED_MAX = 50;
+    private static final int MAX_IN_FLIGHT = 5;
+    private static final int MAX_BUFFERED = 50;
 
     private final int number;
     private final ClusterClient client;
     private final History history;
     private final Leaders leaders;
-    private final Map<TopicPartition, Line> lines = new TreeMap<>();
+    private final Map<TopicPartition, PartitionQueue> queues = new TreeMap<>();
     private long id = -1;
     private short epoch;
 
@@ -50,15 +50,15 @@ final class IdempotentProducer {
     /// Requests a producer ID, retrying until it succeeds.
     void begin() {
         client.send(
-                client.any(),
+                client.anyBroker(),
                 Apis.INIT_PRODUCER_ID,
                 _ -> new InitProducerIdRequest().transactionalId(null).transactionTimeoutMs(-1),
                 outcome -> {
-                    if (outcome instanceof PeerOutcome.Responded<InitProducerIdResponse> answer
-                            && answer.response().errorCode() == ErrorCode.NONE.code()) {
-                        id = answer.response().producerId();
-                        epoch = answer.response().producerEpoch();
-                        lines.values().forEach(Line::pump);
+                    if (outcome instanceof PeerOutcome.Responded<InitProducerIdResponse> responded
+                            && responded.response().errorCode() == ErrorCode.NONE.code()) {
+                        id = responded.response().producerId();
+                        epoch = responded.response().producerEpoch();
+                        queues.values().forEach(PartitionQueue::drain);
                     } else {
                         client.loop().schedule(ClusterClient.BACKOFF_MS, this::begin);
                     }
@@ -67,19 +67,19 @@ final class IdempotentProducer {
 
     /// Writes the next values to a partition.
     void write(TopicPartition partition, int count) {
-        lines.computeIfAbsent(partition, Line::new).write(count);
+        queues.computeIfAbsent(partition, PartitionQueue::new).write(count);
     }
 
     /// Whether the buffer has room for the partition. Kafka's producer blocks its caller until it
     /// does.
     boolean hasRoom(TopicPartition partition) {
-        Line line = lines.get(partition);
-        return line == null || line.unfinished.size() < BUFFERED_MAX;
+        PartitionQueue queue = queues.get(partition);
+        return queue == null || queue.unfinished.size() < MAX_BUFFERED;
     }
 
     /// Whether everything is acknowledged.
     boolean isDone() {
-        return lines.values().stream().allMatch(line -> line.unfinished.isEmpty());
+        return queues.values().stream().allMatch(queue -> queue.unfinished.isEmpty());
     }
 
     @Override
@@ -88,8 +88,8 @@ final class IdempotentProducer {
                 .formatted(
                         number,
                         id,
-                        lines.values().stream()
-                                .filter(line -> !line.unfinished.isEmpty())
+                        queues.values().stream()
+                                .filter(queue -> !queue.unfinished.isEmpty())
                                 .toList());
     }
 
@@ -98,7 +98,7 @@ final class IdempotentProducer {
         final long firstNumber;
         final int count;
         boolean tried;
-        boolean underWay;
+        boolean inFlight;
         // Written to a connection, and has neither received a response nor failed since.
         boolean written;
 
@@ -110,70 +110,70 @@ final class IdempotentProducer {
     }
 
     /// The batches of one partition.
-    private final class Line {
+    private final class PartitionQueue {
         private final TopicPartition partition;
         private final TreeMap<Integer, Batch> unfinished = new TreeMap<>();
         private int nextSequence;
         private long nextNumber;
-        private int underWay;
+        private int inFlight;
         private @Nullable PeerAddress sentTo;
 
-        Line(TopicPartition partition) {
+        PartitionQueue(TopicPartition partition) {
             this.partition = partition;
         }
 
         @Override
         public String toString() {
-            return "%s from sequence %d, %d in flight, leader %s".formatted(partition, unfinished.firstKey(), underWay, client.leader(partition));
+            return "%s from sequence %d, %d in flight, leader %s".formatted(partition, unfinished.firstKey(), inFlight, client.leader(partition));
         }
 
         void write(int count) {
             unfinished.put(nextSequence, new Batch(nextSequence, nextNumber, count));
             nextSequence += count;
             nextNumber += count;
-            pump();
+            drain();
         }
 
-        void pump() {
+        void drain() {
             ClusterClient.Leader leader = client.leader(partition);
             if (id < 0) {
                 return;
             }
             if (leader == null) {
                 client.refresh();
-                pumpLater();
+                drainLater();
                 return;
             }
             for (Batch batch : unfinished.values()) {
-                if (batch.underWay) {
+                if (batch.inFlight) {
                     continue;
                 }
                 boolean first = unfinished.firstKey() == batch.sequence;
-                boolean elsewhere = underWay > 0 && !leader.address().equals(sentTo);
-                if (underWay >= IN_FLIGHT_MAX || elsewhere || (batch.tried && !first)) {
+                boolean elsewhere = inFlight > 0 && !leader.address().equals(sentTo);
+                if (inFlight >= MAX_IN_FLIGHT || elsewhere || (batch.tried && !first)) {
                     return;
                 }
                 send(batch, leader);
             }
         }
 
-        private void pumpLater() {
-            client.loop().schedule(ClusterClient.BACKOFF_MS, this::pump);
+        private void drainLater() {
+            client.loop().schedule(ClusterClient.BACKOFF_MS, this::drain);
         }
 
         private void send(Batch batch, ClusterClient.Leader leader) {
             batch.tried = true;
-            batch.underWay = true;
-            underWay++;
+            batch.inFlight = true;
+            inFlight++;
             sentTo = leader.address();
             client.send(
                     leader.address(),
                     Apis.PRODUCE,
                     version -> request(batch, version),
                     outcome -> {
-                        batch.underWay = false;
+                        batch.inFlight = false;
                         batch.written = false;
-                        underWay--;
+                        inFlight--;
                         onOutcome(batch, leader.address(), outcome);
                     });
         }
@@ -198,23 +198,23 @@ final class IdempotentProducer {
 
         private void onOutcome(
                 Batch batch, PeerAddress broker, PeerOutcome<ProduceResponse> outcome) {
-            if (!(outcome instanceof PeerOutcome.Responded<ProduceResponse> answer)) {
+            if (!(outcome instanceof PeerOutcome.Responded<ProduceResponse> responded)) {
                 client.refresh();
-                pumpLater();
+                drainLater();
                 return;
             }
-            var told = answer.response().responses().getFirst().partitionResponses().getFirst();
-            ErrorCode error = ErrorCode.of(told.errorCode());
+            var result = responded.response().responses().getFirst().partitionResponses().getFirst();
+            ErrorCode error = ErrorCode.of(result.errorCode());
             switch (error) {
                 case NONE, DUPLICATE_SEQUENCE_NUMBER -> {
                     for (int i = 0; i < batch.count; i++) {
                         history.acknowledged(
                                 partition,
                                 History.value(number, batch.firstNumber + i),
-                                error == ErrorCode.NONE ? told.baseOffset() + i : -1);
+                                error == ErrorCode.NONE ? result.baseOffset() + i : -1);
                     }
                     unfinished.remove(batch.sequence);
-                    pump();
+                    drain();
                 }
                 case OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID -> {
                     // A leader that does not yet know of its successor lacks the successor's
@@ -228,7 +228,7 @@ final class IdempotentProducer {
                             id,
                             error,
                             batch.sequence);
-                    pumpLater();
+                    drainLater();
                 }
                 default -> {
                     ViolationException.check(
@@ -240,7 +240,7 @@ final class IdempotentProducer {
                             error,
                             batch.sequence);
                     client.refresh();
-                    pumpLater();
+                    drainLater();
                 }
             }
         }

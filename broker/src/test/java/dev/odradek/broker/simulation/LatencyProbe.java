@@ -26,7 +26,7 @@ abstract class LatencyProbe {
     private final PeerAddress leader;
     final SplittableRandom random;
     private long served;
-    private boolean isOver;
+    private boolean isStopped;
 
     LatencyProbe(PartitionHealth target, ClusterClient client, SplittableRandom random) {
         this.target = target;
@@ -40,7 +40,7 @@ abstract class LatencyProbe {
     }
 
     void end() {
-        isOver = true;
+        isStopped = true;
     }
 
     /// Returns the number of healthy requests that have succeeded.
@@ -49,7 +49,7 @@ abstract class LatencyProbe {
     }
 
     private void sendNext() {
-        if (isOver) {
+        if (isStopped) {
             return;
         }
         sendRequest();
@@ -72,9 +72,9 @@ abstract class LatencyProbe {
                 _ -> request,
                 outcome -> {
                     deadline.cancel();
-                    if (outcome instanceof PeerOutcome.Responded<R> answered) {
+                    if (outcome instanceof PeerOutcome.Responded<R> responded) {
                         ErrorCode error =
-                                ErrorCode.of((short) errorOf.applyAsInt(answered.response()));
+                                ErrorCode.of((short) errorOf.applyAsInt(responded.response()));
                         check(!isHealthy || error == ErrorCode.NONE, name, error);
                     } else {
                         check(!isHealthy, name, outcome);
@@ -86,6 +86,6 @@ abstract class LatencyProbe {
 
     private void check(boolean holds, String request, Object result) {
         ViolationException.check(
-                holds || isOver, HEALTHY_REQUESTS_SERVED, "%s for %s: %s", request, target, result);
+                holds || isStopped, HEALTHY_REQUESTS_SERVED, "%s for %s: %s", request, target, result);
     }
 }

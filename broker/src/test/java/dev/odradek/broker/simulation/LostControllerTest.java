@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class LostControllerTest {
     private static final int CONTROLLER = 1;
     private static final int BROKER = 2;
-    private static final long SOON_MS = 60_000;
+    private static final long TIMEOUT_MS = 60_000;
     private static final long REGISTRATION_TIMEOUT_MS = 60_000;
 
     private final SplittableRandom random = new SplittableRandom(1);
@@ -26,12 +26,12 @@ class LostControllerTest {
     private final List<Throwable> failures = new ArrayList<>();
 
     @Test
-    void aRegisteredBrokerWaitsForItToComeBack() {
+    void registeredBrokerWaitsForControllerToReturn() {
         ClusterNode controller = node(CONTROLLER);
         ClusterNode broker = node(BROKER);
         controller.start();
         broker.start();
-        assertThat(tasks.runUntil(() -> broker.image().broker(BROKER) != null, SOON_MS)).isTrue();
+        assertThat(tasks.runUntil(() -> broker.image().broker(BROKER) != null, TIMEOUT_MS)).isTrue();
         SimProcess registered = broker.machine.process();
 
         controller.machine.kill();
@@ -39,7 +39,7 @@ class LostControllerTest {
         assertThat(broker.isServing()).isFalse();
         controller.start();
 
-        assertThat(tasks.runUntil(broker::isServing, SOON_MS)).isTrue();
+        assertThat(tasks.runUntil(broker::isServing, TIMEOUT_MS)).isTrue();
         assertThat(broker.machine.process()).isSameAs(registered);
         assertThat(failures).isEmpty();
     }

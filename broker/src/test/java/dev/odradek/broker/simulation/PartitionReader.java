@@ -88,14 +88,14 @@ final class PartitionReader {
     }
 
     private void onOutcome(PeerOutcome<FetchResponse> outcome) {
-        if (!(outcome instanceof PeerOutcome.Responded<FetchResponse> answer)
-                || answer.response().errorCode() != ErrorCode.NONE.code()) {
+        if (!(outcome instanceof PeerOutcome.Responded<FetchResponse> responded)
+                || responded.response().errorCode() != ErrorCode.NONE.code()) {
             client.refresh();
             readLater();
             return;
         }
-        var told = answer.response().responses().getFirst().partitions().getFirst();
-        ErrorCode error = ErrorCode.of(told.errorCode());
+        var data = responded.response().responses().getFirst().partitions().getFirst();
+        ErrorCode error = ErrorCode.of(data.errorCode());
         if (error != ErrorCode.NONE) {
             ViolationException.check(
                     error.retriable() && error != ErrorCode.OFFSET_OUT_OF_RANGE,
@@ -109,30 +109,30 @@ final class PartitionReader {
             return;
         }
         ViolationException.check(
-                told.divergingEpoch().epoch() < 0,
+                data.divergingEpoch().epoch() < 0,
                 NO_TRUNCATION_SEEN,
                 "%s diverges from the records read before offset %d: %s",
                 partition,
                 position,
-                told.divergingEpoch());
-        if (told.records() instanceof BufferedRecords(var buffer)) {
-            take(new BatchScanner().over(buffer), aborted(told.abortedTransactions()));
+                data.divergingEpoch());
+        if (data.records() instanceof BufferedRecords(var buffer)) {
+            readBatches(new BatchScanner().over(buffer), aborted(data.abortedTransactions()));
         }
         sink.readTo(partition, position);
         read();
     }
 
     /// Returns the first offsets of aborted transactions, by producer ID.
-    private static Map<Long, TreeSet<Long>> aborted(@Nullable List<AbortedTransaction> told) {
+    private static Map<Long, TreeSet<Long>> aborted(@Nullable List<AbortedTransaction> data) {
         var aborted = new HashMap<Long, TreeSet<Long>>();
-        for (AbortedTransaction each : told == null ? List.<AbortedTransaction>of() : told) {
+        for (AbortedTransaction each : data == null ? List.<AbortedTransaction>of() : data) {
             aborted.computeIfAbsent(each.producerId(), _ -> new TreeSet<>())
                     .add(each.firstOffset());
         }
         return aborted;
     }
 
-    private void take(BatchScanner scanner, Map<Long, TreeSet<Long>> aborted) {
+    private void readBatches(BatchScanner scanner, Map<Long, TreeSet<Long>> aborted) {
         while (scanner.next()) {
             RecordBatchView batch = scanner.batch();
             TreeSet<Long> begun = aborted.getOrDefault(batch.producerId(), new TreeSet<>());

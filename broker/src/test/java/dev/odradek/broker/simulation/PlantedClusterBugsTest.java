@@ -7,8 +7,8 @@ import java.util.List;
 
 /// Checks that the cluster simulations find planted bugs.
 class PlantedClusterBugsTest extends PlantedBugSuite {
-    private static final int BROKERS_MAX = 3;
-    private static final int SEEDS_MAX = 100;
+    private static final int MAX_BROKERS = 3;
+    private static final int MAX_SEEDS = 100;
 
     @Override
     protected List<Simulation> simulations() {
@@ -17,7 +17,7 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
                 cluster(ClientKind.TRANSACTIONAL, PlantedTransactionBugs.ALL),
                 cluster(ClientKind.IN_GROUPS, PlantedGroupBugs.ALL),
                 cluster(ClientKind.SHARING, PlantedShareBugs.ALL),
-                new Simulation(seed -> new SlowWorld(seed).run(), SEEDS_MAX, PlantedSlowBugs.ALL));
+                new Simulation(seed -> new SlowWorld(seed).run(), MAX_SEEDS, PlantedSlowBugs.ALL));
     }
 
     /// Excludes the console, net and security tests. They do not exercise replication, and some
@@ -30,6 +30,6 @@ class PlantedClusterBugsTest extends PlantedBugSuite {
 
     private static Simulation cluster(ClientKind clients, List<PlantedBug> bugs) {
         return new Simulation(
-                seed -> new ClusterWorld(seed, BROKERS_MAX, clients).run(), SEEDS_MAX, bugs);
+                seed -> new ClusterWorld(seed, MAX_BROKERS, clients).run(), MAX_SEEDS, bugs);
     }
 }

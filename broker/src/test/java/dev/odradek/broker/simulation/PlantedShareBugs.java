@@ -6,7 +6,7 @@ import static dev.odradek.sim.planted.CodeEdit.dropStore;
 import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
-import dev.odradek.broker.share.ShareHistory.Law;
+import dev.odradek.broker.share.ShareHistory.ShareInvariant;
 import dev.odradek.sim.planted.PlantedBug;
 import java.util.List;
 
@@ -14,8 +14,8 @@ import java.util.List;
 final class PlantedShareBugs {
     private static final int SHARE_GROUPS = 46;
     private static final int LOST_POSITIONS = 47;
-    private static final String DECISIONS = "groups.sharestate.ShareStateHandlers";
-    private static final String KEEPING = "groups.share.ShareStateLifecycle";
+    private static final String STATE_HANDLERS = "groups.sharestate.ShareStateHandlers";
+    private static final String LIFECYCLE = "groups.share.ShareStateLifecycle";
     private static final String IN_FLIGHT = "broker.share.InFlightRecords";
 
     static final List<PlantedBug> ALL =
@@ -24,52 +24,52 @@ final class PlantedShareBugs {
                             .describedAs(
                                     "KAFKA-18494: a new leader skips delivered records that have no persisted state")
                             .plantedBy(dropStore(IN_FLIGHT, "load", "unknownFrom"))
-                            .foundBy(Law.NOTHING_SKIPPED.toString(), 4, LONG),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 4, LONG),
                     bug(SHARE_GROUPS, "HANDED_OUT_WHILE_IT_IS_WRITTEN")
                             .describedAs(
                                     "KAFKA-18084: released records are delivered before the release is persisted")
                             .plantedBy(
                                     dropLoad("broker.share.RecordRange", "isAvailable", "change"))
-                            .foundBy(Law.ONE_HOLDER.toString(), 2, LONG),
+                            .foundBy(ShareInvariant.ONE_HOLDER.toString(), 2, LONG),
                     bug(SHARE_GROUPS, "HELD_WITHOUT_A_TIME_LIMIT")
                             .describedAs("KAFKA-18084: acquisition locks never expire")
                             .plantedBy(
                                     dropCall("broker.share.SharePartition", "acquire", "expireAt"))
-                            .foundBy(Law.NOTHING_SKIPPED.toString(), 2, LONG),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 2, LONG),
                     bug(SHARE_GROUPS, "READERS_EPOCH_FORGOTTEN")
                             .describedAs(
                                     "KAFKA-17796: share coordinators do not keep the epoch of a leader that reads")
-                            .plantedBy(dropCall(DECISIONS, "read", "isNewLeader"))
+                            .plantedBy(dropCall(STATE_HANDLERS, "read", "isNewLeader"))
                             .foundBy(SharePartitionWork.LEADERS_FENCED, 1, LONG),
                     bug(SHARE_GROUPS, "DELIVERIES_NOT_COUNTED")
                             .describedAs(
                                     "KAFKA-19972: deliveries are not counted, so a poison record never expires")
                             .plantedBy(
                                     dropStore("broker.share.Acquisition", "lock", "deliveryCount"))
-                            .foundBy(Law.DELIVERY_LIMIT.toString(), 1, LONG),
+                            .foundBy(ShareInvariant.DELIVERY_LIMIT.toString(), 1, LONG),
                     bug(LOST_POSITIONS, "ADDED_PARTITION_STARTS_AT_THE_END")
                             .describedAs(
                                     "KAFKA-20742: a group skips the records that an added partition gets before the first fetch")
-                            .plantedBy(dropCall(KEEPING, "initialize", "isAdded"))
-                            .foundBy(Law.NOTHING_SKIPPED.toString(), 1, LONG),
+                            .plantedBy(dropCall(LIFECYCLE, "initialize", "isAdded"))
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 1, LONG),
                     bug(LOST_POSITIONS, "DELETED_RECORDS_AWAITED")
                             .describedAs(
                                     "Kafka 4.3: a new leader keeps reading before the log start offset")
                             .plantedBy(dropCall(IN_FLIGHT, "onLogStart", "skipUnknownGaps"))
-                            .foundBy(Law.NOTHING_SKIPPED.toString(), 9, LONG),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 9, LONG),
                     bug(LOST_POSITIONS, "LATE_WRITE_LOWERS_THE_START")
                             .describedAs("Kafka 4.3: a late write lowers the start offset")
-                            .plantedBy(dropCall(DECISIONS, "write", "keepPosition"))
+                            .plantedBy(dropCall(STATE_HANDLERS, "write", "keepPosition"))
                             .foundBy(SharePartitionWork.STATE_KEPT, 1, LONG),
                     bug(LOST_POSITIONS, "LATE_RESET_APPLIED")
                             .describedAs(
                                     "Kafka 4.3: a duplicate initialization discards settled records")
-                            .plantedBy(dropCall(DECISIONS, "initialize", "isDuplicate"))
+                            .plantedBy(dropCall(STATE_HANDLERS, "initialize", "isDuplicate"))
                             .foundBy(SharePartitionWork.STATE_KEPT, 1, LONG),
                     bug(LOST_POSITIONS, "FENCED_BY_A_DELETED_GROUP")
                             .describedAs(
                                     "Kafka 4.3: the state epoch of a deleted group fences the next group of that name")
-                            .plantedBy(dropCall(KEEPING, "send", "isFenced"))
+                            .plantedBy(dropCall(LIFECYCLE, "send", "isFenced"))
                             .foundBy(ShareGroupLifecycle.RECREATED_GROUPS_SERVED, 5, LONG),
                     bug(LOST_POSITIONS, "DELETED_STATE_NOT_RESTORED")
                             .describedAs(

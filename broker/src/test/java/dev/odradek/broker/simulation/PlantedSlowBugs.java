@@ -14,7 +14,7 @@ import java.util.List;
 /// Bugs that let a slow disk or follower delay others, for [SlowWorld].
 final class PlantedSlowBugs {
     private static final int ENTRY = 48;
-    private static final String STAND_INS = "broker.simulation.PlantedWaits#";
+    private static final String REPLACEMENTS = "broker.simulation.PlantedWaits#";
 
     static final List<PlantedBug> ALL =
             List.of(
@@ -25,7 +25,7 @@ final class PlantedSlowBugs {
                                             "base.disk.WriteLane",
                                             "submit",
                                             "runDetached",
-                                            STAND_INS + "runAtOnce"))
+                                            REPLACEMENTS + "runAtOnce"))
                             .foundBy(SimLoop.LOOPS_NEVER_WAIT, 1, BUILD),
                     bug(ENTRY, "FETCHER_WAITS_FOR_ALL_DIRECTORIES")
                             .describedAs(
@@ -44,7 +44,7 @@ final class PlantedSlowBugs {
                                             "log.node.DirectoryWorkers",
                                             "<init>",
                                             "pool",
-                                            STAND_INS + "sharedBackgroundPool"))
+                                            REPLACEMENTS + "sharedBackgroundPool"))
                             .foundBy(IsolationChecks.HEALTHY_LOGS_FLUSHED, 5, LONG),
                     bug(ENTRY, "METADATA_WAITS_FOR_A_DIRECTORY")
                             .describedAs(
@@ -54,7 +54,7 @@ final class PlantedSlowBugs {
                                             "log.node.TimedWorker",
                                             "run",
                                             "runAndWait",
-                                            STAND_INS + "waitWithoutLimit"))
+                                            REPLACEMENTS + "waitWithoutLimit"))
                             .foundBy(IsolationChecks.METADATA_APPLIED, 6, LONG),
                     bug(ENTRY, "ANY_STALL_FENCES_THE_BROKER")
                             .describedAs(
@@ -75,7 +75,7 @@ final class PlantedSlowBugs {
                                             "broker.replica.local.DirectoryHandover",
                                             "check",
                                             "contains",
-                                            STAND_INS + "containsAnyDirectory"))
+                                            REPLACEMENTS + "containsAnyDirectory"))
                             .foundBy(IsolationChecks.HEALTHY_REPLICAS_STAY, 8, LONG),
                     bug(ENTRY, "STALLED_DIRECTORY_KEEPS_LEADING")
                             .describedAs("no other replica takes over from a stalled directory")

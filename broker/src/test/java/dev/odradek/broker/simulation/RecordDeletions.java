@@ -21,7 +21,7 @@ final class RecordDeletions {
     private final List<TopicPartition> partitions;
     private final List<ShareGroupHistory> groups;
     private final SplittableRandom random;
-    private boolean isOver;
+    private boolean isStopped;
 
     /// @param partitions a live view of the existing partitions
     /// @param groups a live view of the share groups, which is not empty once the workload has
@@ -47,7 +47,7 @@ final class RecordDeletions {
     }
 
     void end() {
-        isOver = true;
+        isStopped = true;
     }
 
     private void scheduleNext() {
@@ -55,12 +55,12 @@ final class RecordDeletions {
     }
 
     private void deleteSome() {
-        if (isOver) {
+        if (isStopped) {
             return;
         }
         if (!partitions.isEmpty()) {
             TopicPartition partition = partitions.get(random.nextInt(partitions.size()));
-            long firstOpen = groups.get(random.nextInt(groups.size())).of(partition).firstOpen();
+            long firstOpen = groups.get(random.nextInt(groups.size())).of(partition).firstUnsettled();
             delete(
                     partition,
                     Math.min(firstOpen + random.nextInt(RECORDS_MAX), history.readTo(partition)));

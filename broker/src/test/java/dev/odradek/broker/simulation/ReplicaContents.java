@@ -22,7 +22,7 @@ import java.util.Map;
 final class ReplicaContents {
     static final String LOGS_MATCH = "LogsMatch";
 
-    private static final int PIECE_BYTES = 64 * 1024;
+    private static final int READ_BYTES = 64 * 1024;
 
     private final Map<Object, Committed> known = new HashMap<>();
 
@@ -70,7 +70,7 @@ final class ReplicaContents {
         var scanner = new BatchScanner();
         long offset = log.logStartOffset();
         while (offset < log.highWatermark()) {
-            LogRead read = log.read(offset, PIECE_BYTES, ReadBound.HIGH_WATERMARK, true);
+            LogRead read = log.read(offset, READ_BYTES, ReadBound.HIGH_WATERMARK, true);
             if (!(read instanceof LogSlice slice) || slice.isEmpty()) {
                 throw new ViolationException(LOGS_MATCH, "%s ends at %d", log, offset);
             }

@@ -26,13 +26,13 @@ final class ReplicationLedger {
     static final String COMMITTED_IS_FLUSHED = "CommittedIsFlushed";
 
     private final List<ClusterNode> nodes;
-    private final Map<Place, Facts> facts = new HashMap<>();
+    private final Map<PartitionKey, PartitionFacts> facts = new HashMap<>();
     private int turn;
 
-    private record Place(Uuid topicId, int partition) {}
+    private record PartitionKey(Uuid topicId, int partition) {}
 
     /// The state of a partition, combined from all its replicas.
-    private static final class Facts {
+    private static final class PartitionFacts {
         private long committed;
         private int newestEpoch = -1;
         private final Map<Integer, Integer> leaders = new HashMap<>();
@@ -41,7 +41,7 @@ final class ReplicationLedger {
     }
 
     /// The state of a replica at its last inspection.
-    static final class Seen {
+    static final class ReplicaObservation {
         private long highWatermark;
         private @Nullable Leadership leadership;
         // The leader learned of a change before its metadata showed the ELR.
@@ -58,7 +58,7 @@ final class ReplicationLedger {
 
     /// Returns the highest high watermark that any replica has now or had at an earlier inspection.
     long committed(Uuid topicId, int partition) {
-        Facts known = facts.get(new Place(topicId, partition));
+        PartitionFacts known = facts.get(new PartitionKey(topicId, partition));
         long committed = known == null ? 0 : known.committed;
         for (ClusterNode node : nodes) {
             for (Partition each : node.partitions()) {
@@ -74,7 +74,7 @@ final class ReplicationLedger {
     /// Inspects the next broker.
     ///
     /// @throws ViolationException if an invariant does not hold
-    void look() {
+    void inspect() {
         turn = turn + 1 < nodes.size() ? turn + 1 : 0;
         ClusterNode node = nodes.get(turn);
         // A replica that is eligible to lead may come back without the records committed in the
@@ -84,7 +84,7 @@ final class ReplicationLedger {
             copies += each.partitions().size();
         }
         for (Partition partition : node.partitions()) {
-            Seen seen = node.seen(partition);
+            ReplicaObservation seen = node.seen(partition);
             PartitionLog log = partition.log();
             long highWatermark = log.highWatermark();
             // Runs after every step, so the message is built only for a violation.
@@ -97,13 +97,13 @@ final class ReplicationLedger {
                         "records are committed up to offset " + highWatermark);
             }
             Leadership leadership = partition.leadership();
-            boolean moved =
+            boolean changed =
                     highWatermark != seen.highWatermark || !leadership.equals(seen.leadership);
-            if (moved || othersMoved(node, partition, seen, copies)) {
+            if (changed || otherReplicasChanged(node, partition, seen, copies)) {
                 seen.lacksEligible = false;
-                seen.logsOpened = !moved || seen.copies != copies;
+                seen.logsOpened = !changed || seen.copies != copies;
                 seen.copies = copies;
-                look(node, partition, seen, highWatermark);
+                inspect(node, partition, seen, highWatermark);
                 seen.highWatermark = highWatermark;
                 seen.leadership = leadership;
             }
@@ -112,18 +112,18 @@ final class ReplicationLedger {
 
     /// Whether the replicas that a leader relies on may have changed although the leader itself has
     /// not.
-    private static boolean othersMoved(
-            ClusterNode node, Partition partition, Seen seen, int copies) {
+    private static boolean otherReplicasChanged(
+            ClusterNode node, Partition partition, ReplicaObservation seen, int copies) {
         return partition.leadership() instanceof Leading leading
                 && (seen.copies != copies
                         || (seen.lacksEligible && registration(node, partition, leading) != null));
     }
 
-    private void look(ClusterNode node, Partition partition, Seen seen, long highWatermark) {
-        Facts known =
+    private void inspect(ClusterNode node, Partition partition, ReplicaObservation seen, long highWatermark) {
+        PartitionFacts known =
                 facts.computeIfAbsent(
-                        new Place(partition.topicId(), partition.topicPartition().partition()),
-                        _ -> new Facts());
+                        new PartitionKey(partition.topicId(), partition.topicPartition().partition()),
+                        _ -> new PartitionFacts());
         PartitionLog log = partition.log();
         check(
                 highWatermark >= seen.highWatermark,
@@ -173,7 +173,7 @@ final class ReplicationLedger {
     /// Checks that every replica in the ISR or ELR has all committed records, as durably as
     /// configured.
     private void checkInSync(
-            ClusterNode leader, Partition partition, Seen seen, Leading leading, long committed) {
+            ClusterNode leader, Partition partition, ReplicaObservation seen, Leading leading, long committed) {
         Set<Integer> eligible = new LinkedHashSet<>(leading.isr());
         PartitionRegistration registration = registration(leader, partition, leading);
         if (registration == null) {
@@ -184,15 +184,15 @@ final class ReplicationLedger {
         for (ClusterNode node : nodes) {
             if (eligible.contains(node.id) && !node.lacksRecords()) {
                 for (Partition copy : node.partitions()) {
-                    if (isCopy(copy, partition) && !isLater(copy, leading)) {
-                        checkCopy(node, copy, !seen.logsOpened, leading, committed);
+                    if (isReplicaOf(copy, partition) && !isLater(copy, leading)) {
+                        checkReplica(node, copy, !seen.logsOpened, leading, committed);
                     }
                 }
             }
         }
     }
 
-    private static boolean isCopy(Partition copy, Partition of) {
+    private static boolean isReplicaOf(Partition copy, Partition of) {
         return copy.topicId().equals(of.topicId())
                 && copy.topicPartition().equals(of.topicPartition());
     }
@@ -214,17 +214,17 @@ final class ReplicationLedger {
         return known != null && known.partitionEpoch() == leading.partitionEpoch() ? known : null;
     }
 
-    private static void checkCopy(
+    private static void checkReplica(
             ClusterNode node,
             Partition copy,
             boolean knowsItsFlushes,
             Leading leading,
             long committed) {
-        boolean whole = copy.log().logEndOffset() >= committed;
-        if (!whole || (knowsItsFlushes && copy.log().awaitsFlush(committed))) {
+        boolean complete = copy.log().logEndOffset() >= committed;
+        if (!complete || (knowsItsFlushes && copy.log().awaitsFlush(committed))) {
             check(
                     false,
-                    whole ? COMMITTED_IS_FLUSHED : COMMITTED_ON_ALL_IN_SYNC,
+                    complete ? COMMITTED_IS_FLUSHED : COMMITTED_ON_ALL_IN_SYNC,
                     node,
                     copy,
                     "records are committed up to offset " + committed + " with this replica eligible under " + leading);
@@ -232,7 +232,7 @@ final class ReplicationLedger {
     }
 
     private static void check(
-            boolean holds, String invariant, ClusterNode node, Partition partition, String but) {
+            boolean holds, String invariant, ClusterNode node, Partition partition, String detail) {
         if (!holds) {
             throw new ViolationException(
                     invariant,
@@ -241,7 +241,7 @@ final class ReplicationLedger {
                     partition.topicPartition(),
                     partition.log().logEndOffset(),
                     partition.leadership(),
-                    but);
+                    detail);
         }
     }
 }

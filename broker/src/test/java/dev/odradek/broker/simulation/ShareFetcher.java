@@ -5,7 +5,7 @@ import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.peer.PeerOutcome.Responded;
 import dev.odradek.broker.share.ShareHistory;
 import dev.odradek.broker.share.ShareHistory.Exchange;
-import dev.odradek.broker.share.ShareHistory.Law;
+import dev.odradek.broker.share.ShareHistory.ShareInvariant;
 import dev.odradek.broker.simulation.ShareGroupHistory.Leaders;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
@@ -54,15 +54,15 @@ final class ShareFetcher {
     /// The partitions in the session.
     private final Set<TopicPartition> read = new TreeSet<>();
 
-    private final List<Held> held = new ArrayList<>();
+    private final List<AcquiredRange> held = new ArrayList<>();
     private Object session = new Object();
     private int epoch = FIRST;
 
     /// A range of records that the member has acquired.
-    private record Held(TopicPartition partition, long first, long last, int deliveries) {}
+    private record AcquiredRange(TopicPartition partition, long first, long last, int deliveries) {}
 
     /// The acknowledgment of a range of records.
-    private record Given(Held records, byte type) {}
+    private record Acknowledgment(AcquiredRange records, byte type) {}
 
     ShareFetcher(
             ShareMembership membership,
@@ -86,22 +86,22 @@ final class ShareFetcher {
             later(WAIT_MS);
             return;
         }
-        Map<TopicPartition, List<Given>> given = epoch == FIRST ? Map.of() : given();
-        if (!given.isEmpty() && random.nextBoolean()) {
-            new Request(given).acknowledge(nextEpoch());
+        Map<TopicPartition, List<Acknowledgment>> acknowledgments = epoch == FIRST ? Map.of() : acknowledgments();
+        if (!acknowledgments.isEmpty() && random.nextBoolean()) {
+            new Request(acknowledgments).acknowledge(nextEpoch());
         } else {
-            new Request(given).fetch(wanted);
+            new Request(acknowledgments).fetch(wanted);
         }
     }
 
     private void later(long delayMs) {
-        member.act(delayMs, this::next);
+        member.schedule(delayMs, this::next);
     }
 
     /// Closes the session on a clean shutdown. The remaining records are acknowledged or released.
     void leave() {
         if (epoch != FIRST) {
-            new Request(given()).acknowledge(LAST);
+            new Request(acknowledgments()).acknowledge(LAST);
         }
     }
 
@@ -111,10 +111,10 @@ final class ShareFetcher {
 
     /// Chooses the acknowledgments to send now, in offset order. Some records are never
     /// acknowledged.
-    private Map<TopicPartition, List<Given>> given() {
-        var given = new TreeMap<TopicPartition, List<Given>>();
+    private Map<TopicPartition, List<Acknowledgment>> acknowledgments() {
+        var acknowledgments = new TreeMap<TopicPartition, List<Acknowledgment>>();
         held.sort((a, b) -> Long.compare(a.first, b.first));
-        for (Held each : List.copyOf(held)) {
+        for (AcquiredRange each : List.copyOf(held)) {
             int chance = history.isCalm() ? Integer.MAX_VALUE : random.nextInt(20);
             if (chance < 2) {
                 continue;
@@ -130,16 +130,16 @@ final class ShareFetcher {
                 held.remove(each);
             }
             if (chance != 7) {
-                given.computeIfAbsent(each.partition, _ -> new ArrayList<>())
-                        .add(new Given(each, type));
+                acknowledgments.computeIfAbsent(each.partition, _ -> new ArrayList<>())
+                        .add(new Acknowledgment(each, type));
             }
         }
-        return given;
+        return acknowledgments;
     }
 
     /// Makes the next request open a new session. The old session is left to the broker.
-    private void beginAnew() {
-        read.forEach(partition -> history.of(partition).ended(session));
+    private void resetSession() {
+        read.forEach(partition -> history.of(partition).sessionEnded(session));
         read.clear();
         session = new Object();
         epoch = FIRST;
@@ -149,24 +149,24 @@ final class ShareFetcher {
 
     /// One request and the handling of its response.
     private final class Request {
-        private final Map<TopicPartition, List<Given>> given;
+        private final Map<TopicPartition, List<Acknowledgment>> acknowledgments;
         private final boolean renews;
         private final Object sentIn = session;
         private final long sentMs = member.nowMs();
         private final Map<TopicPartition, Integer> epochs = new HashMap<>();
 
-        Request(Map<TopicPartition, List<Given>> given) {
-            this.given = given;
+        Request(Map<TopicPartition, List<Acknowledgment>> acknowledgments) {
+            this.acknowledgments = acknowledgments;
             this.renews =
-                    given.values().stream()
+                    acknowledgments.values().stream()
                             .flatMap(List::stream)
                             .anyMatch(each -> each.type == RENEW);
-            given.forEach((partition, all) -> {
+            acknowledgments.forEach((partition, all) -> {
                 note(partition);
-                for (Given each : all) {
+                for (Acknowledgment each : all) {
                     if (each.type != RENEW) {
                         history.of(partition)
-                                .givenBack(session, each.records.first, each.records.last);
+                                .acknowledgementSent(session, each.records.first, each.records.last);
                     }
                 }
             });
@@ -176,7 +176,7 @@ final class ShareFetcher {
             epochs.computeIfAbsent(partition, _ -> history.leaders().epoch(broker, partition));
         }
 
-        private Exchange answered(TopicPartition partition) {
+        private Exchange exchange(TopicPartition partition) {
             int epochNow = history.leaders().epoch(broker, partition);
             return new Exchange(
                     sentIn,
@@ -189,9 +189,9 @@ final class ShareFetcher {
         void fetch(Set<TopicPartition> wanted) {
             Set<TopicPartition> named = new TreeSet<>(wanted);
             named.removeAll(read);
-            named.addAll(given.keySet());
+            named.addAll(acknowledgments.keySet());
             Set<TopicPartition> forgotten = new TreeSet<>(read);
-            forgotten.addAll(given.keySet());
+            forgotten.addAll(acknowledgments.keySet());
             forgotten.removeAll(wanted);
             read.addAll(wanted);
             read.forEach(this::note);
@@ -212,7 +212,7 @@ final class ShareFetcher {
             for (TopicPartition each : named) {
                 var partition =
                         new ShareFetchRequest.FetchPartition().partitionIndex(each.partition());
-                for (Given some : given.getOrDefault(each, List.of())) {
+                for (Acknowledgment some : acknowledgments.getOrDefault(each, List.of())) {
                     partition
                             .acknowledgementBatches()
                             .add(
@@ -244,7 +244,7 @@ final class ShareFetcher {
                 onLost();
                 return;
             }
-            if (isRefused(response.errorCode())) {
+            if (resetIfRejected(response.errorCode())) {
                 return;
             }
             var errors = new HashMap<TopicPartition, ErrorCode>();
@@ -256,7 +256,7 @@ final class ShareFetcher {
                     errors.put(partition, ErrorCode.of(data.acknowledgeErrorCode()));
                     isStale |= data.errorCode() != ErrorCode.NONE.code();
                     if (data.errorCode() == ErrorCode.NONE.code()
-                            && !given.containsKey(partition)) {
+                            && !acknowledgments.containsKey(partition)) {
                         var acquired = data.acquiredRecords();
                         history.onReady(
                                 topic.topicId(),
@@ -288,24 +288,24 @@ final class ShareFetcher {
                 }
             }
             ShareHistory shared = history.of(partition);
-            Exchange by = answered(partition);
+            Exchange by = exchange(partition);
             for (var each : data.acquiredRecords()) {
                 long first = each.firstOffset();
                 long last = each.lastOffset();
                 for (long offset = first; offset <= last; offset++) {
                     ViolationException.check(
                             values.contains(offset),
-                            Law.NOTHING_SKIPPED.toString(),
+                            ShareInvariant.NOTHING_SKIPPED.toString(),
                             "%s: record %d was acquired but is missing from the response",
                             shared,
                             offset);
                 }
-                shared.handedOut(by, first, last, each.deliveryCount());
+                shared.delivered(by, first, last, each.deliveryCount());
                 // Splits the range, so that its parts can be acknowledged differently.
                 long middle = random.nextLong(first, last + 1);
-                held.add(new Held(partition, first, middle, each.deliveryCount()));
+                held.add(new AcquiredRange(partition, first, middle, each.deliveryCount()));
                 if (middle < last) {
-                    held.add(new Held(partition, middle + 1, last, each.deliveryCount()));
+                    held.add(new AcquiredRange(partition, middle + 1, last, each.deliveryCount()));
                 }
             }
         }
@@ -318,11 +318,11 @@ final class ShareFetcher {
                             .memberId(membership.memberId())
                             .shareSessionEpoch(sessionEpoch)
                             .isRenewAck(renews);
-            given.forEach((each, all) -> {
+            acknowledgments.forEach((each, all) -> {
                 var partition =
                         new ShareAcknowledgeRequest.AcknowledgePartition()
                                 .partitionIndex(each.partition());
-                for (Given some : all) {
+                for (Acknowledgment some : all) {
                     partition
                             .acknowledgementBatches()
                             .add(
@@ -338,7 +338,7 @@ final class ShareFetcher {
                                         .partitions(List.of(partition)));
             });
             if (sessionEpoch == LAST) {
-                read.forEach(partition -> history.of(partition).ended(session));
+                read.forEach(partition -> history.of(partition).sessionEnded(session));
             }
             client.send(broker, Apis.SHARE_ACKNOWLEDGE, _ -> request, this::onAcknowledged);
         }
@@ -348,7 +348,7 @@ final class ShareFetcher {
                 onLost();
                 return;
             }
-            if (isRefused(response.errorCode())) {
+            if (resetIfRejected(response.errorCode())) {
                 return;
             }
             var errors = new HashMap<TopicPartition, ErrorCode>();
@@ -365,22 +365,22 @@ final class ShareFetcher {
 
         /// Resets the session and returns true if the broker no longer knows it or does not serve
         /// share groups yet.
-        private boolean isRefused(short error) {
+        private boolean resetIfRejected(short error) {
             if (error == ErrorCode.NONE.code()) {
                 return false;
             }
-            beginAnew();
+            resetSession();
             return true;
         }
 
         /// Handles a lost response. It is unknown whether the broker applied the acknowledgments.
         private void onLost() {
-            given.forEach((partition, all) ->
+            acknowledgments.forEach((partition, all) ->
                     all.forEach(each -> onUnknown(history.of(partition), each)));
-            beginAnew();
+            resetSession();
         }
 
-        private void onUnknown(ShareHistory shared, Given each) {
+        private void onUnknown(ShareHistory shared, Acknowledgment each) {
             if (each.type == ACCEPT || each.type == REJECT) {
                 shared.maybeSettled(each.records.first, each.records.last);
             }
@@ -388,12 +388,12 @@ final class ShareFetcher {
 
         /// @param isStale whether the client's metadata may name the wrong leaders
         private void onResults(Map<TopicPartition, ErrorCode> errors, boolean isStale) {
-            read.forEach(partition -> history.of(partition).goesOn(sentIn, sentMs));
-            given.forEach((partition, all) -> {
+            read.forEach(partition -> history.of(partition).sessionContinued(sentIn, sentMs));
+            acknowledgments.forEach((partition, all) -> {
                 ShareHistory shared = history.of(partition);
-                for (Given each : all) {
+                for (Acknowledgment each : all) {
                     switch (errors.getOrDefault(partition, ErrorCode.UNKNOWN_SERVER_ERROR)) {
-                        case NONE -> onKept(shared, answered(partition), each);
+                        case NONE -> onApplied(shared, exchange(partition), each);
                         case INVALID_RECORD_STATE, INVALID_REQUEST -> {}
                         default -> onUnknown(shared, each);
                     }
@@ -407,8 +407,8 @@ final class ShareFetcher {
             }
         }
 
-        private void onKept(ShareHistory shared, Exchange by, Given each) {
-            Held records = each.records;
+        private void onApplied(ShareHistory shared, Exchange by, Acknowledgment each) {
+            AcquiredRange records = each.records;
             switch (each.type) {
                 case ACCEPT, REJECT -> shared.settled(by, records.first, records.last);
                 case RELEASE ->

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /// Tracks the deliveries and acknowledgments of a share group in all partitions.
 final class ShareGroupHistory {
     static final int LOCK_MS = 5_000;
-    static final int DELIVERIES_MAX = 5;
+    static final int MAX_DELIVERIES = 5;
 
     /// The group with `share.auto.offset.reset=earliest`. Others have the default, `latest`.
     static final String EARLIEST_GROUP = GroupWork.GROUP_IDS.getLast();
@@ -54,7 +54,7 @@ final class ShareGroupHistory {
     ShareHistory of(TopicPartition partition) {
         return partitions.computeIfAbsent(
                 partition,
-                _ -> new ShareHistory(groupId + ":" + partition, LOCK_MS, DELIVERIES_MAX));
+                _ -> new ShareHistory(groupId + ":" + partition, LOCK_MS, MAX_DELIVERIES));
     }
 
     /// Records that a member was assigned partitions of a topic.
@@ -70,7 +70,7 @@ final class ShareGroupHistory {
                 partition.partition()
                         >= firstAdded.getOrDefault(partition.topic(), Integer.MAX_VALUE);
         of(partition)
-                .begun(() ->
+                .started(() ->
                         isAdded || groupId.equals(EARLIEST_GROUP)
                                 ? 0
                                 : Math.min(
@@ -98,7 +98,7 @@ final class ShareGroupHistory {
     /// Whether the group has finished every record.
     boolean isSettled() {
         var doneTo = new HashMap<TopicPartition, Long>();
-        partitions.forEach((partition, shared) -> doneTo.put(partition, shared.firstOpen()));
+        partitions.forEach((partition, shared) -> doneTo.put(partition, shared.firstUnsettled()));
         return written.isReadBy(doneTo);
     }
 

@@ -1,7 +1,7 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.broker.coordinator.CoordinatorType;
-import dev.odradek.broker.simulation.CoordinatorClient.Question;
+import dev.odradek.broker.simulation.CoordinatorClient.CoordinatorCall;
 import dev.odradek.groups.sharestate.ShareStateApi.Part;
 import dev.odradek.groups.sharestate.ShareStateApis;
 import dev.odradek.groups.sharestate.ShareStates;
@@ -87,9 +87,9 @@ final class ShareGroupLifecycle {
                             .memberId(memberId)
                             .memberEpoch(memberEpoch)
                             .subscribedTopicNames(List.of(topic));
-            coordinators.ask(
+            coordinators.send(
                     GROUP,
-                    new Question<>(
+                    new CoordinatorCall<>(
                             Apis.SHARE_GROUP_HEARTBEAT,
                             () -> request,
                             ShareGroupHeartbeatResponse::errorCode),
@@ -130,16 +130,16 @@ final class ShareGroupLifecycle {
         }
 
         private void delete() {
-            var question =
-                    new Question<DeleteGroupsRequest, DeleteGroupsResponse>(
+            var deletion =
+                    new CoordinatorCall<DeleteGroupsRequest, DeleteGroupsResponse>(
                             Apis.DELETE_GROUPS,
                             () -> new DeleteGroupsRequest().groupsNames(List.of(GROUP.id())),
                             response -> response.results().getFirst().errorCode());
             heartbeat(
                     LEAVING,
                     _ ->
-                            coordinators.ask(
-                                    GROUP, question, () -> true, (error, _) -> onDeleted(error)));
+                            coordinators.send(
+                                    GROUP, deletion, () -> true, (error, _) -> onDeleted(error)));
         }
 
         private void onDeleted(ErrorCode error) {

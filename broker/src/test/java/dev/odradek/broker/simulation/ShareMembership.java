@@ -1,7 +1,7 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.base.net.PeerAddress;
-import dev.odradek.broker.simulation.CoordinatorClient.Question;
+import dev.odradek.broker.simulation.CoordinatorClient.CoordinatorCall;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Uuid;
@@ -31,7 +31,7 @@ final class ShareMembership implements GroupMember.Membership {
     private final SplittableRandom random;
     private final Map<String, ShareFetcher> fetchers = new TreeMap<>();
     private int epoch = JOINING;
-    private boolean isAnswered;
+    private boolean hasResponse;
     private List<TopicPartitions> assignment = List.of();
 
     /// @param topics the topics that the member subscribes to
@@ -72,19 +72,19 @@ final class ShareMembership implements GroupMember.Membership {
     public void leave() {
         fetchers.values().forEach(ShareFetcher::leave);
         epoch = LEAVING;
-        member.ask(question(), (_, _) -> {});
+        member.ask(heartbeatRequest(), (_, _) -> {});
     }
 
-    private Question<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse> question() {
-        return new Question<>(
+    private CoordinatorCall<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse> heartbeatRequest() {
+        return new CoordinatorCall<>(
                 Apis.SHARE_GROUP_HEARTBEAT, this::request, ShareGroupHeartbeatResponse::errorCode);
     }
 
     /// Builds a full heartbeat, which gets a full response, when joining or if the last heartbeat
     /// had no response.
     private ShareGroupHeartbeatRequest request() {
-        List<String> names = epoch == JOINING || !isAnswered ? topics : null;
-        isAnswered = false;
+        List<String> names = epoch == JOINING || !hasResponse ? topics : null;
+        hasResponse = false;
         return new ShareGroupHeartbeatRequest()
                 .groupId(member.groupId())
                 .memberId(memberId)
@@ -93,16 +93,16 @@ final class ShareMembership implements GroupMember.Membership {
     }
 
     private void heartbeat() {
-        member.ask(question(), this::onAnswer);
+        member.ask(heartbeatRequest(), this::onResponse);
     }
 
-    private void onAnswer(ErrorCode error, ShareGroupHeartbeatResponse response) {
-        isAnswered = true;
+    private void onResponse(ErrorCode error, ShareGroupHeartbeatResponse response) {
+        hasResponse = true;
         if (error != ErrorCode.NONE) {
             // The member is no longer in the group.
             epoch = JOINING;
             assignment = List.of();
-            member.act(ClusterClient.BACKOFF_MS, this::heartbeat);
+            member.schedule(ClusterClient.BACKOFF_MS, this::heartbeat);
             return;
         }
         epoch = response.memberEpoch();
@@ -111,14 +111,14 @@ final class ShareMembership implements GroupMember.Membership {
         }
         forAssigned((partition, leader) -> {
             history.onAssigned(partition.topic());
-            fetchers.computeIfAbsent(leader.toString(), _ -> to(leader));
+            fetchers.computeIfAbsent(leader.toString(), _ -> newFetcher(leader));
         });
-        member.act(response.heartbeatIntervalMs(), this::heartbeat);
+        member.schedule(response.heartbeatIntervalMs(), this::heartbeat);
     }
 
-    private ShareFetcher to(PeerAddress broker) {
+    private ShareFetcher newFetcher(PeerAddress broker) {
         var fetcher = new ShareFetcher(this, member, client, broker, history, random.split());
-        member.act(0, fetcher::next);
+        member.schedule(0, fetcher::next);
         return fetcher;
     }
 

@@ -168,10 +168,10 @@ final class SharePartitionWork {
             states.read(
                     request,
                     response -> {
-                        var answer = ShareStateApis.READ.results(response).getFirst().content();
-                        if (answer.errorCode() == ErrorCode.NONE.code()) {
+                        var result = ShareStateApis.READ.results(response).getFirst().content();
+                        if (result.errorCode() == ErrorCode.NONE.code()) {
                             readEpoch = Math.max(readEpoch, epoch);
-                            check(keptBefore, answer);
+                            check(keptBefore, result);
                             done |= ending;
                             write();
                         }

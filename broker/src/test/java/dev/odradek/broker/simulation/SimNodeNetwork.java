@@ -32,7 +32,7 @@ final class SimNodeNetwork implements NodeNetwork {
     private final Set<ListenerRole> served = EnumSet.noneOf(ListenerRole.class);
     private final List<SimRequestFlow> connections = new ArrayList<>();
     private int loopsAssigned;
-    private int connectionsMade;
+    private int connectionsAccepted;
 
     private SimNodeNetwork(
             SimMachine machine,
@@ -75,7 +75,7 @@ final class SimNodeNetwork implements NodeNetwork {
 
         @Override
         public PeerEvents accept(PeerConnection connection) {
-            int number = connectionsMade++;
+            int number = connectionsAccepted++;
             var flow =
                     new SimRequestFlow(
                             machine.process(),

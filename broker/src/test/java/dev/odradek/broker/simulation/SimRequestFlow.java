@@ -146,10 +146,10 @@ final class SimRequestFlow implements PeerEvents {
                 end();
                 return;
             }
-            OutgoingResponse answer = slot.answer;
-            if (answer != null) {
+            OutgoingResponse response = slot.response;
+            if (response != null) {
                 // In production, worker threads perform the cold reads of a response.
-                process.withoutBlocking(() -> send(answer));
+                process.withoutBlocking(() -> send(response));
             }
         }
     }
@@ -176,9 +176,9 @@ final class SimRequestFlow implements PeerEvents {
 
     /// Closes the connection if the records of the response cannot be read, because part of the
     /// response may already have been sent.
-    private void send(OutgoingResponse answer) {
+    private void send(OutgoingResponse response) {
         try {
-            connection.send(InMemoryResponse.read(answer));
+            connection.send(InMemoryResponse.read(response));
         } catch (IOException _) {
             end();
         }
@@ -188,7 +188,7 @@ final class SimRequestFlow implements PeerEvents {
         private final RequestMemory.Frame frame;
         private boolean ended;
         private boolean closes;
-        private @Nullable OutgoingResponse answer;
+        private @Nullable OutgoingResponse response;
         private boolean dropped;
         private boolean isBeingRead;
         private boolean isRead;
@@ -212,8 +212,8 @@ final class SimRequestFlow implements PeerEvents {
         }
 
         @Override
-        public void respond(OutgoingResponse answer) {
-            end(answer, false);
+        public void respond(OutgoingResponse response) {
+            end(response, false);
         }
 
         @Override
@@ -227,12 +227,12 @@ final class SimRequestFlow implements PeerEvents {
             end(null, true);
         }
 
-        private void end(@Nullable OutgoingResponse how, boolean close) {
+        private void end(@Nullable OutgoingResponse result, boolean close) {
             boolean taken =
                     loop.offer(() -> {
                         ended = true;
                         closes = close;
-                        answer = how;
+                        response = result;
                         if (dropped) {
                             drop();
                         } else {
@@ -240,17 +240,17 @@ final class SimRequestFlow implements PeerEvents {
                         }
                         releaseFrame();
                     });
-            if (!taken && how != null) {
+            if (!taken && result != null) {
                 // The node has stopped, which closed its connections.
-                how.discard(UnpooledByteBufAllocator.DEFAULT);
+                result.discard(UnpooledByteBufAllocator.DEFAULT);
             }
         }
 
         void drop() {
             dropped = true;
-            if (answer != null) {
-                answer.discard(UnpooledByteBufAllocator.DEFAULT);
-                answer = null;
+            if (response != null) {
+                response.discard(UnpooledByteBufAllocator.DEFAULT);
+                response = null;
             }
         }
     }

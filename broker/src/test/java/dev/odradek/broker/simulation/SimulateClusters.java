@@ -11,9 +11,9 @@ import java.util.logging.Logger;
 /// `-Dtrace=true` prints faults and logs, `-Dslow=true` runs [SlowWorld], and [ClientKind] has the
 /// properties that select the clients.
 final class SimulateClusters {
-    private static final int BROKERS_MAX = 5;
+    private static final int MAX_BROKERS = 5;
     private static final boolean SLOW = Boolean.getBoolean("slow");
-    private static final ClientKind KIND = ClientKind.asked();
+    private static final ClientKind KIND = ClientKind.fromSystemProperties();
 
     private SimulateClusters() {}
 
@@ -24,31 +24,31 @@ final class SimulateClusters {
             System.out.println(world.traceHash());
             return;
         }
-        int brokersMax = args.length > 2 ? Integer.parseInt(args[2]) : BROKERS_MAX;
+        int maxBrokers = args.length > 2 ? Integer.parseInt(args[2]) : MAX_BROKERS;
         if (!Boolean.getBoolean("trace")) {
             LogManager.getLogManager().reset();
             Logger.getLogger("").setLevel(Level.OFF);
         }
         var sweep = new SeedSweep(Long.parseLong(args[0]), args[1]);
         boolean passed =
-                sweep.run(seed -> run(seed, brokersMax), seed -> command(seed, brokersMax));
+                sweep.run(seed -> run(seed, maxBrokers), seed -> command(seed, maxBrokers));
         System.exit(passed ? 0 : 1);
     }
 
-    private static SimulatedRun world(long seed, int brokersMax) {
-        return SLOW ? new SlowWorld(seed) : new ClusterWorld(seed, brokersMax, KIND);
+    private static SimulatedRun world(long seed, int maxBrokers) {
+        return SLOW ? new SlowWorld(seed) : new ClusterWorld(seed, maxBrokers, KIND);
     }
 
-    private static void run(long seed, int brokersMax) {
-        var world = world(seed, brokersMax);
+    private static void run(long seed, int maxBrokers) {
+        var world = world(seed, maxBrokers);
         if (Boolean.getBoolean("trace")) {
             world.trace(System.out::println);
         }
         world.run();
     }
 
-    private static String command(long seed, int brokersMax) {
+    private static String command(long seed, int maxBrokers) {
         return "bin/odradek-simulate.sh %s%d 1 %d"
-                .formatted(SLOW ? "--slow " : KIND.option(), seed, brokersMax);
+                .formatted(SLOW ? "--slow " : KIND.option(), seed, maxBrokers);
     }
 }

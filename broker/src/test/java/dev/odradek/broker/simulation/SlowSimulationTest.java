@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /// describes the options.
 class SlowSimulationTest {
     @Test
-    void healthyRequestsAreServedBesideSlowParts() {
+    void servesHealthyRequestsDespiteSlowComponents() {
         Seeds.forEach(
                 6, seed -> assertThat(run(seed).served()).as("healthy requests").isPositive());
     }

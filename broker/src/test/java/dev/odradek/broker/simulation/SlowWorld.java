@@ -35,13 +35,13 @@ final class SlowWorld implements SimulatedRun {
     private static final List<Path> LOG_DIRS = List.of(Path.of("/disk0"), Path.of("/disk1"));
     private static final String TOPIC = "topic";
     private static final String LATE_TOPIC = "late";
-    private static final int LAG_MS_MAX = 1_500;
+    private static final int MAX_LAG_MS = 1_500;
     // More than the number of threads in a pool.
     private static final int EXTRA_SLOW_CONNECTIONS = 6;
     private static final long CHECK_MS = 100;
     private static final long SETTLE_MS = 500;
     private static final long WRITE_GAP_MS_MAX = 300;
-    private static final long PROGRESS_MS_MAX = 30_000;
+    private static final long PROGRESS_TIMEOUT_MS = 30_000;
 
     private final SplittableRandom random;
     private final SimClock clock = new SimClock();
@@ -72,7 +72,7 @@ final class SlowWorld implements SimulatedRun {
         int brokers = random.nextInt(4) == 0 ? 3 : 2;
         int replicas = random.nextInt(5) == 0 ? 1 : 2;
         this.plan =
-                new ClusterPlan(1, true, brokers, replicas, 1, random.nextBoolean(), LAG_MS_MAX);
+                new ClusterPlan(1, true, brokers, replicas, 1, random.nextBoolean(), MAX_LAG_MS);
         // Without a directory of its own, the metadata log is in the first log directory.
         boolean hasMetadataDir = random.nextBoolean();
         this.slowdown = Slowdown.draw(random, plan, LOG_DIRS.subList(hasMetadataDir ? 0 : 1, 2));
@@ -165,7 +165,7 @@ final class SlowWorld implements SimulatedRun {
 
     private void startCoordinators() {
         var request = new FindCoordinatorRequest().coordinatorKeys(List.of("group"));
-        client.send(client.any(), Apis.FIND_COORDINATOR, _ -> request, _ -> {});
+        client.send(client.anyBroker(), Apis.FIND_COORDINATOR, _ -> request, _ -> {});
         await(
                 () -> cluster.image().topics().topic(InternalTopics.GROUP_OFFSETS) != null,
                 "the offsets topic is created");
@@ -181,7 +181,7 @@ final class SlowWorld implements SimulatedRun {
             addProbe(slow.get(i % slow.size()));
         }
         probes.forEach(LatencyProbe::begin);
-        writeAgain();
+        scheduleWrite();
         // Lets the slowdown begin at any stage of a write or flush.
         runFor(random.nextLong(400));
         notes.accept("slowdown begins: " + health);
@@ -271,9 +271,9 @@ final class SlowWorld implements SimulatedRun {
             await(this::isRecovered, "the cluster recovers after a restart");
         }
         ViolationException.check(
-                until(
+                runUntil(
                         () -> nodes.stream().noneMatch(node -> node.memory().hasRetainedFrames()),
-                        PROGRESS_MS_MAX),
+                        PROGRESS_TIMEOUT_MS),
                 IsolationChecks.REQUEST_MEMORY_RELEASED,
                 "a frame is still referenced after all writes have returned");
     }
@@ -294,7 +294,7 @@ final class SlowWorld implements SimulatedRun {
         new PartitionReader(partition, slowClient, history, false).read();
     }
 
-    private void writeAgain() {
+    private void scheduleWrite() {
         client.loop()
                 .schedule(
                         random.nextLong(WRITE_GAP_MS_MAX),
@@ -302,17 +302,17 @@ final class SlowWorld implements SimulatedRun {
                             if (writes) {
                                 producer.write(
                                         partitions.get(random.nextInt(partitions.size())), 2);
-                                writeAgain();
+                                scheduleWrite();
                             }
                         });
     }
 
     private void await(BooleanSupplier condition, String goal) {
         ViolationException.check(
-                until(condition, PROGRESS_MS_MAX),
+                runUntil(condition, PROGRESS_TIMEOUT_MS),
                 ClusterWorld.PROGRESS,
                 "timed out after %d ms waiting until %s: %s, %s",
-                PROGRESS_MS_MAX,
+                PROGRESS_TIMEOUT_MS,
                 goal,
                 producer,
                 cluster.notInSync());
@@ -321,14 +321,14 @@ final class SlowWorld implements SimulatedRun {
     private void runFor(long durationMs) {
         long endMs = clock.monotonicMs() + durationMs;
         client.loop().schedule(durationMs, () -> {});
-        until(() -> clock.monotonicMs() >= endMs, durationMs);
+        runUntil(() -> clock.monotonicMs() >= endMs, durationMs);
     }
 
-    private boolean until(BooleanSupplier condition, long withinMs) {
+    private boolean runUntil(BooleanSupplier condition, long withinMs) {
         boolean met =
                 tasks.runUntil(
                         () -> {
-                            ledger.look();
+                            ledger.inspect();
                             return failure != null || condition.getAsBoolean();
                         },
                         withinMs);

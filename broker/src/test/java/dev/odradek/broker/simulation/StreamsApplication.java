@@ -82,12 +82,12 @@ final class StreamsApplication {
         if (repartitions == 0) {
             return new Topology().epoch(ofEpoch).subtopologies(List.of(first));
         }
-        var between = new TopicInfo().name(repartitionTopic()).partitions(repartitions);
+        var repartition = new TopicInfo().name(repartitionTopic()).partitions(repartitions);
         var changelog = new TopicInfo().name(name + "-counts-changelog");
         var second =
                 new Subtopology()
                         .subtopologyId(SECOND)
-                        .repartitionSourceTopics(List.of(between))
+                        .repartitionSourceTopics(List.of(repartition))
                         .stateChangelogTopics(List.of(changelog));
         first.repartitionSinkTopics(List.of(repartitionTopic()));
         return new Topology().epoch(ofEpoch).subtopologies(List.of(first, second));
@@ -121,14 +121,14 @@ final class StreamsApplication {
     /// role, because the threads of a process share a state directory.
     ///
     /// @param tasks the tasks that the thread does not yet own in that role
-    void given(StreamsMembership thread, Map<Task, Role> tasks) {
+    void onAssigned(StreamsMembership thread, Map<Task, Role> tasks) {
         for (StreamsMembership other : threads) {
-            if (!other.processId().equals(thread.processId()) || !other.isSurelyMember()) {
+            if (!other.processId().equals(thread.processId()) || !other.isCertainlyMember()) {
                 continue;
             }
             tasks.forEach((task, role) ->
                     ViolationException.check(
-                            !other.tasks().containsKey(task) || !thread.isSurelyMember(),
+                            !other.tasks().containsKey(task) || !thread.isCertainlyMember(),
                             ONCE_IN_A_PROCESS,
                             "%s is assigned to %s as %s, but %s in the same process owns it as" + " %s",
                             task,
@@ -140,9 +140,9 @@ final class StreamsApplication {
     }
 
     /// Whether each stateful task has exactly one standby, provided that there is a second process.
-    boolean isCopied() {
+    boolean hasStandbys() {
         List<StreamsMembership> running =
-                threads.stream().filter(thread -> !thread.isOver()).toList();
+                threads.stream().filter(thread -> !thread.isStopped()).toList();
         if (running.stream().map(StreamsMembership::processId).distinct().count() < 2) {
             return true;
         }

@@ -1,6 +1,6 @@
 package dev.odradek.broker.simulation;
 
-import dev.odradek.broker.simulation.CoordinatorClient.Question;
+import dev.odradek.broker.simulation.CoordinatorClient.CoordinatorCall;
 import dev.odradek.broker.simulation.StreamsApplication.Task;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
@@ -35,7 +35,7 @@ final class StreamsMembership implements GroupMember.Membership {
     private int epoch = JOINING;
     private Map<Task, Role> tasks = Map.of();
     private Map<Task, Role> assigned = Map.of();
-    private @Nullable Map<Task, Role> told;
+    private @Nullable Map<Task, Role> reported;
     private long sentMs;
 
     /// The role in which a thread owns a task.
@@ -72,12 +72,12 @@ final class StreamsMembership implements GroupMember.Membership {
         return tasks;
     }
 
-    boolean isOver() {
-        return member.isOver();
+    boolean isStopped() {
+        return member.isStopped();
     }
 
-    boolean isSurelyMember() {
-        return member.isSurelyMember();
+    boolean isCertainlyMember() {
+        return member.isCertainlyMember();
     }
 
     @Override
@@ -88,21 +88,21 @@ final class StreamsMembership implements GroupMember.Membership {
     @Override
     public void leave() {
         epoch = LEAVING;
-        ask(this::named, (_, _) -> {});
+        send(this::baseRequest, (_, _) -> {});
     }
 
-    private void ask(
+    private void send(
             Supplier<StreamsGroupHeartbeatRequest> request,
-            BiConsumer<ErrorCode, StreamsGroupHeartbeatResponse> onAnswer) {
+            BiConsumer<ErrorCode, StreamsGroupHeartbeatResponse> onResponse) {
         member.ask(
-                new Question<>(
+                new CoordinatorCall<>(
                         Apis.STREAMS_GROUP_HEARTBEAT,
                         request,
                         StreamsGroupHeartbeatResponse::errorCode),
-                onAnswer);
+                onResponse);
     }
 
-    private StreamsGroupHeartbeatRequest named() {
+    private StreamsGroupHeartbeatRequest baseRequest() {
         return new StreamsGroupHeartbeatRequest()
                 .groupId(member.groupId())
                 .memberId(memberId)
@@ -110,25 +110,25 @@ final class StreamsMembership implements GroupMember.Membership {
     }
 
     private void heartbeat() {
-        ask(this::request, this::onAnswer);
+        send(this::request, this::onResponse);
     }
 
     /// Includes the owned tasks unless the coordinator is known to have them.
     private StreamsGroupHeartbeatRequest request() {
         sentMs = member.nowMs();
-        StreamsGroupHeartbeatRequest request = named();
+        StreamsGroupHeartbeatRequest request = baseRequest();
         if (epoch == JOINING) {
             request.rebalanceTimeoutMs(GroupMember.REBALANCE_MS)
                     .processId(processId)
                     .topology(application.topology(topologyEpoch));
         }
-        if (!tasks.equals(told)) {
+        if (!tasks.equals(reported)) {
             request.activeTasks(ids(Role.ACTIVE))
                     .standbyTasks(ids(Role.STANDBY))
                     .warmupTasks(List.of());
         }
         // If this heartbeat gets no response, the next one includes the tasks again.
-        told = null;
+        reported = null;
         return request;
     }
 
@@ -145,31 +145,31 @@ final class StreamsMembership implements GroupMember.Membership {
         return new ArrayList<>(bySubtopology.values());
     }
 
-    private void onAnswer(ErrorCode error, StreamsGroupHeartbeatResponse response) {
+    private void onResponse(ErrorCode error, StreamsGroupHeartbeatResponse response) {
         if (error != ErrorCode.NONE) {
             // The thread is no longer in the group, so it has lost all its tasks.
-            member.giveUp(member.held());
+            member.revoke(member.held());
             tasks = Map.of();
             assigned = Map.of();
             epoch = JOINING;
-            member.act(ClusterClient.BACKOFF_MS, this::heartbeat);
+            member.schedule(ClusterClient.BACKOFF_MS, this::heartbeat);
             return;
         }
         application.known();
         epoch = response.memberEpoch();
-        told = tasks;
+        reported = tasks;
         if (response.activeTasks() != null && response.standbyTasks() != null) {
             assigned = new TreeMap<>();
             assign(Role.ACTIVE, response.activeTasks());
             assign(Role.STANDBY, response.standbyTasks());
         }
         boolean keepsAll = assigned.entrySet().containsAll(tasks.entrySet());
-        member.heard(sentMs, keepsAll);
+        member.onRecognized(sentMs, keepsAll);
         if (keepsAll) {
             reconcile(response.heartbeatIntervalMs());
         } else {
             // A thread finishes its current work on a task before it revokes the task.
-            member.actLater(() -> reconcile(0));
+            member.scheduleAfterProcessing(() -> reconcile(0));
         }
     }
 
@@ -192,7 +192,7 @@ final class StreamsMembership implements GroupMember.Membership {
     private void reconcile(int heartbeatMs) {
         Map<Task, Role> taken = new TreeMap<>(assigned);
         taken.entrySet().removeAll(tasks.entrySet());
-        application.given(this, taken);
+        application.onAssigned(this, taken);
         boolean changed = !assigned.equals(tasks);
         tasks = assigned;
         Set<TopicPartition> read = new TreeSet<>();
@@ -203,9 +203,9 @@ final class StreamsMembership implements GroupMember.Membership {
         });
         Set<TopicPartition> revoked = member.held();
         revoked.removeAll(read);
-        member.giveUp(revoked);
+        member.revoke(revoked);
         member.take(read);
-        member.act(changed ? 0 : heartbeatMs, this::heartbeat);
+        member.schedule(changed ? 0 : heartbeatMs, this::heartbeat);
     }
 
     @Override

@@ -28,10 +28,10 @@ final class TransactionHistory implements PartitionReader.Sink {
     private final Map<String, Long> committedOffsets = new TreeMap<>();
 
     /// The outcome of a transaction, as far as its producer knows.
-    private enum End {
+    private enum Outcome {
         /// No commit has been requested.
         NONE,
-        ASKED_TO_COMMIT,
+        COMMIT_REQUESTED,
         COMMITTED,
         ABORTED
     }
@@ -43,7 +43,7 @@ final class TransactionHistory implements PartitionReader.Sink {
         private final long inputTo;
         private final Set<Long> values = new HashSet<>();
         private final Set<Long> read = new HashSet<>();
-        private End end = End.NONE;
+        private Outcome end = Outcome.NONE;
 
         private Transaction(String transactionalId, long inputFrom, long inputTo) {
             this.transactionalId = transactionalId;
@@ -51,12 +51,12 @@ final class TransactionHistory implements PartitionReader.Sink {
             this.inputTo = inputTo;
         }
 
-        void askedToCommit() {
-            end = End.ASKED_TO_COMMIT;
+        void commitRequested() {
+            end = Outcome.COMMIT_REQUESTED;
         }
 
         void ended(boolean committed) {
-            end = committed ? End.COMMITTED : End.ABORTED;
+            end = committed ? Outcome.COMMITTED : Outcome.ABORTED;
         }
 
         @Override
@@ -98,7 +98,7 @@ final class TransactionHistory implements PartitionReader.Sink {
     /// Records that a coordinator assigned an epoch to a producer.
     ///
     /// @param before the highest epoch of the producer ID when the request was sent
-    void gaveEpoch(String transactionalId, long producerId, short epoch, int before) {
+    void epochAssigned(String transactionalId, long producerId, short epoch, int before) {
         ViolationException.check(
                 epoch > before,
                 EPOCHS_MONOTONE,
@@ -123,7 +123,7 @@ final class TransactionHistory implements PartitionReader.Sink {
             return;
         }
         ViolationException.check(
-                transaction.end == End.ASKED_TO_COMMIT || transaction.end == End.COMMITTED,
+                transaction.end == Outcome.COMMIT_REQUESTED || transaction.end == Outcome.COMMITTED,
                 ABORTED_UNREAD,
                 "%s exposes value %x at offset %d of a %s",
                 partition,
@@ -145,7 +145,7 @@ final class TransactionHistory implements PartitionReader.Sink {
 
     /// Returns the number of commits that were acknowledged to producers.
     long committed() {
-        return transactions.stream().filter(each -> each.end == End.COMMITTED).count();
+        return transactions.stream().filter(each -> each.end == Outcome.COMMITTED).count();
     }
 
     /// Whether the `read_committed` consumers have caught up with the other consumers.
@@ -157,7 +157,7 @@ final class TransactionHistory implements PartitionReader.Sink {
     void check() {
         for (Transaction each : transactions) {
             ViolationException.check(
-                    each.end != End.COMMITTED || !each.read.isEmpty(),
+                    each.end != Outcome.COMMITTED || !each.read.isEmpty(),
                     COMMITTED_READ,
                     "no records are visible of a %s",
                     each);

@@ -3,7 +3,7 @@ package dev.odradek.broker.simulation;
 import dev.odradek.broker.coordinator.CoordinatorType;
 import dev.odradek.broker.peer.PeerOutcome;
 import dev.odradek.broker.simulation.CoordinatorClient.Key;
-import dev.odradek.broker.simulation.CoordinatorClient.Question;
+import dev.odradek.broker.simulation.CoordinatorClient.CoordinatorCall;
 import dev.odradek.broker.simulation.TransactionHistory.Transaction;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
@@ -62,7 +62,7 @@ final class TransactionalProducer {
     private short epoch = NO_EPOCH;
     private long nextNumber;
     private int committed;
-    private boolean over;
+    private boolean stopped;
 
     /// The identity that successive producers share.
     ///
@@ -83,14 +83,14 @@ final class TransactionalProducer {
         }
 
         /// Fetches the group's stable offset, which no pending transaction can change.
-        void askForOffset(
+        void fetchOffset(
                 ClusterClient client,
                 CoordinatorClient coordinators,
                 BooleanSupplier awaited,
                 LongConsumer onOffset) {
-            coordinators.ask(
+            coordinators.send(
                     group(),
-                    new Question<>(
+                    new CoordinatorCall<>(
                             Apis.OFFSET_FETCH,
                             () -> offsetFetch(client.topicId(input.topic())),
                             Identity::errorOf),
@@ -159,7 +159,7 @@ final class TransactionalProducer {
 
     /// Stops the producer's process.
     void stop() {
-        over = true;
+        stopped = true;
     }
 
     /// Returns the number of acknowledged commits.
@@ -174,9 +174,9 @@ final class TransactionalProducer {
 
     private void initialize(long lastProducerId, short lastEpoch) {
         Map<Long, Short> epochs = history.epochs();
-        ask(
+        call(
                 identity.transaction(),
-                new Question<>(
+                new CoordinatorCall<>(
                         Apis.INIT_PRODUCER_ID,
                         () ->
                                 new InitProducerIdRequest()
@@ -197,7 +197,7 @@ final class TransactionalProducer {
         producerId = newProducerId;
         epoch = newEpoch;
         sequences.clear();
-        history.gaveEpoch(
+        history.epochAssigned(
                 identity.transactionalId(),
                 producerId,
                 epoch,
@@ -209,54 +209,54 @@ final class TransactionalProducer {
                 .schedule(
                         random.nextLong(PAUSE_MS_MAX),
                         () -> {
-                            if (over) {
+                            if (stopped) {
                                 return;
                             }
                             if (partitions.isEmpty()) {
                                 next();
                             } else {
-                                identity.askForOffset(
+                                identity.fetchOffset(
                                         client,
                                         coordinators,
-                                        () -> !over,
+                                        () -> !stopped,
                                         from -> new Work(from).begin());
                             }
                         });
     }
 
-    /// @param asking the producer's epoch when it sent the request, or -1 if it had none
+    /// @param requestEpoch the producer's epoch when it sent the request, or -1 if it had none
     /// @param newest the newest epoch of the transactional ID at that time
-    private void checkNotFenced(short asking, short newest, Object what) {
+    private void checkNotFenced(short requestEpoch, short newest, Object what) {
         ViolationException.check(
-                asking == NO_EPOCH || asking >= newest,
+                requestEpoch == NO_EPOCH || requestEpoch >= newest,
                 TransactionHistory.FENCED_WRITE_NOTHING,
                 "%s succeeded in epoch %d after another producer had received epoch %d: %s",
                 this,
-                asking,
+                requestEpoch,
                 newest,
                 what);
     }
 
     private void fenced() {
-        over = true;
+        stopped = true;
         onFenced.accept(this);
     }
 
-    /// @param onRefused called with a non-retriable error
-    private <Q extends Message, R extends Message> void ask(
-            Key key, Question<Q, R> question, Consumer<R> onDone, Consumer<ErrorCode> onRefused) {
-        short asking = epoch;
+    /// @param onError called with a non-retriable error
+    private <Q extends Message, R extends Message> void call(
+            Key key, CoordinatorCall<Q, R> request, Consumer<R> onDone, Consumer<ErrorCode> onError) {
+        short requestEpoch = epoch;
         short newest = history.newestEpoch(identity.transactionalId());
-        coordinators.ask(
+        coordinators.send(
                 key,
-                question,
-                () -> !over,
+                request,
+                () -> !stopped,
                 (error, response) -> {
                     if (error == ErrorCode.NONE) {
-                        checkNotFenced(asking, newest, question.api().key());
+                        checkNotFenced(requestEpoch, newest, request.api().key());
                         onDone.accept(response);
                     } else {
-                        onRefused.accept(error);
+                        onError.accept(error);
                     }
                 });
     }
@@ -289,9 +289,9 @@ final class TransactionalProducer {
             if (identity.hasEpochPerTransaction()) {
                 write();
             } else {
-                ask(
+                call(
                         identity.transaction(),
-                        new Question<>(
+                        new CoordinatorCall<>(
                                 Apis.ADD_PARTITIONS_TO_TXN,
                                 () ->
                                         new AddPartitionsToTxnRequest()
@@ -353,12 +353,12 @@ final class TransactionalProducer {
         }
 
         private void send(TopicPartition partition, ClientBatch batch) {
-            if (over || failed) {
+            if (stopped || failed) {
                 return;
             }
             ClusterClient.Leader leader = client.leader(partition);
             if (leader == null) {
-                sendAgain(partition, batch);
+                retry(partition, batch);
                 return;
             }
             short newest = history.newestEpoch(identity.transactionalId());
@@ -367,34 +367,34 @@ final class TransactionalProducer {
                     Apis.PRODUCE,
                     _ -> batch.request(partition, client.topicId(partition.topic())),
                     outcome -> {
-                        if (outcome instanceof PeerOutcome.Responded<ProduceResponse> answer) {
-                            var told =
-                                    answer.response()
+                        if (outcome instanceof PeerOutcome.Responded<ProduceResponse> responded) {
+                            var result =
+                                    responded.response()
                                             .responses()
                                             .getFirst()
                                             .partitionResponses()
                                             .getFirst();
-                            onAnswer(
+                            onResponse(
                                     partition,
                                     batch,
-                                    ErrorCode.of(told.errorCode()),
-                                    told.baseOffset(),
+                                    ErrorCode.of(result.errorCode()),
+                                    result.baseOffset(),
                                     newest);
                         } else if (random.nextInt(10) == 0) {
                             // Simulates the expiry of the batch's delivery timeout.
                             fail(ErrorCode.REQUEST_TIMED_OUT);
                         } else {
-                            sendAgain(partition, batch);
+                            retry(partition, batch);
                         }
                     });
         }
 
-        private void sendAgain(TopicPartition partition, ClientBatch batch) {
+        private void retry(TopicPartition partition, ClientBatch batch) {
             client.refresh();
             client.loop().schedule(ClusterClient.BACKOFF_MS, () -> send(partition, batch));
         }
 
-        private void onAnswer(
+        private void onResponse(
                 TopicPartition partition,
                 ClientBatch batch,
                 ErrorCode error,
@@ -405,11 +405,11 @@ final class TransactionalProducer {
                 for (int i = 0; i < batch.count(); i++) {
                     records.acknowledged(partition, batch.firstValue() + i, offset + i);
                 }
-                if (!over && !failed) {
+                if (!stopped && !failed) {
                     written(partition);
                 }
             } else if (error.retriable()) {
-                sendAgain(partition, batch);
+                retry(partition, batch);
             } else {
                 ViolationException.check(
                         error != ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
@@ -440,9 +440,9 @@ final class TransactionalProducer {
         }
 
         private void addOffsets() {
-            ask(
+            call(
                     identity.transaction(),
-                    new Question<>(
+                    new CoordinatorCall<>(
                             Apis.ADD_OFFSETS_TO_TXN,
                             () ->
                                     new AddOffsetsToTxnRequest()
@@ -456,9 +456,9 @@ final class TransactionalProducer {
         }
 
         private void commitOffsets() {
-            ask(
+            call(
                     identity.group(),
-                    new Question<>(Apis.TXN_OFFSET_COMMIT, this::offsetCommit, Work::errorOf),
+                    new CoordinatorCall<>(Apis.TXN_OFFSET_COMMIT, this::offsetCommit, Work::errorOf),
                     _ -> end(commits),
                     this::fail);
         }
@@ -486,7 +486,7 @@ final class TransactionalProducer {
 
         /// Handles an error after which the transaction can no longer be committed.
         private void fail(ErrorCode error) {
-            if (failed || over) {
+            if (failed || stopped) {
                 return;
             }
             failed = true;
@@ -499,12 +499,12 @@ final class TransactionalProducer {
 
         private void end(boolean commit) {
             if (commit) {
-                transaction.askedToCommit();
+                transaction.commitRequested();
             }
             Map<Long, Short> epochs = history.epochs();
-            ask(
+            call(
                     identity.transaction(),
-                    new Question<>(
+                    new CoordinatorCall<>(
                             Apis.END_TXN,
                             () ->
                                     new EndTxnRequest()

@@ -41,12 +41,12 @@ final class TransactionalWork {
     }
 
     /// Whether the workload is disabled.
-    boolean isNone() {
+    boolean isDisabled() {
         return clients.isEmpty();
     }
 
     void begin() {
-        int count = isNone() ? 0 : 1 + random.nextInt(APPLICATIONS_MAX);
+        int count = isDisabled() ? 0 : 1 + random.nextInt(APPLICATIONS_MAX);
         for (int i = 0; i < count; i++) {
             var application = new Application(i);
             applications.add(application);
@@ -58,7 +58,7 @@ final class TransactionalWork {
     /// Adds a newly created partition to write and read.
     void onPartition(TopicPartition partition) {
         partitions.add(partition);
-        if (!isNone()) {
+        if (!isDisabled()) {
             new PartitionReader(partition, readers, history, true).read();
         }
     }
@@ -73,7 +73,7 @@ final class TransactionalWork {
     /// Whether all applications have finished and their records have been read.
     boolean isDone() {
         return applications.stream().allMatch(application -> application.done)
-                && (isNone() || history.isAllRead(records));
+                && (isDisabled() || history.isAllRead(records));
     }
 
     /// @throws ViolationException if an invariant does not hold
@@ -91,7 +91,7 @@ final class TransactionalWork {
         return "%s, all read %s"
                 .formatted(
                         applications.stream().filter(application -> !application.done).toList(),
-                        isNone() || history.isAllRead(records));
+                        isDisabled() || history.isAllRead(records));
     }
 
     /// The successive producers of one transactional ID.
@@ -175,7 +175,7 @@ final class TransactionalWork {
         }
 
         private void finish() {
-            identity.askForOffset(
+            identity.fetchOffset(
                     client,
                     new CoordinatorClient(client),
                     () -> true,

@@ -36,7 +36,7 @@ class NodeDirectoriesTest {
     }
 
     @Test
-    void aQuickStartFormatsOnceAndKeepsWhatIsThere() throws IOException {
+    void quickStartFormatsOnlyOnce() throws IOException {
         BrokerConfig config = config();
         var out = new ByteArrayOutputStream();
         var format =
@@ -54,7 +54,7 @@ class NodeDirectoriesTest {
     }
 
     @Test
-    void anUnformattedDirectoryStopsTheStartWithACommandThatFormatsIt() throws IOException {
+    void unformattedDirectoryFailsStartupAndSuggestsFormatCommand() throws IOException {
         assertThatThrownBy(() -> NodeDirectories.open(disk, config(), FORMAT))
                 .isInstanceOf(StorageException.class)
                 .message()
@@ -80,7 +80,7 @@ class NodeDirectoriesTest {
     }
 
     @Test
-    void aForeignNodeIdNamesTheFileAndBothIds() throws IOException {
+    void nodeIdMismatchNamesFileAndBothIds() throws IOException {
         quickStart();
         BrokerConfig other =
                 BrokerConfig.of(
@@ -92,7 +92,7 @@ class NodeDirectoriesTest {
     }
 
     @Test
-    void aForeignClusterNamesTheFileAndBothIds() throws IOException {
+    void clusterIdMismatchNamesFileAndBothIds() throws IOException {
         quickStart();
         String clusterId = clusterId();
         Path file = b.resolve("meta.properties");
@@ -104,7 +104,7 @@ class NodeDirectoriesTest {
     }
 
     @Test
-    void aCopiedDirectoryIsFound() throws IOException {
+    void rejectsDuplicateDirectoryId() throws IOException {
         quickStart();
         Files.writeString(
                 b.resolve("meta.properties"), Files.readString(a.resolve("meta.properties")));
@@ -115,7 +115,7 @@ class NodeDirectoriesTest {
     }
 
     @Test
-    void metadataInAnotherLogDirectoryIsFound() throws IOException {
+    void rejectsMetadataLogOutsideMetadataDirectory() throws IOException {
         quickStart();
         Files.createDirectory(b.resolve("__cluster_metadata-0"));
 
@@ -128,7 +128,7 @@ class NodeDirectoriesTest {
     }
 
     @Test
-    void aDirectoryFormattedBeforeThereWereIdsGetsOne() throws IOException {
+    void assignsIdToDirectoryFormattedWithoutOne() throws IOException {
         quickStart();
         Path file = b.resolve("meta.properties");
         Files.writeString(file, Files.readString(file).replaceFirst("directory.id=.*\n", ""));
@@ -140,7 +140,7 @@ class NodeDirectoriesTest {
     }
 
     @Test
-    void aBrokenFileTakesItsDirectoryOfflineAndTheMetadatasOneTheNode() throws IOException {
+    void invalidMetaPropertiesTakesLogDirectoryOfflineAndIsFatalInMetadataDirectory() throws IOException {
         quickStart();
         Files.writeString(b.resolve("meta.properties"), "version=9\n");
         NodeDirectories opened = NodeDirectories.open(disk, config(), FORMAT);
@@ -154,7 +154,7 @@ class NodeDirectoriesTest {
     }
 
     @Test
-    void whatIsNoDirectoryIsNotTakenForAnUnformattedOne() throws IOException {
+    void regularFileIsNotTreatedAsUnformattedDirectory() throws IOException {
         Files.writeString(a, "a file");
 
         for (int attempt = 0; attempt < 2; attempt++) {
@@ -169,7 +169,7 @@ class NodeDirectoriesTest {
     }
 
     @Test
-    void aQuickStartLeavesDataAloneWhosePropertiesAreLost() throws IOException {
+    void quickStartDoesNotFormatDataWithoutMetaProperties() throws IOException {
         quickStart();
         Files.delete(a.resolve(MetaProperties.FILE_NAME));
         Files.delete(b.resolve(MetaProperties.FILE_NAME));
@@ -187,9 +187,9 @@ class NodeDirectoriesTest {
     }
 
     @Test
-    void aNodeWithNamedVotersIsFormattedOnceForItsClusterAndNoOther() throws IOException {
-        var nowhere = new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8);
-        var format = new StorageFormat(disk, Clock.system(), nowhere);
+    void formatsStaticQuorumNodeOnceAndRejectsOtherClusterId() throws IOException {
+        var discarded = new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8);
+        var format = new StorageFormat(disk, Clock.system(), discarded);
         assertThatThrownBy(() -> format.forCluster(config(), "one"))
                 .message()
                 .startsWith("Cannot format " + a + ", because controller.quorum.voters does not name the initial" + " voters");
@@ -214,8 +214,8 @@ class NodeDirectoriesTest {
     }
 
     private void quickStart() throws IOException {
-        var nowhere = new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8);
-        new StorageFormat(disk, Clock.system(), nowhere).quickStart(config());
+        var discarded = new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8);
+        new StorageFormat(disk, Clock.system(), discarded).quickStart(config());
     }
 
     private String clusterId() throws IOException {

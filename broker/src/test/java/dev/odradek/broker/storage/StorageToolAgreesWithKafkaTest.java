@@ -54,7 +54,7 @@ class StorageToolAgreesWithKafkaTest {
             """;
 
     /// The exit status, output and error message of a run.
-    record Run(int exit, String out, String problem) {}
+    record Run(int exit, String out, String error) {}
 
     @TempDir Path dir;
 
@@ -80,17 +80,17 @@ class StorageToolAgreesWithKafkaTest {
                 "broker",
                 "broker --release-version=3.7",
             })
-    void formattingWritesWhatKafkaWrites(String arguments) throws IOException {
+    void formatWritesSameFilesAsKafka(String arguments) throws IOException {
         Path theirs = Files.createDirectory(dir.resolve("theirs"));
         Path ours = Files.createDirectory(dir.resolve("ours"));
         List<String> args = format(arguments);
 
         Run kafka = kafka(theirs, args);
-        Run us = us(ours, args);
+        Run odradek = odradek(ours, args);
 
-        assertThat(us.problem()).isEmpty();
-        assertThat(us.exit()).isEqualTo(kafka.exit()).isZero();
-        assertThat(formattingLines(us.out(), ours)).isEqualTo(formattingLines(kafka.out(), theirs));
+        assertThat(odradek.error()).isEmpty();
+        assertThat(odradek.exit()).isEqualTo(kafka.exit()).isZero();
+        assertThat(formattingLines(odradek.out(), ours)).isEqualTo(formattingLines(kafka.out(), theirs));
         assertThat(files(ours)).isEqualTo(files(theirs));
     }
 
@@ -126,35 +126,35 @@ class StorageToolAgreesWithKafkaTest {
                 "static --nonsense",
                 "static -r",
             })
-    void whatKafkaRefusesWeRefuseInOneLineAndWriteNothing(String arguments) throws IOException {
+    void rejectsSameArgumentsAsKafkaWithOneLineAndNoFiles(String arguments) throws IOException {
         Path theirs = Files.createDirectory(dir.resolve("theirs"));
         Path ours = Files.createDirectory(dir.resolve("ours"));
         List<String> args = format(arguments);
 
         Run kafka = kafka(theirs, args);
-        Run us = us(ours, args);
+        Run odradek = odradek(ours, args);
 
         assertThat(kafka.exit()).isEqualTo(1);
-        assertThat(us.exit()).isEqualTo(1);
-        assertThat(us.problem()).isNotBlank().doesNotContain("\n", "Exception");
+        assertThat(odradek.exit()).isEqualTo(1);
+        assertThat(odradek.error()).isNotBlank().doesNotContain("\n", "Exception");
         assertThat(files(ours)).isEmpty();
     }
 
     @Test
-    void aSecondFormatIsRefusedUnlessFormattedDirectoriesAreToBeIgnored() throws IOException {
+    void rejectsSecondFormatWithoutIgnoreFormatted() throws IOException {
         for (boolean byKafka : List.of(true, false)) {
             Path root = Files.createDirectory(dir.resolve("first-" + byKafka));
             List<String> args = format("static");
-            assertThat((byKafka ? kafka(root, args) : us(root, args)).exit()).isZero();
+            assertThat((byKafka ? kafka(root, args) : odradek(root, args)).exit()).isZero();
             Map<String, String> before = files(root);
 
-            assertThat(us(root, args).problem())
+            assertThat(odradek(root, args).error())
                     .isEqualTo(
                             "Log directory "
                                     + root.resolve("a")
                                     + " is already formatted. Use --ignore-formatted to ignore this"
                                     + " directory and format the others.");
-            assertThat(us(root, format("static -g")).out())
+            assertThat(odradek(root, format("static -g")).out())
                     .isEqualTo("All of the log directories are already formatted.\n");
             assertThat(kafka(root, format("static -g")).out())
                     .contains("All of the log directories are already formatted.\n");
@@ -163,52 +163,52 @@ class StorageToolAgreesWithKafkaTest {
     }
 
     @Test
-    void directoriesOfAnotherClusterOrNodeAreLeftAlone() throws IOException {
+    void rejectsDirectoriesOfAnotherClusterOrNode() throws IOException {
         Path root = Files.createDirectory(dir.resolve("r"));
         kafka(root, format("static"));
 
         List<String> other = new ArrayList<>(format("static -g"));
         other.set(other.indexOf(CLUSTER), "MvDxzVmcRsaTz33bUuRU6A");
-        assertThat(us(root, other).problem())
+        assertThat(odradek(root, other).error())
                 .startsWith("Invalid cluster.id: " + root.resolve("a/meta.properties") + " has cluster.id=" + CLUSTER);
 
         Path file = root.resolve("a/meta.properties");
         Files.writeString(file, Files.readString(file).replace("node.id=1", "node.id=5"));
-        assertThat(us(root, format("static -g")).problem())
+        assertThat(odradek(root, format("static -g")).error())
                 .startsWith(file + " has node.id=5, but the configuration has node.id=1: ");
     }
 
     @Test
-    void infoSaysWhatKafkaSays() throws IOException {
+    void infoOutputMatchesKafka() throws IOException {
         Path root = Files.createDirectory(dir.resolve("r"));
         List<String> info = List.of("info", "-c", "combined");
-        assertInfoIsKafkas(root, info);
+        assertInfoMatchesKafka(root, info);
 
         Files.createDirectories(root.resolve("a"));
         Files.writeString(root.resolve("b"), "no directory");
-        assertInfoIsKafkas(root, info);
+        assertInfoMatchesKafka(root, info);
 
         Files.delete(root.resolve("b"));
-        us(root, format("combined -N"));
-        assertInfoIsKafkas(root, info);
-        assertThat(us(root, info).exit()).isZero();
+        odradek(root, format("combined -N"));
+        assertInfoMatchesKafka(root, info);
+        assertThat(odradek(root, info).exit()).isZero();
 
         Path file = root.resolve("b/meta.properties");
         Files.writeString(file, Files.readString(file).replace(CLUSTER, "MvDxzVmcRsaTz33bUuRU6A"));
-        assertInfoIsKafkas(root, info);
+        assertInfoMatchesKafka(root, info);
     }
 
     @Test
-    void versionsAndDependenciesAreKafkas() throws IOException {
+    void versionMappingAndFeatureDependenciesMatchKafka() throws IOException {
         for (String release :
                 List.of(
                         "3.3", "3.3-IV3", "3.5", "3.6.2", "3.9", "4.0", "4.1", "4.2", "4.3.1",
                         "4.4")) {
             List<String> args = List.of("version-mapping", "-r", release);
-            assertThat(us(dir, args)).as(release).isEqualTo(kafka(dir, args));
+            assertThat(odradek(dir, args)).as(release).isEqualTo(kafka(dir, args));
         }
         List<String> latest = List.of("version-mapping");
-        assertThat(us(dir, latest)).isEqualTo(kafka(dir, latest));
+        assertThat(odradek(dir, latest)).isEqualTo(kafka(dir, latest));
         for (String feature :
                 List.of(
                         "metadata.version=20",
@@ -225,20 +225,20 @@ class StorageToolAgreesWithKafkaTest {
                         "nonsense")) {
             List<String> args = List.of("feature-dependencies", "-f", feature);
             Run kafka = kafka(dir, args);
-            assertThat(us(dir, args)).as(feature).isEqualTo(kafka);
+            assertThat(odradek(dir, args)).as(feature).isEqualTo(kafka);
         }
     }
 
     @Test
-    void aRandomIdIsAnId() throws IOException {
-        Run run = us(dir, List.of("random-uuid"));
+    void randomUuidPrintsValidId() throws IOException {
+        Run run = odradek(dir, List.of("random-uuid"));
 
         assertThat(run.exit()).isZero();
         assertThat(run.out()).matches("[A-Za-z0-9_][A-Za-z0-9_-]{21}\n");
     }
 
-    private void assertInfoIsKafkas(Path root, List<String> info) throws IOException {
-        Run ours = us(root, info);
+    private void assertInfoMatchesKafka(Path root, List<String> info) throws IOException {
+        Run ours = odradek(root, info);
         Run theirs = kafka(root, info);
         assertThat(ours.out()).isEqualTo(theirs.out());
         assertThat(ours.exit()).isEqualTo(theirs.exit());
@@ -272,7 +272,7 @@ class StorageToolAgreesWithKafkaTest {
         return real.toArray(String[]::new);
     }
 
-    private static Run us(Path root, List<String> args) throws IOException {
+    private static Run odradek(Path root, List<String> args) throws IOException {
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
         int exit =

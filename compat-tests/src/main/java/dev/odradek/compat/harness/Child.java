@@ -108,9 +108,9 @@ public final class Child implements AutoCloseable {
     ///
     /// @return the exit status
     /// @throws AssertionError with the output of the process, if the wait times out
-    public int awaitExit(Duration within) {
+    public int awaitExit(Duration timeout) {
         try {
-            if (process.waitFor(within.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 onExit();
                 return process.exitValue();
             }
@@ -118,23 +118,23 @@ public final class Child implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         throw new AssertionError(
-                "Process " + pid() + " did not exit within " + within + "\n" + printed());
+                "Process " + pid() + " did not exit within " + timeout + "\n" + printed());
     }
 
     /// Waits until standard output satisfies `condition`.
     ///
     /// @throws AssertionError with the output of the process, if it exits first or the wait times
     ///   out
-    public void awaitOutput(String what, Predicate<String> there, Duration within) {
-        long deadline = System.nanoTime() + within.toNanos();
-        while (!there.test(out())) {
-            boolean late = System.nanoTime() > deadline;
-            if (late || !process.isAlive()) {
-                if (there.test(out())) {
+    public void awaitOutput(String description, Predicate<String> condition, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (!condition.test(out())) {
+            boolean timedOut = System.nanoTime() > deadline;
+            if (timedOut || !process.isAlive()) {
+                if (condition.test(out())) {
                     return;
                 }
                 throw new AssertionError(
-                        (late ? "Timed out waiting for: " : "Process exited while waiting for: ") + what + "\n" + printed());
+                        (timedOut ? "Timed out waiting for: " : "Process exited while waiting for: ") + description + "\n" + printed());
             }
             pause();
         }
@@ -143,9 +143,9 @@ public final class Child implements AutoCloseable {
     /// Sends SIGTERM and waits for the process to exit.
     ///
     /// @return the exit status
-    public int terminate(Duration within) {
+    public int terminate(Duration timeout) {
         process.destroy();
-        return awaitExit(within);
+        return awaitExit(timeout);
     }
 
     /// Sends SIGKILL and waits for the process to exit.

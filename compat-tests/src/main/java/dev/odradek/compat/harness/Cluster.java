@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 /// traffic each use a separate listener.
 public final class Cluster implements AutoCloseable {
     private static final String ODRADEK_HEAP = "-Xms64m -Xmx384m -XX:MaxDirectMemorySize=384m";
-    private static final int REPLICAS_MAX = 3;
+    private static final int MAX_REPLICAS = 3;
 
     private final Shape shape;
     private final List<Member> members = new ArrayList<>();
@@ -46,14 +46,14 @@ public final class Cluster implements AutoCloseable {
             String name,
             Shape shape,
             IntFunction<Map<String, String>> overrides,
-            IntUnaryOperator door) {
+            IntUnaryOperator advertisedPort) {
         Path directory = Home.work().resolve(name);
         Folders.deleteTree(directory);
         var cluster = new Cluster(shape);
-        List<Listening> ports = shape.roles().stream().map(_ -> Listening.free(door)).toList();
+        List<NodePorts> ports = shape.roles().stream().map(_ -> NodePorts.free(advertisedPort)).toList();
         for (int id = 1; id <= ports.size(); id++) {
             if (shape.roles().get(id - 1).isController()) {
-                String voter = id + "@127.0.0.1:" + ports.get(id - 1).controllersDoor();
+                String voter = id + "@127.0.0.1:" + ports.get(id - 1).advertisedControllers();
                 cluster.voters.add(
                         switch (shape.voters()) {
                             case STATIC, JOINING -> voter;
@@ -62,16 +62,16 @@ public final class Cluster implements AutoCloseable {
             }
         }
         for (int id = 1; id <= ports.size(); id++) {
-            Listening own = ports.get(id - 1);
+            NodePorts own = ports.get(id - 1);
             Shape.Role role = shape.roles().get(id - 1);
             Path home = directory.resolve("node-" + id);
             var properties = cluster.properties(id, role, own, ports);
             properties.put("log.dirs", home.resolve("data").toString());
             Map<String, String> settings = overrides.apply(id);
             if (role.isBroker()) {
-                String further = Node.furtherListeners(settings.getOrDefault(Node.PROTOCOLS, ""));
-                properties.merge("listeners", further, String::concat);
-                properties.merge("advertised.listeners", further, String::concat);
+                String extraListeners = Node.extraListeners(settings.getOrDefault(Node.PROTOCOLS, ""));
+                properties.merge("listeners", extraListeners, String::concat);
+                properties.merge("advertised.listeners", extraListeners, String::concat);
             }
             properties.putAll(settings);
             Node node =
@@ -86,43 +86,43 @@ public final class Cluster implements AutoCloseable {
     ///
     /// @param brokers the port that the inter-broker listener binds to
     /// @param advertisedBrokers the port that the inter-broker listener advertises
-    private record Listening(
-            int clients, int brokers, int brokersDoor, int controllers, int controllersDoor) {
-        static Listening free(IntUnaryOperator door) {
+    private record NodePorts(
+            int clients, int brokers, int advertisedBrokers, int controllers, int advertisedControllers) {
+        static NodePorts free(IntUnaryOperator advertisedPort) {
             int brokers = Ports.free();
             int controllers = Ports.free();
-            return new Listening(
+            return new NodePorts(
                     Ports.free(),
                     brokers,
-                    door.applyAsInt(brokers),
+                    advertisedPort.applyAsInt(brokers),
                     controllers,
-                    door.applyAsInt(controllers));
+                    advertisedPort.applyAsInt(controllers));
         }
     }
 
     private Map<String, String> properties(
-            int id, Shape.Role role, Listening own, List<Listening> everybodys) {
+            int id, Shape.Role role, NodePorts own, List<NodePorts> allPorts) {
         var listeners = new ArrayList<String>();
         var advertised = new ArrayList<String>();
         if (role.isBroker()) {
             listeners.add("PLAINTEXT://127.0.0.1:" + own.clients());
             listeners.add("BROKERS://127.0.0.1:" + own.brokers());
             advertised.add("PLAINTEXT://127.0.0.1:" + own.clients());
-            advertised.add("BROKERS://127.0.0.1:" + own.brokersDoor());
+            advertised.add("BROKERS://127.0.0.1:" + own.advertisedBrokers());
         }
         if (role.isController()) {
             listeners.add("CONTROLLER://127.0.0.1:" + own.controllers());
-            advertised.add("CONTROLLER://127.0.0.1:" + own.controllersDoor());
+            advertised.add("CONTROLLER://127.0.0.1:" + own.advertisedControllers());
         }
-        String replicas = Integer.toString(Math.min(REPLICAS_MAX, shape.brokers()));
-        String inSync = Integer.toString(Math.min(2, shape.brokers()));
+        String replicas = Integer.toString(Math.min(MAX_REPLICAS, shape.brokers()));
+        String minIsr = Integer.toString(Math.min(2, shape.brokers()));
         var properties = new TreeMap<String, String>();
         properties.put("process.roles", role.setting());
         properties.put("node.id", Integer.toString(id));
         switch (shape.voters()) {
             case STATIC -> properties.put("controller.quorum.voters", String.join(",", voters));
             case DYNAMIC, JOINING ->
-                    properties.put("controller.quorum.bootstrap.servers", doors(everybodys));
+                    properties.put("controller.quorum.bootstrap.servers", controllerAddresses(allPorts));
         }
         if (shape.voters() == Shape.Voters.JOINING && role.isController()) {
             properties.put("controller.quorum.auto.join.enable", "true");
@@ -138,26 +138,26 @@ public final class Cluster implements AutoCloseable {
                 "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,BROKERS:PLAINTEXT");
         properties.put("auto.create.topics.enable", "false");
         properties.put("default.replication.factor", replicas);
-        properties.put("min.insync.replicas", inSync);
+        properties.put("min.insync.replicas", minIsr);
         properties.put("offsets.topic.replication.factor", replicas);
         properties.put("offsets.topic.num.partitions", "4");
         properties.put("transaction.state.log.replication.factor", replicas);
-        properties.put("transaction.state.log.min.isr", inSync);
+        properties.put("transaction.state.log.min.isr", minIsr);
         properties.put("transaction.state.log.num.partitions", "4");
         properties.put("share.coordinator.state.topic.replication.factor", replicas);
-        properties.put("share.coordinator.state.topic.min.isr", inSync);
+        properties.put("share.coordinator.state.topic.min.isr", minIsr);
         properties.put("group.initial.rebalance.delay.ms", "0");
         return properties;
     }
 
-    private String doors(List<Listening> everybodys) {
-        var doors = new ArrayList<String>();
-        for (int id = 1; id <= everybodys.size(); id++) {
+    private String controllerAddresses(List<NodePorts> allPorts) {
+        var controllerAddresses = new ArrayList<String>();
+        for (int id = 1; id <= allPorts.size(); id++) {
             if (shape.roles().get(id - 1).isController()) {
-                doors.add("127.0.0.1:" + everybodys.get(id - 1).controllersDoor());
+                controllerAddresses.add("127.0.0.1:" + allPorts.get(id - 1).advertisedControllers());
             }
         }
-        return String.join(",", doors);
+        return String.join(",", controllerAddresses);
     }
 
     /// Returns a random ID in Kafka's format. It never starts with a dash, which would be parsed as
@@ -240,9 +240,9 @@ public final class Cluster implements AutoCloseable {
         return addresses(Shape.Role::isController, true);
     }
 
-    private String addresses(Predicate<Shape.Role> who, boolean controllers) {
+    private String addresses(Predicate<Shape.Role> roleFilter, boolean controllers) {
         return members.stream()
-                .filter(member -> who.test(member.role()))
+                .filter(member -> roleFilter.test(member.role()))
                 .map(member -> controllers ? member.controllerAddress() : member.node().bootstrap())
                 .collect(Collectors.joining(","));
     }

@@ -47,7 +47,7 @@ public final class Home {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }
 
-    private static Path path(String property, String otherwise) {
-        return Path.of(System.getProperty(property, otherwise));
+    private static Path path(String property, String defaultValue) {
+        return Path.of(System.getProperty(property, defaultValue));
     }
 }

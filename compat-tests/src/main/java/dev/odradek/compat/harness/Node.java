@@ -23,9 +23,9 @@ public final class Node implements AutoCloseable {
     /// The ID of every cluster that the harness formats.
     public static final String CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qg";
 
-    private static final Duration START = Duration.ofSeconds(240);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(240);
     // The first Kafka JVM writes its class data archive before it exits.
-    private static final Duration STOP = Duration.ofSeconds(240);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(240);
     private static final List<String> SERVER_JVM = quickJvm("kafka-server");
     private static final List<String> TOOL_JVM = quickJvm("kafka-tools");
     // The flags that kafka-server-start.sh and kafka-run-class.sh of Kafka 4.3.1 set.
@@ -100,7 +100,7 @@ public final class Node implements AutoCloseable {
                         + port
                         + ",CONTROLLER://127.0.0.1:"
                         + controllerPort
-                        + furtherListeners(overrides.getOrDefault(PROTOCOLS, ""));
+                        + extraListeners(overrides.getOrDefault(PROTOCOLS, ""));
         properties.put("process.roles", "broker,controller");
         properties.put("node.id", "1");
         properties.put("controller.quorum.bootstrap.servers", "127.0.0.1:" + controllerPort);
@@ -123,7 +123,7 @@ public final class Node implements AutoCloseable {
 
     /// Returns listeners on free ports, each preceded by a comma, for the non-standard names in a
     /// protocol map.
-    static String furtherListeners(String protocols) {
+    static String extraListeners(String protocols) {
         return Stream.of(protocols.split(","))
                 .map(each -> each.split(":", 2)[0])
                 .filter(name -> !Set.of("", "PLAINTEXT", "CONTROLLER", "BROKERS").contains(name))
@@ -222,20 +222,20 @@ public final class Node implements AutoCloseable {
     }
 
     /// Formats the data directory for a standalone controller, with the storage tool of `kind`.
-    public Node format(Kind by) {
-        return format(by, List.of("--standalone"));
+    public Node format(Kind kind) {
+        return format(kind, List.of("--standalone"));
     }
 
     /// Formats the data directory with the storage tool of `kind`.
     ///
     /// @param more additional arguments, including those that define the initial controllers
-    public Node format(Kind by, List<String> more) {
+    public Node format(Kind kind, List<String> more) {
         var arguments = new ArrayList<String>(List.of("format", "-t", CLUSTER_ID));
         arguments.addAll(List.of("-c", propertiesFile().toString()));
         arguments.addAll(more);
         try (Child tool =
-                Child.start(directory, "format", environment, storageTool(by, arguments))) {
-            if (tool.awaitExit(START) != 0) {
+                Child.start(directory, "format", environment, storageTool(kind, arguments))) {
+            if (tool.awaitExit(START_TIMEOUT) != 0) {
                 throw new AssertionError("Formatting failed\n" + tool.printed());
             }
         }
@@ -250,7 +250,7 @@ public final class Node implements AutoCloseable {
 
     /// Waits for the most recently launched process to complete startup.
     public Node awaitStarted() {
-        process().awaitOutput("\"" + READY + "\"", out -> out.contains(READY), START);
+        process().awaitOutput("\"" + READY + "\"", out -> out.contains(READY), START_TIMEOUT);
         return this;
     }
 
@@ -280,12 +280,12 @@ public final class Node implements AutoCloseable {
 
     /// Sends SIGTERM and asserts a clean shutdown.
     public Node stop() {
-        return stop(STOP);
+        return stop(STOP_TIMEOUT);
     }
 
     /// Like [#stop()], with the given timeout.
-    public Node stop(Duration patience) {
-        int status = process().terminate(patience);
+    public Node stop(Duration timeout) {
+        int status = process().terminate(timeout);
         if (status != 143) {
             throw new AssertionError(
                     "The node exited with status " + status + " after SIGTERM\n" + process().printed());
@@ -361,13 +361,13 @@ public final class Node implements AutoCloseable {
     /// JVM writes a class data archive, which cuts the startup CPU time of later ones to a third.
     /// Archiving works only for jars, and its warnings are disabled because they would mix with a
     /// tool's output.
-    private static List<String> quickJvm(String loaded) {
+    private static List<String> quickJvm(String archiveName) {
         return List.of(
                 "-Xmx512m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+AutoCreateSharedArchive",
-                "-XX:SharedArchiveFile=" + Home.work().resolveSibling(loaded + ".jsa"),
+                "-XX:SharedArchiveFile=" + Home.work().resolveSibling(archiveName + ".jsa"),
                 "-Xlog:disable");
     }
 

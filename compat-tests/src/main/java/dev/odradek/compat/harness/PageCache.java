@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /// Controls the operating system's page cache.
 public final class PageCache {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private PageCache() {}
 
@@ -38,7 +38,7 @@ public final class PageCache {
 
     private static void run(Path scratch, List<String> command) {
         try (Child child = Child.start(scratch, "page-cache", Map.of(), command)) {
-            if (child.awaitExit(PATIENCE) != 0) {
+            if (child.awaitExit(TIMEOUT) != 0) {
                 throw new AssertionError(command + " failed\n" + child.printed());
             }
         }

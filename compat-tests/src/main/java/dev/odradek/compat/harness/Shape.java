@@ -68,8 +68,8 @@ public record Shape(List<Role> roles, Voters voters) {
     }
 
     /// Returns a copy with a different type of quorum.
-    public Shape with(Voters others) {
-        return new Shape(roles, others);
+    public Shape with(Voters newVoters) {
+        return new Shape(roles, newVoters);
     }
 
     int brokers() {

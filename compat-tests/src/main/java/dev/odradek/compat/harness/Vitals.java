@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /// The resource usage of a Java process, measured from outside.
 public final class Vitals {
-    private static final Duration COMMAND = Duration.ofMinutes(2);
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(2);
     private static final Pattern HEAP =
             Pattern.compile("(?m)^ *(?!Metaspace|class space).*\\btotal\\b.* used (\\d+)K");
     private static final Pattern OPEN_FILES = Pattern.compile("(?m)^Max open files +(\\d+)");
@@ -54,12 +54,12 @@ public final class Vitals {
 
     /// The resident set size in bytes.
     public long residentBytes() {
-        return KIB * Long.parseLong(only(RESIDENT, "status"));
+        return KIB * Long.parseLong(readProc(RESIDENT, "status"));
     }
 
     /// The peak resident set size in bytes.
     public long residentPeakBytes() {
-        return KIB * Long.parseLong(only(RESIDENT_PEAK, "status"));
+        return KIB * Long.parseLong(readProc(RESIDENT_PEAK, "status"));
     }
 
     /// Bytes of direct buffers. The JVM must run with `-XX:NativeMemoryTracking=summary`.
@@ -73,7 +73,7 @@ public final class Vitals {
     }
 
     public long threads() {
-        return Long.parseLong(only(THREADS, "status"));
+        return Long.parseLong(readProc(THREADS, "status"));
     }
 
     /// The number of open files and sockets.
@@ -87,7 +87,7 @@ public final class Vitals {
 
     /// The limit on open files and sockets.
     public long openFilesMax() {
-        return Long.parseLong(only(OPEN_FILES, "limits"));
+        return Long.parseLong(readProc(OPEN_FILES, "limits"));
     }
 
     /// The CPU time in seconds of the process and of its children that have exited.
@@ -112,14 +112,14 @@ public final class Vitals {
 
     private static String run(String name, List<String> command) {
         try (Child child = Child.start(Home.work(), name, Map.of(), command)) {
-            if (child.awaitExit(COMMAND) != 0) {
+            if (child.awaitExit(COMMAND_TIMEOUT) != 0) {
                 throw new AssertionError(command + " failed\n" + child.printed());
             }
             return child.out();
         }
     }
 
-    private String only(Pattern pattern, String file) {
+    private String readProc(Pattern pattern, String file) {
         try {
             String text = Files.readString(Path.of("/proc", Long.toString(pid), file));
             Matcher found = pattern.matcher(text);

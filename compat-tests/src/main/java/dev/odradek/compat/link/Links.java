@@ -21,23 +21,23 @@ import org.jspecify.annotations.Nullable;
 public final class Links implements AutoCloseable {
     private static final int BACKLOG = 100;
 
-    private final List<ServerSocket> doors = new CopyOnWriteArrayList<>();
+    private final List<ServerSocket> proxies = new CopyOnWriteArrayList<>();
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
-    private final Map<Way, Link> links = new ConcurrentHashMap<>();
+    private final Map<Direction, Link> links = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable Cluster> cluster = new AtomicReference<>();
 
     /// A direction between two nodes, by node ID.
-    private record Way(int from, int to) {}
+    private record Direction(int from, int to) {}
 
     /// Opens a proxy for a port on which a node of the cluster will listen.
     ///
     /// @return the port of the proxy
-    public int doorTo(int port) {
+    public int proxyTo(int port) {
         try {
-            var door = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
-            doors.add(door);
-            Thread.ofVirtual().name("door-to-" + port).start(() -> accept(door, port));
-            return door.getLocalPort();
+            var proxy = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
+            proxies.add(proxy);
+            Thread.ofVirtual().name("door-to-" + port).start(() -> accept(proxy, port));
+            return proxy.getLocalPort();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -80,7 +80,7 @@ public final class Links implements AutoCloseable {
     @Override
     public void close() {
         heal();
-        doors.forEach(Links::close);
+        proxies.forEach(Links::close);
         sockets.forEach(Links::close);
     }
 
@@ -101,13 +101,13 @@ public final class Links implements AutoCloseable {
     }
 
     private Link link(int from, int to) {
-        return links.computeIfAbsent(new Way(from, to), _ -> new Link());
+        return links.computeIfAbsent(new Direction(from, to), _ -> new Link());
     }
 
-    private void accept(ServerSocket door, int port) {
-        while (!door.isClosed()) {
+    private void accept(ServerSocket proxy, int port) {
+        while (!proxy.isClosed()) {
             try {
-                Socket caller = door.accept();
+                Socket caller = proxy.accept();
                 Thread.ofVirtual().name("caller").start(() -> connect(caller, port));
             } catch (IOException e) {
                 // The proxy was closed, or the caller disconnected.
@@ -124,8 +124,8 @@ public final class Links implements AutoCloseable {
             sockets.add(callee);
             caller.setTcpNoDelay(true);
             callee.setTcpNoDelay(true);
-            Stream.carry(caller, callee, link(from, to));
-            Stream.carry(callee, caller, link(to, from));
+            SocketRelay.relay(caller, callee, link(from, to));
+            SocketRelay.relay(callee, caller, link(to, from));
         } catch (IOException e) {
             close(caller);
         }

@@ -34,8 +34,8 @@ class AbuseIT {
     // The p99 is 8 ms on an idle machine, and infinite if the broker stops serving requests.
     private static final double P99_MS = Integer.getInteger("odradek.abuse.p99.ms", 1_000);
     // If the baseline p99 exceeds this value, the limit is scaled in proportion.
-    private static final double CALM_P99_MS = 50;
-    private static final int CALM_ROUNDS_MAX = 3;
+    private static final double BASELINE_P99_MS = 50;
+    private static final int MAX_BASELINE_ROUNDS = 3;
     private static final long GROWTH_PER_RECEIVED_BYTE = 4;
     private static final long GROWTH_FREE_BYTES = 64L * MIB;
     private static final int LOG_LINES = 10;
@@ -43,16 +43,16 @@ class AbuseIT {
     private static final Duration BEFORE_THE_FRAME = Duration.ofSeconds(3);
     // The broker times out an incomplete request after 30 s, and checks once per second.
     private static final Duration ABUSE = Duration.ofSeconds(34);
-    private static final Duration FRAME_ANSWER = Duration.ofSeconds(25);
+    private static final Duration FRAME_RESPONSE_TIMEOUT = Duration.ofSeconds(25);
 
     @Test
-    void hostileClientsAllAtOnceLeaveAStockClientsP99TheMemoryAndTheLogAlone() {
+    void concurrentAbuseKeepsLatencyMemoryAndLoggingBounded() {
         try (Node node = Node.create("abuse", SETTINGS)) {
             node.format(KIND).start(KIND);
             HostileConnections.require(SILENT, node.process().pid());
             try (var client = new PacedClient(node.bootstrap(), "paced", RECORDS_PER_SECOND)) {
-                Latencies calm = warmUp(client);
-                abuse(node, client, calm);
+                Latencies baseline = warmUp(client);
+                abuse(node, client, baseline);
             }
             node.stop();
         }
@@ -60,20 +60,20 @@ class AbuseIT {
 
     /// Returns the latencies of the last round before the abuse.
     private static Latencies warmUp(PacedClient client) {
-        Latencies calm;
+        Latencies baseline;
         int round = 0;
         do {
             int from = client.sent();
             client.awaitSent(from + ROUND_RECORDS);
             // The last few records may still be in flight.
-            calm = client.toAcknowledge(from, from + ROUND_RECORDS - RECORDS_PER_SECOND);
-        } while (++round < CALM_ROUNDS_MAX && calm.quantileMs(0.99) > CALM_P99_MS);
-        return calm;
+            baseline = client.toAcknowledge(from, from + ROUND_RECORDS - RECORDS_PER_SECOND);
+        } while (++round < MAX_BASELINE_ROUNDS && baseline.quantileMs(0.99) > BASELINE_P99_MS);
+        return baseline;
     }
 
-    private static void abuse(Node node, PacedClient client, Latencies calm) {
+    private static void abuse(Node node, PacedClient client, Latencies baseline) {
         byte[] tags = TagFrame.of(TAG_FRAME_BYTES);
-        var watch = new Watch(node);
+        var monitor = new BrokerMonitor(node);
         int first = client.sent();
 
         long beginning = System.nanoTime();
@@ -82,19 +82,19 @@ class AbuseIT {
                 var slow = new SlowSender(node.port());
                 var silent = HostileConnections.silent(node.port(), SILENT)) {
             long connectedMs = Duration.ofNanos(System.nanoTime() - beginning).toMillis();
-            watch.during(BEFORE_THE_FRAME);
-            Growth beforeTheFrame = watch.growth();
+            monitor.during(BEFORE_THE_FRAME);
+            Growth beforeTheFrame = monitor.growth();
             int announcingBeforeTheFrame = announcing.stillOpen();
-            var sending = TagFrame.sendAside(node.port(), tags, FRAME_ANSWER);
-            watch.during(ABUSE.minusNanos(System.nanoTime() - beginning));
+            var sending = TagFrame.sendAsync(node.port(), tags, FRAME_RESPONSE_TIMEOUT);
+            monitor.during(ABUSE.minusNanos(System.nanoTime() - beginning));
             TagFrame.Outcome frame = sending.join();
-            Growth growth = watch.growth();
+            Growth growth = monitor.growth();
             int end = client.sent();
             int silentLeft = silent.stillOpen();
             int announcingLeft = announcing.stillOpen();
-            long liveBytes = watch.liveGrowth();
+            long liveBytes = monitor.liveGrowth();
             long received = announcing.sentBytes() + frame.sentBytes() + slow.sentBytes();
-            long logLines = watch.logLines();
+            long logLines = monitor.logLines();
             client.stop();
 
             Latencies firstRound = client.toAcknowledge(first, first + ROUND_RECORDS);
@@ -113,7 +113,7 @@ class AbuseIT {
                     ABUSE.toSeconds(),
                     acknowledged,
                     firstRound,
-                    calm,
+                    baseline,
                     consumed,
                     mib(received),
                     mib(growth.heapBytes()),
@@ -128,10 +128,10 @@ class AbuseIT {
                     SILENT,
                     announcingLeft,
                     ANNOUNCING,
-                    slow.isRefused() ? "closed" : "open");
+                    slow.isDisconnected() ? "closed" : "open");
 
             assertThat(end - first).isGreaterThan(2 * ROUND_RECORDS);
-            double p99 = P99_MS * Math.max(1, calm.quantileMs(0.99) / CALM_P99_MS);
+            double p99 = P99_MS * Math.max(1, baseline.quantileMs(0.99) / BASELINE_P99_MS);
             assertThat(firstRound.quantileMs(0.99)).isLessThan(p99);
             assertThat(acknowledged.quantileMs(0.99)).isLessThan(p99);
             assertThat(consumed.quantileMs(0.99)).isLessThan(p99);
@@ -146,7 +146,7 @@ class AbuseIT {
             assertThat(frame.sentBytes()).isEqualTo(tags.length);
             assertThat(frame.ended()).isEqualTo(TagFrame.Ending.CLOSED);
             assertThat(announcingLeft).as("open connections that only announced a request, after the deadline").isZero();
-            assertThat(slow.isRefused()).as("slow sender is disconnected after the deadline").isTrue();
+            assertThat(slow.isDisconnected()).as("slow sender is disconnected after the deadline").isTrue();
             assertThat(silentLeft).as("open silent connections, before the idle timeout").isEqualTo(SILENT);
         }
     }
@@ -159,7 +159,7 @@ class AbuseIT {
     private record Growth(long heapBytes, long residentBytes) {}
 
     /// Monitors the broker's memory and log output from outside the process.
-    private static final class Watch {
+    private static final class BrokerMonitor {
         private static final Duration HEAP_EVERY = Duration.ofMillis(500);
 
         private final Node node;
@@ -169,7 +169,7 @@ class AbuseIT {
         private final long linesBefore;
         private long heapMax;
 
-        Watch(Node node) {
+        BrokerMonitor(Node node) {
             this.node = node;
             this.vitals = Vitals.of(node.process().pid());
             this.heapBefore = vitals.heapLiveBytes();

@@ -20,7 +20,7 @@ public final class HostileConnections implements AutoCloseable {
     // keep connecting in the meantime.
     private static final int THREADS = 16;
     private static final long CONNECT_SECONDS = 60;
-    private static final int OPEN_FILES_BESIDE = 500;
+    private static final int OTHER_OPEN_FILES = 500;
     private static final int READ_BYTES = 1 << 12;
 
     private final int port;
@@ -58,19 +58,19 @@ public final class HostileConnections implements AutoCloseable {
 
     /// Opens connections that announce a request of `announcedBytes` and send none of it.
     public static HostileConnections announcing(int port, int count, int announcedBytes) {
-        return saying(
+        return sending(
                 port, count, ByteBuffer.allocate(Integer.BYTES).putInt(announcedBytes).array());
     }
 
     /// Opens connections that send `opening` and nothing more.
-    public static HostileConnections saying(int port, int count, byte[] opening) {
+    public static HostileConnections sending(int port, int count, byte[] opening) {
         return new HostileConnections(port, count, opening);
     }
 
     /// Skips the test if the open file limit of this process or the broker is too low for `count`
     /// connections.
     public static void require(int count, long brokerPid) {
-        int needed = count + OPEN_FILES_BESIDE;
+        int needed = count + OTHER_OPEN_FILES;
         long own = Vitals.of(ProcessHandle.current().pid()).openFilesMax();
         long brokers = Vitals.of(brokerPid).openFilesMax();
         if (Math.min(own, brokers) < needed) {
@@ -126,10 +126,10 @@ public final class HostileConnections implements AutoCloseable {
     /// Drains the channel, because the end of the stream follows any data that the broker has sent.
     private static boolean isOpen(SocketChannel channel) {
         try {
-            var said = ByteBuffer.allocate(READ_BYTES);
-            int read = channel.read(said);
+            var received = ByteBuffer.allocate(READ_BYTES);
+            int read = channel.read(received);
             while (read > 0) {
-                read = channel.read(said.clear());
+                read = channel.read(received.clear());
             }
             return read == 0;
         } catch (IOException _) {

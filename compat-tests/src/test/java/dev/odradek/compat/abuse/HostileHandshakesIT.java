@@ -34,17 +34,17 @@ class HostileHandshakesIT {
     private static final int WRONG = 200;
     private static final int RECORDS_PER_SECOND = 200;
     private static final int WARM_UP = 400;
-    private static final int CALM = 400;
+    private static final int BASELINE = 400;
     // Odradek allows 30 s and checks once per second. Apache Kafka applies only its idle connection
     // timeout.
-    private static final Duration BOUND = Duration.ofSeconds(32);
-    private static final Duration AT_ONCE = Duration.ofSeconds(10);
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(32);
+    private static final Duration REJECT_TIMEOUT = Duration.ofSeconds(10);
 
     private final Certificates certificates =
             Certificates.make(Home.work().resolve("handshakes-certificates"), "node");
 
     @Test
-    void whoNeverFinishesIsSentAwayAndDisturbsNobody() {
+    void closesUnfinishedHandshakesWithoutAffectingOtherClients() {
         try (Node node = Node.create("handshakes", settings())) {
             var user = new ArrayList<String>(List.of("--standalone"));
             user.addAll(ALICE.addScram());
@@ -53,7 +53,7 @@ class HostileHandshakesIT {
             try (var client =
                     new PacedClient(
                             node.bootstrap(ENCRYPTED), "paced", RECORDS_PER_SECOND, login())) {
-                client.awaitSent(WARM_UP + CALM);
+                client.awaitSent(WARM_UP + BASELINE);
                 abuse(node, client);
             }
         }
@@ -90,29 +90,29 @@ class HostileHandshakesIT {
         int first = client.sent();
         long beginning = System.nanoTime();
         try (var silent = HostileConnections.silent(encrypted, UNFINISHED / 5);
-                var halfHello = HostileConnections.saying(encrypted, UNFINISHED / 5, half);
-                var unanswered = HostileConnections.saying(encrypted, UNFINISHED / 5, hello);
+                var halfHello = HostileConnections.sending(encrypted, UNFINISHED / 5, half);
+                var unanswered = HostileConnections.sending(encrypted, UNFINISHED / 5, hello);
                 var unknown = HostileConnections.silent(plain, UNFINISHED / 5);
-                var halfLogin = HostileConnections.saying(plain, UNFINISHED / 5, token);
+                var halfLogin = HostileConnections.sending(plain, UNFINISHED / 5, token);
                 var slow = new SlowSender(plain);
-                var noTls = HostileConnections.saying(encrypted, WRONG, http);
-                var noMechanism = HostileConnections.saying(plain, WRONG, other)) {
+                var noTls = HostileConnections.sending(encrypted, WRONG, http);
+                var noMechanism = HostileConnections.sending(plain, WRONG, other)) {
             List<HostileConnections> unfinished =
                     List.of(silent, halfHello, unanswered, unknown, halfLogin);
             long connectedMs = since(beginning);
-            await(AT_ONCE, () -> noTls.stillOpen() + noMechanism.stillOpen() == 0);
+            await(REJECT_TIMEOUT, () -> noTls.stillOpen() + noMechanism.stillOpen() == 0);
             int wrongLeft = noTls.stillOpen() + noMechanism.stillOpen();
             int open = open(unfinished);
             long newcomerMs = newcomer(node);
             if (KIND == Node.Kind.ODRADEK) {
-                await(BOUND, () -> open(unfinished) == 0 && slow.isRefused());
+                await(HANDSHAKE_TIMEOUT, () -> open(unfinished) == 0 && slow.isDisconnected());
             }
             long closedMs = since(beginning);
             int left = open(unfinished);
             int end = client.sent();
             client.stop();
 
-            Latencies before = client.toAcknowledge(WARM_UP, WARM_UP + CALM);
+            Latencies before = client.toAcknowledge(WARM_UP, WARM_UP + BASELINE);
             Latencies meanwhile = client.toAcknowledge(first, end);
             System.out.printf(
                     Locale.ROOT,
@@ -131,7 +131,7 @@ class HostileHandshakesIT {
             assertThat(client.toConsume(0, end).quantileMs(1)).isFinite();
             if (KIND == Node.Kind.ODRADEK) {
                 assertThat(left).as("open unfinished handshakes, after the timeout").isZero();
-                assertThat(slow.isRefused()).as("slow authentication is disconnected after the timeout").isTrue();
+                assertThat(slow.isDisconnected()).as("slow authentication is disconnected after the timeout").isTrue();
             }
         }
     }

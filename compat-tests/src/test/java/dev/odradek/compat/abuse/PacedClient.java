@@ -23,8 +23,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 public final class PacedClient implements AutoCloseable {
     private static final int RECORD_BYTES = 100;
     private static final int RECORDS_MAX = 100_000;
-    private static final Duration LAST_RECORDS = Duration.ofSeconds(20);
-    private static final Duration SENT_IN_TIME = Duration.ofSeconds(60);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration SEND_TIMEOUT = Duration.ofSeconds(60);
 
     private final String bootstrap;
     private final String topic;
@@ -63,7 +63,7 @@ public final class PacedClient implements AutoCloseable {
 
     /// Waits until `count` records were due.
     public void awaitSent(int count) {
-        long deadline = System.nanoTime() + SENT_IN_TIME.toNanos();
+        long deadline = System.nanoTime() + SEND_TIMEOUT.toNanos();
         while (sent < count) {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError("only " + sent + " of " + count + " records were sent");
@@ -76,8 +76,8 @@ public final class PacedClient implements AutoCloseable {
     public void stop() {
         stopping = true;
         try {
-            producing.join(LAST_RECORDS);
-            consuming.join(LAST_RECORDS);
+            producing.join(DRAIN_TIMEOUT);
+            consuming.join(DRAIN_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -156,7 +156,7 @@ public final class PacedClient implements AutoCloseable {
                     read++;
                 }
                 if (stopping && giveUp == Long.MAX_VALUE) {
-                    giveUp = System.nanoTime() + LAST_RECORDS.toNanos();
+                    giveUp = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
                 }
             }
         }

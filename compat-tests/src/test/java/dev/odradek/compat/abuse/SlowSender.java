@@ -21,7 +21,7 @@ public final class SlowSender implements AutoCloseable {
     private final Socket socket;
     private final ByteBuffer frame = frame();
     private volatile int sentBytes;
-    private volatile boolean refused;
+    private volatile boolean disconnected;
 
     /// Connects and starts sending.
     public SlowSender(int port) {
@@ -41,8 +41,8 @@ public final class SlowSender implements AutoCloseable {
     }
 
     /// Whether a write has failed because the broker closed the connection.
-    public boolean isRefused() {
-        return refused;
+    public boolean isDisconnected() {
+        return disconnected;
     }
 
     @Override
@@ -57,12 +57,12 @@ public final class SlowSender implements AutoCloseable {
 
     private void sendOne() {
         try {
-            if (frame.hasRemaining() && !refused) {
+            if (frame.hasRemaining() && !disconnected) {
                 socket.getOutputStream().write(frame.get());
                 sentBytes = frame.position();
             }
         } catch (IOException _) {
-            refused = true;
+            disconnected = true;
         }
     }
 

@@ -37,9 +37,9 @@ public final class TagFrame {
         /// The broker closed the connection without a response.
         CLOSED,
         /// The broker responded.
-        ANSWERED,
+        RESPONDED,
         /// The broker neither responded nor closed the connection in time.
-        SILENCE
+        TIMED_OUT
     }
 
     /// Returns a size-prefixed request of about `bytes` bytes.
@@ -79,11 +79,11 @@ public final class TagFrame {
                     out.write(frame, at, length);
                     sent += length;
                 }
-                ended = socket.getInputStream().read() < 0 ? Ending.CLOSED : Ending.ANSWERED;
+                ended = socket.getInputStream().read() < 0 ? Ending.CLOSED : Ending.RESPONDED;
             } catch (IOException _) {
                 // Either the broker reset the connection with data unread, or the timeout closed
                 // it.
-                ended = late.get() ? Ending.SILENCE : Ending.CLOSED;
+                ended = late.get() ? Ending.TIMED_OUT : Ending.CLOSED;
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -92,7 +92,7 @@ public final class TagFrame {
     }
 
     /// Runs [#send] on a new thread.
-    public static CompletableFuture<Outcome> sendAside(int port, byte[] frame, Duration within) {
+    public static CompletableFuture<Outcome> sendAsync(int port, byte[] frame, Duration within) {
         return CompletableFuture.supplyAsync(() -> send(port, frame, within), TagFrame::run);
     }
 

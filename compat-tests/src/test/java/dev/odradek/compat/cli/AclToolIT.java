@@ -12,7 +12,7 @@ class AclToolIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
 
     @Test
-    void theToolPrintsWhatItPrintsAgainstKafka() throws IOException {
+    void outputMatchesKafka() throws IOException {
         var settings =
                 Map.of(
                         "authorizer.class.name",

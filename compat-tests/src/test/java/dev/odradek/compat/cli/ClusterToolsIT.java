@@ -25,31 +25,31 @@ import org.junit.jupiter.api.Test;
 /// transcripts in `cluster-transcripts/`.
 @Tag("long")
 class ClusterToolsIT {
-    private static final int SHELL_STARTS_MAX = 20;
+    private static final int MAX_SHELL_STARTS = 20;
     private static final Node.Kind KIND = Node.Kind.underTest();
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Path TRANSCRIPTS = Transcript.folder("cluster-transcripts");
 
     @Test
-    void toolsPrintWhatTheyPrintAgainstThreeKafkaNodes() throws IOException {
+    void outputMatchesThreeNodeKafkaCluster() throws IOException {
         try (var cluster = Cluster.create("cluster-tools", Shape.combined(3), Map.of()).of(KIND)) {
             cluster.format().start();
             var transcript = ClusterTranscript.of(cluster);
             transcript.replay(TRANSCRIPTS.resolve("1-whole.txt"));
-            everyNodeSaysItsVersions(cluster);
-            replicasAreTheSame(cluster);
-            theShellReadsTheMetadata(cluster.member(1));
-            aVoterLeavesAndReturns(cluster);
+            checkApiVersions(cluster);
+            verifyReplicas(cluster);
+            checkMetadataShell(cluster.member(1));
+            removeAndAddVoter(cluster);
             cluster.member(3).stop();
             transcript.replay(TRANSCRIPTS.resolve("2-without-node-3.txt"));
         }
     }
 
     /// Removes and re-adds the active controller, which must first hand over leadership.
-    private static void aVoterLeavesAndReturns(Cluster cluster) throws IOException {
+    private static void removeAndAddVoter(Cluster cluster) throws IOException {
         Member voter = cluster.member(new Topics(cluster.bootstrap()).activeController());
         String directory = directoryId(voter);
-        String who = " controller " + voter.id() + " with directory id " + directory;
+        String voterDescription = " controller " + voter.id() + " with directory id " + directory;
         String removed =
                 StockTool.run(
                                 "metadata-quorum",
@@ -61,7 +61,7 @@ class ClusterToolsIT {
                                 "--controller-directory-id",
                                 directory)
                         .succeeded();
-        assertThat(removed).contains("Removed  KRaft" + who);
+        assertThat(removed).contains("Removed  KRaft" + voterDescription);
         awaitSuccessor(cluster, voter);
         String added =
                 StockTool.run(
@@ -72,13 +72,13 @@ class ClusterToolsIT {
                                 voter.node().propertiesFile().toString(),
                                 "add-controller")
                         .succeeded();
-        assertThat(added).contains("Added" + who).contains(voter.controllerAddress());
+        assertThat(added).contains("Added" + voterDescription).contains(voter.controllerAddress());
     }
 
     /// Waits until the former voter observes a new leader. Only then can it be added again.
     private static void awaitSuccessor(Cluster cluster, Member former) {
         var topics = new Topics(cluster.bootstrap());
-        long untilNanos = System.nanoTime() + PATIENCE.toNanos();
+        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!topics.isObserver(former.id())) {
             assertThat(System.nanoTime()).as("the removed voter becomes an observer in time").isLessThan(untilNanos);
         }
@@ -93,7 +93,7 @@ class ClusterToolsIT {
         return properties.getProperty("directory.id");
     }
 
-    private static void everyNodeSaysItsVersions(Cluster cluster) {
+    private static void checkApiVersions(Cluster cluster) {
         String printed =
                 StockTool.run("broker-api-versions", "--bootstrap-server", cluster.bootstrap())
                         .succeeded();
@@ -103,7 +103,7 @@ class ClusterToolsIT {
         assertThat(printed).contains("ApiVersions(18): ").doesNotContain("ERROR");
     }
 
-    private static void replicasAreTheSame(Cluster cluster) {
+    private static void verifyReplicas(Cluster cluster) {
         List<String> arguments =
                 List.of(
                         "--broker-list",
@@ -114,19 +114,19 @@ class ClusterToolsIT {
                         "200");
         try (Child tool =
                 StockTool.start(cluster.member(1).node(), "replica-verification", arguments)) {
-            tool.awaitOutput("no lag", out -> out.contains("max lag is 0 for"), PATIENCE);
+            tool.awaitOutput("no lag", out -> out.contains("max lag is 0 for"), TIMEOUT);
         }
     }
 
     /// The shell needs files that no node is using, so it gets a copy. It may run its command
     /// before it has read the whole log, so it is restarted until the topic appears.
-    private static void theShellReadsTheMetadata(Member member) throws IOException {
+    private static void checkMetadataShell(Member member) throws IOException {
         String segment = "00000000000000000000.log";
         Path copy = member.node().directory().resolve(segment);
         Path log = member.node().dataDirectory().resolve("__cluster_metadata-0");
         Files.copy(log.resolve(segment), copy);
         String printed = "";
-        for (int i = 0; i < SHELL_STARTS_MAX && !printed.contains("placed"); i++) {
+        for (int i = 0; i < MAX_SHELL_STARTS && !printed.contains("placed"); i++) {
             printed =
                     StockTool.runProcess(
                                     member.node(),

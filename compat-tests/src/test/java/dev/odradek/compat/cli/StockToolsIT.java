@@ -44,7 +44,7 @@ import org.junit.jupiter.api.TestFactory;
 /// in `transcripts/` runs on its own node.
 class StockToolsIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long AN_HOUR_AGO_MS =
             System.currentTimeMillis() - Duration.ofHours(1).toMillis();
 
@@ -53,13 +53,13 @@ class StockToolsIT {
             Set.of("broker-configs.txt", "cluster.txt", "configs.txt", "records.txt", "topics.txt");
 
     @TestFactory
-    Stream<DynamicTest> basicToolsPrintWhatTheyPrintAgainstKafka() {
+    Stream<DynamicTest> basicToolOutputMatchesKafka() {
         return replayEach(BASIC.stream().map(Transcript.folder("transcripts")::resolve));
     }
 
     @Tag("long")
     @TestFactory
-    Stream<DynamicTest> otherToolsPrintWhatTheyPrintAgainstKafka() throws IOException {
+    Stream<DynamicTest> otherToolOutputMatchesKafka() throws IOException {
         try (Stream<Path> files = Files.list(Transcript.folder("transcripts"))) {
             return replayEach(files.filter(file -> !BASIC.contains(file.getFileName().toString())));
         }
@@ -82,7 +82,7 @@ class StockToolsIT {
     }
 
     private static void replay(Node node, Path file) throws IOException {
-        new Transcript(node, node.bootstrap(), "", (tool, line) -> normalised(node, tool, line))
+        new Transcript(node, node.bootstrap(), "", (tool, line) -> normalize(node, tool, line))
                 .replay(file);
     }
 
@@ -90,7 +90,7 @@ class StockToolsIT {
     /// coordinator, which Apache Kafka used to allow by mistake.
     @Tag("long")
     @Test
-    void theToolForTransactionsFindsAndEndsThem()
+    void transactionsToolFindsAndAbortsTransactions()
             throws IOException, ExecutionException, InterruptedException {
         Map<String, String> unverified =
                 Map.of("transaction.partition.verification.enable", "false");
@@ -99,12 +99,12 @@ class StockToolsIT {
             var topics = new Topics(node.bootstrap());
             topics.create("orders", 1, Map.of());
             topics.create("lost", 1, Map.of());
-            try (var ended = begun(node, "ended");
-                    var open = begun(node, "open")) {
+            try (var ended = beginTransaction(node, "ended");
+                    var open = beginTransaction(node, "open")) {
                 ended.commitTransaction();
                 try (var wire = new Wire(node.port())) {
                     wire.send(ProduceFrames.hanging("lost", AN_HOUR_AGO_MS));
-                    assertThat(wire.receive(PATIENCE)).isInstanceOf(Wire.Reply.Answer.class);
+                    assertThat(wire.receive(TIMEOUT)).isInstanceOf(Wire.Result.Response.class);
                 }
                 replay(node, Transcript.folder("transaction-transcripts").resolve("three.txt"));
                 assertThatThrownBy(open::commitTransaction).isInstanceOf(KafkaException.class);
@@ -112,7 +112,7 @@ class StockToolsIT {
         }
     }
 
-    private static KafkaProducer<String, String> begun(Node node, String id)
+    private static KafkaProducer<String, String> beginTransaction(Node node, String id)
             throws ExecutionException, InterruptedException {
         Map<String, Object> settings =
                 Map.of("bootstrap.servers", node.bootstrap(), "transactional.id", id);
@@ -127,7 +127,7 @@ class StockToolsIT {
     /// Static membership and the range assignor make the assignment deterministic.
     @Tag("long")
     @Test
-    void theToolsForGroupsShowMembersOfTheNewProtocol() throws IOException {
+    void groupToolsShowMembersOfConsumerProtocol() throws IOException {
         try (Node node = Node.create("stock-tools-groups", Map.of())) {
             node.format(KIND).start(KIND);
             new Topics(node.bootstrap()).create("lines", 4, Map.of());
@@ -175,7 +175,7 @@ class StockToolsIT {
             KafkaConsumer<String, String> waiting,
             int count,
             KafkaConsumer<String, String>... all) {
-        long untilNanos = System.nanoTime() + PATIENCE.toNanos();
+        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (waiting.assignment().size() != count) {
             assertThat(System.nanoTime()).as("assigned in time").isLessThan(untilNanos);
             for (var consumer : all) {
@@ -191,7 +191,7 @@ class StockToolsIT {
 
     @Tag("long")
     @Test
-    void theToolForShareGroupsShowsAMemberAtWork()
+    void shareGroupsToolShowsActiveMember()
             throws IOException, ExecutionException, InterruptedException {
         try (Node node = Node.create("stock-tools-shares", Map.of())) {
             node.format(KIND).start(KIND);
@@ -212,7 +212,7 @@ class StockToolsIT {
             try (var worker = new KafkaShareConsumer<>(settings, text, text)) {
                 worker.subscribe(List.of("jobs"));
                 int worked = 0;
-                long untilNanos = System.nanoTime() + PATIENCE.toNanos();
+                long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
                 while (worked < 2) {
                     assertThat(System.nanoTime()).as("records are consumed in time").isLessThan(untilNanos);
                     worked += worker.poll(Duration.ofMillis(200)).count();
@@ -226,7 +226,7 @@ class StockToolsIT {
     /// A single thread runs all tasks of a word count application.
     @Tag("long")
     @Test
-    void theToolForStreamsGroupsShowsAnApplicationAndResetsIt()
+    void streamsGroupsToolDescribesAndResetsApplication()
             throws IOException, ExecutionException, InterruptedException {
         Map<String, String> quick =
                 Map.of(
@@ -244,14 +244,14 @@ class StockToolsIT {
             Path transcripts = Transcript.folder("streams-transcripts");
             try (var application = counter(node)) {
                 application.start();
-                long untilNanos = System.nanoTime() + PATIENCE.toNanos();
+                long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
                 while (application.state() != KafkaStreams.State.RUNNING) {
                     assertThat(System.nanoTime()).as("the application starts in time").isLessThan(untilNanos);
                     Writers.pauseMs(50);
                 }
                 replay(node, transcripts.resolve("running.txt"));
                 replay(node, transcripts.resolve("all-kinds.txt"));
-                application.close(PATIENCE);
+                application.close(TIMEOUT);
             }
             replay(node, transcripts.resolve("stopped.txt"));
         }
@@ -287,8 +287,8 @@ class StockToolsIT {
         return new KafkaStreams(builder.build(), settings);
     }
 
-    private static String normalised(Node node, String tool, String line) {
-        String same =
+    private static String normalize(Node node, String tool, String line) {
+        String normalized =
                 line.replace(node.bootstrap(), "<address>")
                         .replace(node.dataDirectory().toString(), "<data>")
                         .replaceAll("127\\.0\\.0\\.1:\\d+", "<controller>")
@@ -301,49 +301,49 @@ class StockToolsIT {
                                 "<uuid>")
                         .replaceAll("(HighWatermark: +|MaxFollowerLagTimeMs: +)\\d+", "$1<n>");
         // Odradek's reason lists the allowed values.
-        same = same.replaceAll("(Invalid value .+ for configuration [^:]+: ).*", "$1<reason>");
+        normalized = normalized.replaceAll("(Invalid value .+ for configuration [^:]+: ).*", "$1<reason>");
         // Odradek words these errors differently.
-        same =
-                same.replace("The group still has members.", "The group is not empty.")
+        normalized =
+                normalized.replace("The group still has members.", "The group is not empty.")
                         .replace(
                                 "No such topic or partition on this server.",
                                 "This server does not host this topic-partition.");
         // Kafka prints these in any order.
-        same =
-                same.replaceAll(
+        normalized =
+                normalized.replaceAll(
                         "(SCRAM-SHA-512=iterations=\\d+), (SCRAM-SHA-256=iterations=\\d+)",
                         "$2, $1");
         if ((tool.equals("consumer-groups") && line.startsWith("readers "))
                 || (tool.equals("streams-groups") && line.startsWith("counter "))
                 || (tool.equals("share-groups") && line.startsWith("workers "))) {
-            same = same.replaceAll("(?<![\\w-])[A-Za-z0-9_-]{22}(?![\\w-])", "<member>");
+            normalized = normalized.replaceAll("(?<![\\w-])[A-Za-z0-9_-]{22}(?![\\w-])", "<member>");
         }
         if (tool.equals("features")) {
-            same = same.replaceAll("(Epoch: )\\d+", "$1<n>");
+            normalized = normalized.replaceAll("(Epoch: )\\d+", "$1<n>");
         }
         if (tool.equals("cluster")) {
-            same = same.replaceAll("(127\\.0\\.0\\.1 )\\d+ +", "$1<port> ");
+            normalized = normalized.replaceAll("(127\\.0\\.0\\.1 )\\d+ +", "$1<port> ");
         }
         if (tool.endsWith("perf-test")) {
-            same = same.replaceAll("\\d{4}-\\d{2}-\\d{2} [0-9:]+", "<time>");
-            same = same.replaceAll("(?<![A-Za-z-])[0-9]+(\\.[0-9]+)?", "<n>");
+            normalized = normalized.replaceAll("\\d{4}-\\d{2}-\\d{2} [0-9:]+", "<time>");
+            normalized = normalized.replaceAll("(?<![A-Za-z-])[0-9]+(\\.[0-9]+)?", "<n>");
         }
         if (tool.equals("verifiable-producer")) {
-            same = same.replaceAll("(_throughput\":)-?[0-9.]+", "$1<n>");
+            normalized = normalized.replaceAll("(_throughput\":)-?[0-9.]+", "$1<n>");
         }
         if (tool.equals("transactions")) {
-            same = same.replaceAll("\\b\\d{13}\\b", "<ms>").replaceAll("\\s+", " ");
+            normalized = normalized.replaceAll("\\b\\d{13}\\b", "<ms>").replaceAll("\\s+", " ");
             // The duration of a transaction, in ms or minutes.
-            same = same.replaceAll("([A-Za-z]+ \\d+ <ms>) \\d+", "$1 <ms>");
-            same = same.replaceAll("^([a-z]+ .+ <ms>) \\d+$", "$1 <minutes>");
+            normalized = normalized.replaceAll("([A-Za-z]+ \\d+ <ms>) \\d+", "$1 <ms>");
+            normalized = normalized.replaceAll("^([a-z]+ .+ <ms>) \\d+$", "$1 <minutes>");
         }
         if (tool.equals("metadata-quorum")) {
-            same =
-                    same.replaceAll("\\s+", " ")
+            normalized =
+                    normalized.replaceAll("\\s+", " ")
                             .replaceAll(
                                     "^1 [A-Za-z0-9_-]{22} \\d+ (\\d+) \\d+ \\d+",
                                     "1 <id> <n> $1 <ms> <ms>");
         }
-        return same;
+        return normalized;
     }
 }

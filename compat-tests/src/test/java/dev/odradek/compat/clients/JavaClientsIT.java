@@ -25,7 +25,7 @@ class JavaClientsIT {
     private static final int PARTITIONS = 4;
     private static final long RECORDS = Long.getLong("odradek.compat.records", 12_000L);
     private static final int COPIED = 10_000;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
 
     /// The records that one release writes with one codec, and reads back.
@@ -90,7 +90,7 @@ class JavaClientsIT {
             }
             killed.values()
                     .forEach(copier ->
-                            assertThat(copier.awaitExit(PATIENCE)).as(copier::printed).isZero());
+                            assertThat(copier.awaitExit(TIMEOUT)).as(copier::printed).isZero());
             node.kill().start(KIND);
             killed.forEach((release, copier) -> {
                 long copied = Long.parseLong(copier.out().strip());
@@ -107,7 +107,7 @@ class JavaClientsIT {
         task.setProperty("to", release.version());
         task.setProperty("partitions", Integer.toString(PARTITIONS));
         task.setProperty("count", Long.toString(count));
-        task.setProperty("timeout.ms", Long.toString(PATIENCE.toMillis()));
+        task.setProperty("timeout.ms", Long.toString(TIMEOUT.toMillis()));
         return task;
     }
 
@@ -133,7 +133,7 @@ class JavaClientsIT {
         task.setProperty("topic", workload.topic());
         task.setProperty("count", Long.toString(count));
         task.setProperty("partitions", Integer.toString(PARTITIONS));
-        task.setProperty("timeout.ms", Long.toString(PATIENCE.toMillis()));
+        task.setProperty("timeout.ms", Long.toString(TIMEOUT.toMillis()));
         task.setProperty("max.poll.records", "5000");
         at.forEach((name, value) -> {
             if (name.startsWith("next.")) {

@@ -24,10 +24,10 @@ import org.junit.jupiter.api.Timeout;
 class DuplicateBrokerIdIT {
     private static final int BROKER_ID = 3;
     private static final int SESSION_MS = 6_000;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     // Both Odradek and Apache Kafka log the name of the error.
-    private static final Pattern REFUSED =
+    private static final Pattern REJECTED =
             Pattern.compile(
                     "DUPLICATE_BROKER_REGISTRATION");
     private static final Pattern REGISTRATION =
@@ -35,7 +35,7 @@ class DuplicateBrokerIdIT {
 
     @Test
     @Timeout(240)
-    void theSecondWaitsUntilTheFirstIsDead() {
+    void duplicateBrokerRegistersOnlyAfterFirstDies() {
         try (var cluster =
                 Cluster.create(
                                 "duplicate-broker-id",
@@ -44,9 +44,9 @@ class DuplicateBrokerIdIT {
                                 port -> port)
                         .of(Node.Kind.underTest())) {
             cluster.format();
-            List<Member> atFirst = cluster.members().subList(0, BROKER_ID);
-            atFirst.forEach(Member::launch);
-            atFirst.forEach(member -> member.node().awaitStarted());
+            List<Member> initial = cluster.members().subList(0, BROKER_ID);
+            initial.forEach(Member::launch);
+            initial.forEach(member -> member.node().awaitStarted());
             Member controller = cluster.member(1);
             Member first = cluster.member(BROKER_ID);
             Member second = cluster.member(BROKER_ID + 1);
@@ -54,14 +54,14 @@ class DuplicateBrokerIdIT {
                 List<String> registered = registrations(controller);
                 assertThat(registered).hasSize(1);
 
-                Child refused = second.launch().node().process();
-                refused.awaitOutput("a rejected registration", out -> REFUSED.matcher(out).find(), PATIENCE);
+                Child rejected = second.launch().node().process();
+                rejected.awaitOutput("a rejected registration", out -> REJECTED.matcher(out).find(), TIMEOUT);
                 // The session would expire during this pause if the first broker's heartbeats did
                 // not renew it.
                 traffic.pause(SESSION_MS + 1_000);
                 traffic.awaitFlow();
                 assertThat(registrations(controller)).isEqualTo(registered);
-                assertThat(refused.isAlive()).as("the second broker is still retrying").isTrue();
+                assertThat(rejected.isAlive()).as("the second broker is still retrying").isTrue();
 
                 first.kill();
                 second.node().awaitStarted();

@@ -5,7 +5,7 @@ import dev.odradek.compat.harness.Figures;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Shape;
-import dev.odradek.compat.traffic.Harm;
+import dev.odradek.compat.traffic.NodeFault;
 import dev.odradek.compat.traffic.Silences;
 import dev.odradek.compat.traffic.Topics;
 import dev.odradek.compat.traffic.Traffic;
@@ -27,23 +27,23 @@ class FailoverIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     private static final int ROUNDS = Integer.getInteger("odradek.crash.rounds", 3);
     private static final long SEED = Long.getLong("seed", 1);
-    private static final int MORE_MS_MAX = 1_000;
+    private static final int MAX_EXTRA_PAUSE_MS = 1_000;
 
     private final Random random = new Random(SEED);
 
     /// One fault on one node, from its injection until all replicas were in sync again, in nano
     /// time.
-    private record Round(Harm harm, boolean activeController, long from, long until) {}
+    private record Round(NodeFault harm, boolean activeController, long from, long until) {}
 
     @Test
-    void whatWasAcknowledgedOutlivesAnyNode() {
+    void acknowledgedRecordsSurviveFailureOfAnyNode() {
         System.out.println("failover of " + KIND + " with -Dseed=" + SEED);
         List<Round> rounds = new ArrayList<>();
         try (var cluster = Cluster.create("failover", Shape.combined(3), Map.of()).of(KIND)) {
             cluster.format().start();
             try (var traffic = Traffic.start(cluster, Traffic.Plan.usual("failover"), SEED)) {
                 for (int number = 0; number < ROUNDS; number++) {
-                    Harm harm = Harm.values()[number % Harm.values().length];
+                    NodeFault harm = NodeFault.values()[number % NodeFault.values().length];
                     rounds.add(round(harm, cluster, traffic));
                     traffic.check("after round " + (number + 1) + ", " + rounds.getLast());
                 }
@@ -52,15 +52,15 @@ class FailoverIT {
         }
     }
 
-    private Round round(Harm harm, Cluster cluster, Traffic traffic) {
-        Member hurt = cluster.member(1 + random.nextInt(cluster.members().size()));
-        traffic.pause(random.nextInt(MORE_MS_MAX));
-        boolean active = new Topics(cluster.bootstrap()).activeController() == hurt.id();
+    private Round round(NodeFault harm, Cluster cluster, Traffic traffic) {
+        Member victim = cluster.member(1 + random.nextInt(cluster.members().size()));
+        traffic.pause(random.nextInt(MAX_EXTRA_PAUSE_MS));
+        boolean active = new Topics(cluster.bootstrap()).activeController() == victim.id();
         long from = System.nanoTime();
-        harm.inflict(hurt, traffic);
+        harm.inject(victim, traffic);
         traffic.awaitInSync();
         long until = System.nanoTime();
-        traffic.leadByPreference();
+        traffic.electPreferredLeaders();
         return new Round(harm, active, from, until);
     }
 
@@ -73,15 +73,15 @@ class FailoverIT {
                         "worst",
                         "median, all partitions",
                         "worst, all partitions");
-        for (Harm harm : Harm.values()) {
+        for (NodeFault harm : NodeFault.values()) {
             for (boolean active : new boolean[] {false, true}) {
-                List<Round> those =
+                List<Round> matching =
                         rounds.stream()
                                 .filter(round ->
                                         round.harm() == harm && round.activeController() == active)
                                 .toList();
-                if (!those.isEmpty()) {
-                    row(figures, harm, active, those, outcome.silences());
+                if (!matching.isEmpty()) {
+                    row(figures, harm, active, matching, outcome.silences());
                 }
             }
         }
@@ -90,7 +90,7 @@ class FailoverIT {
     }
 
     private static void row(
-            Figures figures, Harm harm, boolean active, List<Round> rounds, Silences silences) {
+            Figures figures, NodeFault harm, boolean active, List<Round> rounds, Silences silences) {
         double[] one =
                 sorted(
                         rounds.stream()

@@ -48,12 +48,12 @@ class LinkFaultsIT {
     private record Round(Fault fault, long from, long until) {}
 
     @Test
-    void whatWasAcknowledgedOutlivesBadLinks() {
+    void acknowledgedRecordsSurviveLinkFaults() {
         System.out.println("link faults of " + KIND + " with -Dseed=" + SEED);
         List<Round> rounds = new ArrayList<>();
         try (var links = new Links();
                 var cluster =
-                        Cluster.create("links", Shape.combined(3), _ -> SETTINGS, links::doorTo)) {
+                        Cluster.create("links", Shape.combined(3), _ -> SETTINGS, links::proxyTo)) {
             links.join(cluster);
             cluster.of(KIND).format().start();
             try (var traffic = Traffic.start(cluster, Traffic.Plan.usual("links"), SEED)) {
@@ -65,7 +65,7 @@ class LinkFaultsIT {
                     traffic.awaitFlow();
                     traffic.awaitInSync();
                     rounds.add(new Round(fault, from, System.nanoTime()));
-                    traffic.leadByPreference();
+                    traffic.electPreferredLeaders();
                     traffic.check("after round " + (number + 1) + ", " + fault);
                 }
                 report(rounds, traffic.finish());

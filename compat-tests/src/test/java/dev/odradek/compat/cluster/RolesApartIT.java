@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// quorum survives the loss of its leader.
 class RolesApartIT {
     private static final int CONTROLLERS = 3;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
     @Timeout(300)
@@ -66,7 +66,7 @@ class RolesApartIT {
     }
 
     private static void awaitVoters(Cluster cluster, Topics topics) {
-        long untilNanos = System.nanoTime() + PATIENCE.toNanos();
+        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (topics.voters().size() < CONTROLLERS) {
             assertThat(System.nanoTime())
                     .as("not all controllers are voters%n%s", cluster.printed())

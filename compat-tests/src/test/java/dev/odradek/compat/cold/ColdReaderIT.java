@@ -54,7 +54,7 @@ class ColdReaderIT {
                     // Kafka's request handler threads, which look up offsets, share this prefix.
                     Node.Kind.KAFKA,
                     List.of("data-plane-kafk"));
-    private static final Duration READ = Duration.ofMinutes(10);
+    private static final Duration READ_TIMEOUT = Duration.ofMinutes(10);
 
     /// One round with one broker.
     ///
@@ -69,7 +69,7 @@ class ColdReaderIT {
             double networkWaits) {}
 
     @Test
-    void aColdReaderBesideProducers() {
+    void coldReaderDelaysProducersLessThanWithKafka() {
         Map<Node.Kind, Node> nodes = new EnumMap<>(Node.Kind.class);
         Map<Node.Kind, List<Round>> rounds = new EnumMap<>(Node.Kind.class);
         try {
@@ -191,7 +191,7 @@ class ColdReaderIT {
             try (waits;
                     Child reader =
                             ColdReader.start(node.directory(), node.bootstrap(), "backlog")) {
-                assertThat(reader.awaitExit(READ)).as(reader.printed()).isZero();
+                assertThat(reader.awaitExit(READ_TIMEOUT)).as(reader.printed()).isZero();
                 read = reader.out().strip();
             }
             int end = producers.sent();

@@ -16,9 +16,9 @@ public final class DiskWaits implements AutoCloseable {
     private static final long PERIOD_NANOS = 2_000_000;
 
     private final List<Path> threads = new ArrayList<>();
-    private final Thread looking;
+    private final Thread sampler;
     private volatile boolean stopping;
-    private volatile long looks;
+    private volatile long samples;
     private volatile long waits;
 
     /// Starts sampling.
@@ -39,32 +39,32 @@ public final class DiskWaits implements AutoCloseable {
         if (threads.isEmpty()) {
             throw new AssertionError("no threads named " + names);
         }
-        looking = Thread.ofPlatform().daemon().name("disk-waits").start(this::look);
+        sampler = Thread.ofPlatform().daemon().name("disk-waits").start(this::sample);
     }
 
     /// Returns the fraction of samples, from 0 to 1, in which at least one thread was waiting.
     public double share() {
-        return looks == 0 ? 0 : (double) waits / looks;
+        return samples == 0 ? 0 : (double) waits / samples;
     }
 
     @Override
     public void close() {
         stopping = true;
         try {
-            looking.join();
+            sampler.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void look() {
+    private void sample() {
         while (!stopping) {
             boolean waiting = false;
             for (Path thread : threads) {
                 waiting |= isWaiting(thread);
             }
             waits += waiting ? 1 : 0;
-            looks++;
+            samples++;
             LockSupport.parkNanos(PERIOD_NANOS);
         }
     }

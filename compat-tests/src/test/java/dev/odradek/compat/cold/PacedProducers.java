@@ -18,11 +18,11 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 ///
 /// Latency is measured from the time at which a record was due.
 public final class PacedProducers implements AutoCloseable {
-    private static final Duration LAST_RECORDS = Duration.ofSeconds(30);
-    private static final int RECORDS_MAX = 4_000_000;
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
+    private static final int MAX_RECORDS = 4_000_000;
 
     private final List<KafkaProducer<byte[], byte[]>> producers = new ArrayList<>();
-    private final AtomicLongArray nanos = new AtomicLongArray(RECORDS_MAX);
+    private final AtomicLongArray nanos = new AtomicLongArray(MAX_RECORDS);
     private final String topic;
     private final long periodNanos;
     private final byte[] value;
@@ -67,7 +67,7 @@ public final class PacedProducers implements AutoCloseable {
     public void stop() {
         stopping = true;
         try {
-            thread.join(LAST_RECORDS);
+            thread.join(DRAIN_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -77,12 +77,12 @@ public final class PacedProducers implements AutoCloseable {
     @Override
     public void close() {
         stop();
-        producers.forEach(producer -> producer.close(LAST_RECORDS));
+        producers.forEach(producer -> producer.close(DRAIN_TIMEOUT));
     }
 
     private void produce() {
         long start = System.nanoTime();
-        for (int i = 0; i < RECORDS_MAX && !stopping; i++) {
+        for (int i = 0; i < MAX_RECORDS && !stopping; i++) {
             long due = start + i * periodNanos;
             long early = due - System.nanoTime();
             if (early > 0) {

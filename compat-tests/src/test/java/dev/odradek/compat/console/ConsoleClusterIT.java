@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 /// Tests the console of a three-node cluster in a browser. The steps are in `console/cluster.mjs`.
 @Tag("long")
 class ConsoleClusterIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int RECORDS = 20;
     private static final int HEAVY_RECORDS = 256;
     private static final int HEAVY_RECORD_BYTES = 16 * 1024;
@@ -45,7 +45,7 @@ class ConsoleClusterIT {
     private final List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
 
     @Test
-    void groupsRunAndReplicasMove() throws Exception {
+    void managesGroupsAndReassignments() throws Exception {
         Browser.require();
         try (Cluster cluster =
                 Cluster.create(
@@ -66,12 +66,12 @@ class ConsoleClusterIT {
                     var worker = worker(cluster.bootstrap())) {
                 counter.start();
                 doMostJobs(worker);
-                assertThat(counted.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+                assertThat(counted.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
                 Browser.run("running", address);
                 counter.close(
                         CloseOptions.groupMembershipOperation(
                                         CloseOptions.GroupMembershipOperation.LEAVE_GROUP)
-                                .withTimeout(PATIENCE));
+                                .withTimeout(TIMEOUT));
             }
             Browser.run("stopped", address);
             Browser.run("moves", address);
@@ -163,12 +163,12 @@ class ConsoleClusterIT {
     /// offset to the end offset.
     private static void doMostJobs(KafkaShareConsumer<byte[], byte[]> worker) {
         worker.subscribe(List.of("jobs"));
-        var jobs = worker.poll(PATIENCE);
+        var jobs = worker.poll(TIMEOUT);
         assertThat(jobs.count()).isEqualTo(RECORDS);
         for (var job : jobs) {
             boolean isDone = job.offset() < 5 || job.offset() >= 10;
             worker.acknowledge(job, isDone ? AcknowledgeType.ACCEPT : AcknowledgeType.RELEASE);
         }
-        assertThat(worker.commitSync(PATIENCE).values()).containsOnly(Optional.empty());
+        assertThat(worker.commitSync(TIMEOUT).values()).containsOnly(Optional.empty());
     }
 }

@@ -41,7 +41,7 @@ class ConsoleIT {
     /// Uses the stub, which shows more kinds of problems than a few real nodes could.
     @Tag("long")
     @Test
-    void everyPageIsForEverybody() {
+    void everyPageIsAccessible() {
         try (ConsoleStub stub = ConsoleStub.start()) {
             Browser.run("pages", stub.address());
             Browser.run("hidden", stub.address());
@@ -69,7 +69,7 @@ class ConsoleIT {
 
     @Tag("long")
     @Test
-    void visitorsDoWhatTheyMay() {
+    void enforcesPermissionsOfLoggedInUsers() {
         var alice = new SaslLogin("PLAIN", "alice", "alice-secret");
         var settings = new HashMap<String, String>();
         settings.put("odradek.http.port", Integer.toString(port));
@@ -113,8 +113,8 @@ class ConsoleIT {
                     producer.send(new ProducerRecord<>("orders", partition, key, key)).get();
                 }
             }
-            byte[] unseen = "ע\u202Egnp.exe\u0000\n".getBytes(StandardCharsets.UTF_8);
-            var odd = new ProducerRecord<>("odd", markup, unseen);
+            byte[] invisible = "ע\u202Egnp.exe\u0000\n".getBytes(StandardCharsets.UTF_8);
+            var odd = new ProducerRecord<>("odd", markup, invisible);
             odd.headers().add(MARKUP, markup);
             producer.send(odd).get();
             producer.send(new ProducerRecord<>("odd", new byte[] {0, -1}, null)).get();

@@ -97,7 +97,7 @@ class ConsoleSpeedIT {
     private final HttpClient client = HttpClient.newHttpClient();
 
     @Test
-    void answersAndPagesOfALargeCluster() throws Exception {
+    void measuresResponsesAndPagesOfLargeCluster() throws Exception {
         Browser.require();
         try (Node node = Node.create("console-speed", settings())) {
             node.environment("KAFKA_HEAP_OPTS", "-Xmx1g");
@@ -106,7 +106,7 @@ class ConsoleSpeedIT {
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
                 fillLists(admin);
                 joinWideGroup(admin, node.bootstrap());
-                beginMoves(admin, node);
+                startReassignments(admin, node);
             }
 
             node.stop().start(Kind.ODRADEK);
@@ -149,7 +149,7 @@ class ConsoleSpeedIT {
             var commits = new ArrayList<KafkaFuture<Void>>();
             var acls = new ArrayList<AclBinding>();
             for (int i = 0; i < TOPICS; i += 2) {
-                var offsets = beginnings(List.of(topic(i)));
+                var offsets = zeroOffsets(List.of(topic(i)));
                 commits.add(
                         admin.alterConsumerGroupOffsets("group-%05d".formatted(i), offsets).all());
                 if (commits.size() % BATCH == 0) {
@@ -199,7 +199,7 @@ class ConsoleSpeedIT {
         return new KafkaProducer<>(Map.of("bootstrap.servers", bootstrap), bytes, bytes);
     }
 
-    private static Map<TopicPartition, OffsetAndMetadata> beginnings(List<String> topics) {
+    private static Map<TopicPartition, OffsetAndMetadata> zeroOffsets(List<String> topics) {
         var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
         for (String topic : topics) {
             for (int partition = 0; partition < PARTITIONS; partition++) {
@@ -240,7 +240,7 @@ class ConsoleSpeedIT {
     /// closing.
     private static void joinWideGroup(Admin admin, String bootstrap) throws Exception {
         List<String> topics = IntStream.range(0, ROWS).mapToObj(ConsoleSpeedIT::topic).toList();
-        admin.alterConsumerGroupOffsets("wide", beginnings(topics)).all().get();
+        admin.alterConsumerGroupOffsets("wide", zeroOffsets(topics)).all().get();
         Map<String, Object> settings =
                 Map.of(
                         "bootstrap.servers", bootstrap,
@@ -257,7 +257,7 @@ class ConsoleSpeedIT {
 
     /// Starts a full page of reassignments that never complete, because their target broker is
     /// stopped.
-    private static void beginMoves(Admin admin, Node first) throws Exception {
+    private static void startReassignments(Admin admin, Node first) throws Exception {
         String listener = "PLAINTEXT://127.0.0.1:" + Ports.free();
         var settings =
                 Map.of(
@@ -292,14 +292,14 @@ class ConsoleSpeedIT {
     }
 
     /// Prints the response time of each API path for a user.
-    private void measure(String who, String user) throws IOException, InterruptedException {
+    private void measure(String description, String user) throws IOException, InterruptedException {
         // Warm up the HTTP client.
         for (int i = 0; i < ROUNDS; i++) {
             assertThat(send(HttpRequest.newBuilder(URI.create(address("/health/live")))))
                     .extracting(HttpResponse::statusCode)
                     .isEqualTo(200);
         }
-        System.out.println("Response time in ms for " + who + ": first, median");
+        System.out.println("Response time in ms for " + description + ": first, median");
         double login = System.nanoTime();
         HttpResponse<String> session =
                 send(
@@ -317,12 +317,12 @@ class ConsoleSpeedIT {
             var times = new ArrayList<Double>();
             for (int i = 0; i <= ROUNDS; i++) {
                 double start = System.nanoTime();
-                HttpResponse<String> answer =
+                HttpResponse<String> response =
                         send(
                                 HttpRequest.newBuilder(URI.create(address("/console/api/" + path)))
                                         .header("Cookie", cookie));
                 times.add(millisSince(start));
-                assertThat(answer.statusCode()).as(path + answer.body()).isIn(200, 403, 404);
+                assertThat(response.statusCode()).as(path + response.body()).isIn(200, 403, 404);
             }
             double first = times.removeFirst();
             times.sort(null);

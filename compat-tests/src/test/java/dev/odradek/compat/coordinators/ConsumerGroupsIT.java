@@ -4,7 +4,7 @@ import dev.odradek.compat.harness.Cluster;
 import dev.odradek.compat.harness.Member;
 import dev.odradek.compat.harness.Node;
 import dev.odradek.compat.harness.Shape;
-import dev.odradek.compat.traffic.Harm;
+import dev.odradek.compat.traffic.NodeFault;
 import dev.odradek.compat.traffic.Traffic;
 import java.util.Map;
 import java.util.Random;
@@ -25,7 +25,7 @@ class ConsumerGroupsIT {
                     "group.consumer.min.heartbeat.interval.ms", "1000");
 
     @Test
-    void theGroupReadsEverythingWhileMembersAndNodesDie() {
+    void groupReadsAllRecordsWhileMembersAndNodesAreKilled() {
         var random = new Random(SEED);
         try (var cluster =
                 Cluster.create("consumer-groups", Shape.combined(3), SHORT_SESSIONS)
@@ -35,8 +35,8 @@ class ConsumerGroupsIT {
                 for (int round = 1; round <= ROUNDS; round++) {
                     traffic.replaceMember();
                     traffic.pause(random.nextInt(1_000));
-                    Member hurt = cluster.member(1 + random.nextInt(3));
-                    Harm.KILLED.inflict(hurt, traffic);
+                    Member victim = cluster.member(1 + random.nextInt(3));
+                    NodeFault.KILLED.inject(victim, traffic);
                     traffic.awaitInSync();
                     traffic.check("after round " + round);
                 }

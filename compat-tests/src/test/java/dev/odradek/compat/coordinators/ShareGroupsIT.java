@@ -39,17 +39,17 @@ class ShareGroupsIT {
     private record Kill(long from, long until) {}
 
     @Test
-    void theGroupProcessesEverythingWhileMembersAndNodesDie() {
-        goThrough("share-groups", ROUNDS, KIND);
+    void groupProcessesAllRecordsWhileMembersAndNodesAreKilled() {
+        runRounds("share-groups", ROUNDS, KIND);
     }
 
     /// Share state that one implementation stores is read by partition leaders of the other.
     @Test
-    void theGroupLivesOnNodesOfBothKinds() {
-        goThrough("mixed-share-groups", Math.ceilDiv(ROUNDS, 2), KIND, Node.Kind.KAFKA, KIND);
+    void groupWorksInMixedCluster() {
+        runRounds("mixed-share-groups", Math.ceilDiv(ROUNDS, 2), KIND, Node.Kind.KAFKA, KIND);
     }
 
-    private static void goThrough(String name, int rounds, Node.Kind... kinds) {
+    private static void runRounds(String name, int rounds, Node.Kind... kinds) {
         var random = new Random(SEED);
         var members = new ArrayList<Kill>();
         var nodes = new ArrayList<Kill>();
@@ -61,12 +61,12 @@ class ShareGroupsIT {
                     traffic.replaceMember();
                     members.add(new Kill(from, System.nanoTime()));
 
-                    Member hurt = cluster.member(1 + random.nextInt(3));
+                    Member victim = cluster.member(1 + random.nextInt(3));
                     from = System.nanoTime();
-                    hurt.kill();
+                    victim.kill();
                     traffic.awaitFlow();
                     nodes.add(new Kill(from, System.nanoTime()));
-                    hurt.start();
+                    victim.start();
                     traffic.awaitInSync();
                     traffic.check("after round " + round);
                 }

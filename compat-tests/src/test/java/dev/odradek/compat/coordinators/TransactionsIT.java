@@ -37,9 +37,9 @@ class TransactionsIT {
     private static final String ORIGINAL = "original";
     private static final int PARTITIONS = 2;
     private static final int RECORDS_PER_TRANSACTION = Math.max(20, RECORDS / 1_000);
-    private static final int MORE_MS_MAX = 1_000;
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
-    private static final Duration COPIED = Duration.ofMinutes(RECORDS / 20_000 + 4L);
+    private static final int MAX_EXTRA_PAUSE_MS = 1_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration COPY_TIMEOUT = Duration.ofMinutes(RECORDS / 20_000 + 4L);
 
     private static final Map<String, String> SETTINGS =
             Map.of(
@@ -51,17 +51,17 @@ class TransactionsIT {
     /// A fault or node replacement that occurs while records are copied.
     @FunctionalInterface
     private interface Event {
-        void happen(Copiers copying, String copy);
+        void run(Copiers copying, String copy);
     }
 
     @Test
-    void aCopyEqualsTheOriginalWhoeverIsKilled() {
+    void copyEqualsOriginalWhileNodesAndCopiersAreKilled() {
         copy("transactions", this::kills, KIND);
     }
 
     @Tag("long")
     @Test
-    void aCopyEqualsTheOriginalBesideKafkaNodes() {
+    void copyEqualsOriginalInMixedCluster() {
         copy("transactions-mixed", this::kills, KIND, Kind.KAFKA, KIND);
     }
 
@@ -69,7 +69,7 @@ class TransactionsIT {
     /// replacement.
     @Test
     @EnabledIfSystemProperty(named = "odradek.crash.kills", matches = "[1-9][0-9]+")
-    void aCopyEqualsTheOriginalWhileNodesAreReplaced() {
+    void copyEqualsOriginalWhileNodesAreReplaced() {
         copy("transactions-replaced", this::replacements, Kind.KAFKA);
     }
 
@@ -115,15 +115,15 @@ class TransactionsIT {
                 String copy = "copy-" + ++copies;
                 topics.create(copy, PARTITIONS, Map.of());
                 var what = new Copiers.Plan(ORIGINAL, copy, PARTITIONS, RECORDS_PER_TRANSACTION);
-                long deadline = System.nanoTime() + COPIED.toNanos();
+                long deadline = System.nanoTime() + COPY_TIMEOUT.toNanos();
                 try (var copying = Copiers.start(cluster, what)) {
                     while (!copying.areDone()) {
                         assertThat(System.nanoTime())
                                 .withFailMessage(() -> copying + "\n" + cluster.printed())
                                 .isLessThan(deadline);
-                        Writers.pauseMs(random.nextInt(MORE_MS_MAX));
+                        Writers.pauseMs(random.nextInt(MAX_EXTRA_PAUSE_MS));
                         if (!events.isEmpty()) {
-                            events.remove().happen(copying, copy);
+                            events.remove().run(copying, copy);
                         }
                     }
                     copiers += copying.starts();
@@ -144,7 +144,7 @@ class TransactionsIT {
     private void killNode(Cluster cluster, Topics topics, String copy) {
         Member killed = cluster.member(1 + random.nextInt(cluster.members().size()));
         killed.kill();
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (topics.leaders(copy).contains(killed.id())) {
             assertThat(System.nanoTime())
                     .withFailMessage(() -> killed + " is still a leader\n" + cluster.printed())
@@ -157,6 +157,6 @@ class TransactionsIT {
 
     /// Includes the transaction state and offsets topics, which exist once a copier has used them.
     private static void awaitInSync(Topics topics) {
-        topics.names().forEach(topic -> topics.awaitInSync(topic, PATIENCE));
+        topics.names().forEach(topic -> topics.awaitInSync(topic, TIMEOUT));
     }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param latencies per-record latencies; empty unless the records were sent one by one
 public record AckRate(double perSecond, Latencies latencies) {
     private static final int VALUE_BYTES = 100;
-    private static final int PATIENCE_SECONDS = 60;
+    private static final int TIMEOUT_SECONDS = 60;
 
     /// How producers send.
     public enum Sending {
@@ -46,32 +46,32 @@ public record AckRate(double perSecond, Latencies latencies) {
             Sending sending,
             Duration warmUp,
             Duration measured) {
-        List<One> all = new ArrayList<>();
+        List<ProducerThread> all = new ArrayList<>();
         try {
             for (int i = 0; i < producers; i++) {
-                all.add(new One(bootstrap, topic, i % partitions, sending));
+                all.add(new ProducerThread(bootstrap, topic, i % partitions, sending));
             }
-            all.forEach(One::awaitFirst);
+            all.forEach(ProducerThread::awaitFirst);
             LockSupport.parkNanos(warmUp.toNanos());
-            all.forEach(One::count);
+            all.forEach(ProducerThread::count);
             long beginning = System.nanoTime();
             LockSupport.parkNanos(measured.toNanos());
-            all.forEach(One::stop);
+            all.forEach(ProducerThread::stop);
             double seconds = (System.nanoTime() - beginning) / 1e9;
             long acknowledged = all.stream().mapToLong(one -> one.acknowledged.sum()).sum();
-            all.forEach(One::end);
+            all.forEach(ProducerThread::end);
             long[] nanos =
                     all.stream()
                             .flatMapToLong(one -> one.nanos.stream().mapToLong(Long::longValue))
                             .toArray();
             return new AckRate(acknowledged / seconds, new Latencies(nanos));
         } finally {
-            all.forEach(One::stop);
+            all.forEach(ProducerThread::stop);
         }
     }
 
     /// One producer and its thread.
-    private static final class One {
+    private static final class ProducerThread {
         final LongAdder acknowledged = new LongAdder();
         private final CountDownLatch first = new CountDownLatch(1);
         final List<Long> nanos = new ArrayList<>();
@@ -84,7 +84,7 @@ public record AckRate(double perSecond, Latencies latencies) {
         private volatile boolean stopping;
 
         @SuppressWarnings("NullAway") // the client accepts a null key but does not annotate it
-        One(String bootstrap, String topic, int partition, Sending sending) {
+        ProducerThread(String bootstrap, String topic, int partition, Sending sending) {
             this.settings = new HashMap<>(Map.of("bootstrap.servers", bootstrap, "acks", "all"));
             if (sending == Sending.ONE_BY_ONE) {
                 settings.put("linger.ms", "0");
@@ -98,7 +98,7 @@ public record AckRate(double perSecond, Latencies latencies) {
 
         void awaitFirst() {
             try {
-                if (!first.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+                if (!first.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                     throw new AssertionError("no acknowledgement", failure.get());
                 }
             } catch (InterruptedException e) {
@@ -118,7 +118,7 @@ public record AckRate(double perSecond, Latencies latencies) {
 
         void end() {
             try {
-                if (!thread.join(Duration.ofSeconds(PATIENCE_SECONDS))) {
+                if (!thread.join(Duration.ofSeconds(TIMEOUT_SECONDS))) {
                     throw new AssertionError("a producer did not stop");
                 }
             } catch (InterruptedException e) {
@@ -154,7 +154,7 @@ public record AckRate(double perSecond, Latencies latencies) {
         private void sendAndWait(KafkaProducer<byte[], byte[]> producer)
                 throws InterruptedException, ExecutionException, TimeoutException {
             long beginning = System.nanoTime();
-            producer.send(record).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            producer.send(record).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             first.countDown();
             if (counting) {
                 acknowledged.increment();

@@ -38,7 +38,7 @@ class FlushRateIT {
     }
 
     @Test
-    void acknowledgedWithAFlushBeforeEach() {
+    void measuresThroughputWithFlushPerRecord() {
         Map<Row, List<AckRate>> rates = new LinkedHashMap<>();
         for (Node.Kind kind : Node.Kind.values()) {
             measure(kind, rates);

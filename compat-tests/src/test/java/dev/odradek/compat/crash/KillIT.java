@@ -33,7 +33,7 @@ class KillIT {
     private static final long SEED = Long.getLong("seed", 1);
 
     private static final int ACKNOWLEDGED_BETWEEN_MIN = 1_000;
-    private static final int MORE_MS_MAX = 1_500;
+    private static final int MAX_EXTRA_PAUSE_MS = 1_500;
     private static final double RECOVERY_KILLED = 0.25;
     private static final int PARTITIONS = 2;
     private static final long RETAINED_BYTES = 6L << 20;
@@ -68,7 +68,7 @@ class KillIT {
     private int recoveriesKilled;
 
     @Test
-    void whatWasAcknowledgedOutlivesKills() {
+    void acknowledgedRecordsSurviveKills() {
         System.out.println("kills of " + KIND + " with -Dseed=" + SEED);
         long beginning = System.nanoTime();
         List<Writer> writers = new ArrayList<>();
@@ -82,24 +82,24 @@ class KillIT {
                 writers.add(writer(writers.size(), node, codec));
             }
             List<Strand> strands = writers.stream().flatMap(w -> w.strands().stream()).toList();
-            var along = History.alongside(strands);
-            try (var reader = Reader.follow(node.bootstrap(), along)) {
+            var concurrent = History.alongside(strands);
+            try (var reader = Reader.follow(node.bootstrap(), concurrent)) {
                 for (int kill = 1; kill <= KILLS; kill++) {
                     awaitAcknowledged(writers, node);
                     killOnce(node);
-                    assertThat(along.complaints()).as("after kill %d", kill).isEmpty();
+                    assertThat(concurrent.violations()).as("after kill %d", kill).isEmpty();
                 }
                 writers.forEach(Writer::finish);
                 reader.finish();
             }
-            assertThat(along.complaints()).as("violations seen by the concurrent reader").isEmpty();
-            assertThat(along.lostAtEnd()).as("records lost, concurrent reader").isZero();
+            assertThat(concurrent.violations()).as("violations seen by the concurrent reader").isEmpty();
+            assertThat(concurrent.lostAtEnd()).as("records lost, concurrent reader").isZero();
             topics.set("compacted", "min.cleanable.dirty.ratio", "1");
             node.stop().start(KIND);
             var afterwards = History.afterwards(strands);
             Reader.readAll(node.bootstrap(), afterwards);
-            report(writers, topics, along, afterwards, System.nanoTime() - beginning);
-            assertThat(afterwards.complaints()).as("violations seen by the final read").isEmpty();
+            report(writers, topics, concurrent, afterwards, System.nanoTime() - beginning);
+            assertThat(afterwards.violations()).as("violations seen by the final read").isEmpty();
             assertThat(afterwards.lostAtEnd()).as("records lost, final read").isZero();
             assertThat(topics.sizeBytes("retained"))
                     .as("bytes kept by retention")
@@ -124,7 +124,7 @@ class KillIT {
     /// Waits for enough acknowledgments since the previous kill, and then for a random time.
     private void awaitAcknowledged(List<Writer> writers, Node node) {
         long before = Writers.awaitMore(writers, ACKNOWLEDGED_BETWEEN_MIN, node);
-        Writers.pauseMs(random.nextInt(MORE_MS_MAX));
+        Writers.pauseMs(random.nextInt(MAX_EXTRA_PAUSE_MS));
         between = Math.min(between, Writers.acknowledged(writers) - before);
     }
 
@@ -147,7 +147,7 @@ class KillIT {
     }
 
     private void report(
-            List<Writer> writers, Topics topics, History along, History afterwards, long nanos) {
+            List<Writer> writers, Topics topics, History concurrent, History afterwards, long nanos) {
         Collections.sort(startsMs);
         long compacted =
                 writers.stream()
@@ -162,10 +162,10 @@ class KillIT {
                 .row("acknowledged in total", Writers.acknowledged(writers))
                 .row("restart time, median ms", startsMs.get(startsMs.size() / 2))
                 .row("restart time, longest ms", startsMs.getLast())
-                .row("read concurrently", along.records())
+                .row("read concurrently", concurrent.records())
                 .row("read at the end", afterwards.records())
                 .row("lost", afterwards.lostAtEnd())
-                .row("duplicates, reorderings and gaps", afterwards.complaints().size())
+                .row("duplicates, reorderings and gaps", afterwards.violations().size())
                 .row("stays: bytes", topics.sizeBytes("stays"))
                 .row("retained: bytes", topics.sizeBytes("retained"))
                 .row("retained: first offset of partition 0", topics.start("retained", 0))

@@ -35,19 +35,19 @@ class PowerCutClusterIT {
     private static final int NODES = 3;
     private static final long IMAGE_BYTES = 2L << 30;
     private static final int LOAD_MS = 2_000;
-    private static final int MORE_MS_MAX = 2_000;
+    private static final int MAX_EXTRA_PAUSE_MS = 2_000;
     private static final Map<String, String> FLUSHED = Map.of("log.flush.interval.messages", "1");
 
     private final Random random = new Random(SEED);
     private final List<Ext4Image> disks = new ArrayList<>();
 
     @Test
-    void nothingAcknowledgedIsLostWhereEachMessageIsFlushed() {
+    void losesNoAcknowledgedRecordsWithFlushPerMessage() {
         System.out.println("power cuts of three " + KIND + " nodes with -Dseed=" + SEED);
         try (var cluster = cluster("cuts-flushed", KIND, FLUSHED);
                 var traffic = Traffic.start(cluster, Traffic.Plan.usual("flushed"), SEED)) {
             for (int cut = 1; cut <= CUTS; cut++) {
-                traffic.pause(LOAD_MS + random.nextInt(MORE_MS_MAX));
+                traffic.pause(LOAD_MS + random.nextInt(MAX_EXTRA_PAUSE_MS));
                 cut();
                 cluster.members().forEach(Member::kill);
                 restart(cluster);
@@ -65,10 +65,10 @@ class PowerCutClusterIT {
     }
 
     @Test
-    void kafkaLosesAcknowledgedRecordsWhereNothingIsFlushed() {
+    void kafkaLosesAcknowledgedRecordsWithoutFlushes() {
         try (var cluster = cluster("cuts-unflushed", Node.Kind.KAFKA, Map.of());
                 var traffic = Traffic.start(cluster, Traffic.Plan.usual("unflushed"), SEED)) {
-            traffic.pause(LOAD_MS + random.nextInt(MORE_MS_MAX));
+            traffic.pause(LOAD_MS + random.nextInt(MAX_EXTRA_PAUSE_MS));
             cut();
             traffic.abandon();
             cluster.members().forEach(Member::kill);

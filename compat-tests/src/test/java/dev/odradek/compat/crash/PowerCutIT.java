@@ -35,7 +35,7 @@ class PowerCutIT {
     private static final long SEED = Long.getLong("seed", 1);
     private static final int CUTS = Integer.getInteger("odradek.crash.cuts", 3);
     private static final int KAFKA_CUTS = Integer.getInteger("odradek.crash.kafka.cuts", 1);
-    private static final double HALF =
+    private static final double DISK_RATE_SHARE =
             Double.parseDouble(System.getProperty("odradek.crash.disk.share", "0.5"));
     private static final int LOAD_MS = Integer.getInteger("odradek.crash.load.ms", 4_000);
 
@@ -45,7 +45,7 @@ class PowerCutIT {
     private static final int PARTITIONS = 4;
     private static final int WRITERS = 4;
     private static final int FLUSHED_BETWEEN_MIN = 200;
-    private static final int MORE_MS_MAX = 1_000;
+    private static final int MAX_EXTRA_PAUSE_MS = 1_000;
     private static final int SMALL_BYTES = 400;
     private static final int LARGE_BYTES = 8_000;
 
@@ -55,24 +55,24 @@ class PowerCutIT {
     private final Random random = new Random(SEED);
 
     @Test
-    void nothingAcknowledgedIsLostWhereEachMessageIsFlushed() {
+    void losesNoAcknowledgedRecordsWithFlushPerMessage() {
         cutWithFlushes(Node.Kind.ODRADEK);
     }
 
     @Test
-    void aPowerCutTakesTheLatestRecordsAndNoOthers() {
+    void losesOnlyLatestRecordsWithoutFlushes() {
         cutWithoutFlushes(Node.Kind.ODRADEK);
     }
 
     @Tag("long")
     @Test
-    void kafkaLosesNothingWhereEachMessageIsFlushed() {
+    void kafkaLosesNothingWithFlushPerMessage() {
         cutWithFlushes(Node.Kind.KAFKA);
     }
 
     @Tag("long")
     @Test
-    void kafkaLosesItsLatestRecordsAndNoOthers() {
+    void kafkaLosesOnlyLatestRecordsWithoutFlushes() {
         cutWithoutFlushes(Node.Kind.KAFKA);
     }
 
@@ -91,12 +91,12 @@ class PowerCutIT {
             for (int id = 0; id < WRITERS; id++) {
                 writers.add(writer(id, node, "flushed", new Writer.Load(1_000, SMALL_BYTES)));
             }
-            var along = History.alongside(strands(writers));
-            try (var reader = Reader.follow(node.bootstrap(), along)) {
+            var concurrent = History.alongside(strands(writers));
+            try (var reader = Reader.follow(node.bootstrap(), concurrent)) {
                 for (int cut = 1; cut <= cuts; cut++) {
                     awaitAcknowledged(writers, node);
                     cutAndRestart(disk, node, kind);
-                    assertThat(along.complaints()).as("after cut %d", cut).isEmpty();
+                    assertThat(concurrent.violations()).as("after cut %d", cut).isEmpty();
                 }
                 writers.forEach(Writer::finish);
                 reader.finish();
@@ -108,10 +108,10 @@ class PowerCutIT {
                     .row("acknowledged", Writers.acknowledged(writers))
                     .row("read", afterwards.records())
                     .row("acknowledged, then lost", afterwards.lostAtEnd())
-                    .row("duplicates, reorderings and gaps", afterwards.complaints().size())
+                    .row("duplicates, reorderings and gaps", afterwards.violations().size())
                     .print();
-            assertThat(along.complaints()).as("violations seen by the concurrent reader").isEmpty();
-            assertThat(afterwards.complaints()).as("violations seen by the final read").isEmpty();
+            assertThat(concurrent.violations()).as("violations seen by the concurrent reader").isEmpty();
+            assertThat(afterwards.violations()).as("violations seen by the final read").isEmpty();
             assertThat(afterwards.lostAtEnd()).as("lost").isZero();
             node.stop();
         } finally {
@@ -126,7 +126,7 @@ class PowerCutIT {
         List<Cut> all = new ArrayList<>();
         try (var disk = Ext4Image.create(name + "-disk", IMAGE_BYTES)) {
             double diskRate = disk.sequentialBytesPerSecond(PROBE_BYTES);
-            int recordsPerSecond = (int) (HALF * diskRate / (0.75 * LARGE_BYTES) / WRITERS);
+            int recordsPerSecond = (int) (DISK_RATE_SHARE * diskRate / (0.75 * LARGE_BYTES) / WRITERS);
             try (Node node = node(name, disk, kind)) {
                 for (int cut = 1; cut <= cuts; cut++) {
                     all.add(
@@ -170,10 +170,10 @@ class PowerCutIT {
             for (int id = 0; id < WRITERS; id++) {
                 writers.add(writer(id, node, topic, load));
             }
-            Writers.pauseMs(LOAD_MS + random.nextInt(MORE_MS_MAX));
+            Writers.pauseMs(LOAD_MS + random.nextInt(MAX_EXTRA_PAUSE_MS));
             long cutNanos = System.nanoTime();
             disk.cut();
-            writers.forEach(Writer::abandonLater);
+            writers.forEach(Writer::abandonAsync);
             node.kill();
             writers.forEach(Writer::abandon);
             restart(disk, node, kind);
@@ -187,7 +187,7 @@ class PowerCutIT {
                     history.lostAtEnd(),
                     history.lostAtEnd() == 0 ? 0 : (cutNanos - history.oldestLostNanos()) / 1e6,
                     seconds * 1e3,
-                    history.complaints());
+                    history.violations());
         } finally {
             writers.forEach(Writer::close);
         }
@@ -216,7 +216,7 @@ class PowerCutIT {
 
     private void awaitAcknowledged(List<Writer> writers, Node node) {
         Writers.awaitMore(writers, FLUSHED_BETWEEN_MIN, node);
-        Writers.pauseMs(random.nextInt(MORE_MS_MAX));
+        Writers.pauseMs(random.nextInt(MAX_EXTRA_PAUSE_MS));
     }
 
     private static void cutAndRestart(Ext4Image disk, Node node, Node.Kind kind) {

@@ -34,14 +34,14 @@ class RestartIT {
     private static final int PARTITIONS = Integer.getInteger("odradek.crash.partitions", 10);
     private static final int VALUE_BYTES = 4_000;
     private static final int PRODUCERS = 2;
-    private static final Duration FIRST = Duration.ofMinutes(10);
+    private static final Duration FIRST_RECORD_TIMEOUT = Duration.ofMinutes(10);
     private static final Map<String, String> NO_FLUSH = Map.of("odradek.flush.window.ms", "0");
 
     /// One broker's figures.
     private record Restart(double mibPerSecond, double firstSeconds, String loaded) {}
 
     @Test
-    void allIsThereAfterARestart() {
+    void keepsAllRecordsAcrossKillAndRestart() {
         Restart ours = restart("restart-odradek", Node.Kind.ODRADEK, Map.of());
         Restart unflushed = restart("restart-unflushed", Node.Kind.ODRADEK, NO_FLUSH);
         Restart kafka = restart("restart-kafka", Node.Kind.KAFKA, Map.of());
@@ -76,12 +76,12 @@ class RestartIT {
             node.kill();
             double writing = (last - beginning) / 1e9;
             double first = first(node, kind);
-            long there = 0;
+            long present = 0;
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 assertThat(topics.start(bulk.topic(), partition)).isZero();
-                there += topics.end(bulk.topic(), partition);
+                present += topics.end(bulk.topic(), partition);
             }
-            assertThat(there).as("records of %s", name).isEqualTo(records + 1);
+            assertThat(present).as("records of %s", name).isEqualTo(records + 1);
             String loaded =
                     node.process()
                             .out()
@@ -101,8 +101,8 @@ class RestartIT {
                         "bootstrap.servers", node.bootstrap(),
                         "acks", "all",
                         "linger.ms", "0",
-                        "max.block.ms", FIRST.toMillis(),
-                        "delivery.timeout.ms", Math.toIntExact(FIRST.toMillis()),
+                        "max.block.ms", FIRST_RECORD_TIMEOUT.toMillis(),
+                        "delivery.timeout.ms", Math.toIntExact(FIRST_RECORD_TIMEOUT.toMillis()),
                         "reconnect.backoff.ms", "5",
                         "reconnect.backoff.max.ms", "5",
                         "retry.backoff.ms", "5",
@@ -114,7 +114,7 @@ class RestartIT {
             Child server = node.launch(kind);
             try {
                 producer.send(new ProducerRecord<>("bulk", new byte[100]))
-                        .get(FIRST.toSeconds(), TimeUnit.SECONDS);
+                        .get(FIRST_RECORD_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new AssertionError(e);

@@ -34,7 +34,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 /// producers, groups, committed offsets and features. Two views of the same directory must be
 /// equal, whether Kafka or Odradek serves it.
 public final class ClusterView {
-    private static final Duration READ = Duration.ofSeconds(60);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
     private final SortedMap<String, String> lines = new TreeMap<>();
     private final Admin admin;
@@ -132,9 +132,9 @@ public final class ClusterView {
                         "max timestamp", OffsetSpec.maxTimestamp(),
                         "timestamp", OffsetSpec.forTimestamp(FilledDirectory.MIDDLE_TIMESTAMP));
         kinds.forEach((kind, spec) -> {
-            Map<TopicPartition, OffsetSpec> asked = new TreeMap<>(BY_NAME);
-            partitions.forEach(partition -> asked.put(partition, spec));
-            get(admin.listOffsets(asked).all())
+            Map<TopicPartition, OffsetSpec> request = new TreeMap<>(BY_NAME);
+            partitions.forEach(partition -> request.put(partition, spec));
+            get(admin.listOffsets(request).all())
                     .forEach((partition, found) ->
                             lines.put(
                                     "offset " + kind + " " + partition,
@@ -152,7 +152,7 @@ public final class ClusterView {
     /// partition at startup.
     private void producers(List<TopicPartition> all) {
         List<TopicPartition> partitions =
-                all.stream().filter(partition -> !startsAtItsEnd(partition)).toList();
+                all.stream().filter(partition -> !isEmptyPartition(partition)).toList();
         get(admin.describeProducers(partitions).all())
                 .forEach((partition, state) ->
                         state.activeProducers()
@@ -175,7 +175,7 @@ public final class ClusterView {
                                                                 .currentTransactionStartOffset())));
     }
 
-    private boolean startsAtItsEnd(TopicPartition partition) {
+    private boolean isEmptyPartition(TopicPartition partition) {
         return offset("earliest", partition).equals(offset("latest", partition));
     }
 
@@ -203,8 +203,8 @@ public final class ClusterView {
                         config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
-            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, READ);
-            long deadline = System.nanoTime() + READ.toNanos();
+            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, READ_TIMEOUT);
+            long deadline = System.nanoTime() + READ_TIMEOUT.toNanos();
             while (partitions.stream()
                     .anyMatch(at -> consumer.position(at) < ends.getOrDefault(at, 0L))) {
                 if (System.nanoTime() > deadline) {

@@ -24,33 +24,33 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class CompactedDirectoryIT {
     /// How the server that compacted the logs is stopped.
-    enum Leave {
+    enum Shutdown {
         CLEANLY,
         KILLED
     }
 
     @Test
     void kafkaServesAndCompactsLogsCompactedByOdradek() {
-        compactInTurn(Node.Kind.ODRADEK, Leave.CLEANLY);
+        compactInTurn(Node.Kind.ODRADEK, Shutdown.CLEANLY);
     }
 
     @Test
     void odradekRecoversAndCompactsLogsCompactedByKafka() {
-        compactInTurn(Node.Kind.KAFKA, Leave.KILLED);
+        compactInTurn(Node.Kind.KAFKA, Shutdown.KILLED);
     }
 
     @EnabledIfSystemProperty(named = "odradek.compat.all", matches = "true")
     @ParameterizedTest
     @CsvSource({"ODRADEK,KILLED", "KAFKA,CLEANLY"})
-    void compactedLogsSurviveTheOtherKindOfShutdown(Node.Kind compactor, Leave leave) {
-        compactInTurn(compactor, leave);
+    void compactedLogsSurviveTheOtherKindOfShutdown(Node.Kind compactor, Shutdown shutdown) {
+        compactInTurn(compactor, shutdown);
     }
 
-    private static void compactInTurn(Node.Kind compactor, Leave leave) {
-        Node.Kind first = served(compactor);
+    private static void compactInTurn(Node.Kind compactor, Shutdown shutdown) {
+        Node.Kind first = effectiveKind(compactor);
         Node.Kind second =
-                served(compactor == Node.Kind.KAFKA ? Node.Kind.ODRADEK : Node.Kind.KAFKA);
-        String name = "compacted-" + compactor + "-" + leave;
+                effectiveKind(compactor == Node.Kind.KAFKA ? Node.Kind.ODRADEK : Node.Kind.KAFKA);
+        String name = "compacted-" + compactor + "-" + shutdown;
         try (Node node = Node.create(name.toLowerCase(Locale.ROOT), CompactedTopics.settings())) {
             node.format(Node.Kind.KAFKA).start(Node.Kind.KAFKA);
             CompactedTopics topics = CompactedTopics.fill(node);
@@ -60,9 +60,9 @@ class CompactedDirectoryIT {
             assertThat(topics.found()).as("compacted by %s", first).isEqualTo(topics.expected());
             assertThat(topics.recordCount()).isLessThan(written / 3);
 
-            SortedMap<String, String> compacted = view(node, leave);
-            leave(node, leave).start(second);
-            assertThat(view(node, leave))
+            SortedMap<String, String> compacted = view(node, shutdown);
+            shutdown(node, shutdown).start(second);
+            assertThat(view(node, shutdown))
                     .as("%s on logs compacted by %s", second, first)
                     .isEqualTo(compacted);
 
@@ -71,9 +71,9 @@ class CompactedDirectoryIT {
             assertThat(topics.found())
                     .as("compacted by %s, then by %s", first, second)
                     .isEqualTo(topics.expected());
-            SortedMap<String, String> again = view(node, leave);
-            leave(node, leave).start(first);
-            assertThat(view(node, leave)).as("%s again, after %s", first, second).isEqualTo(again);
+            SortedMap<String, String> again = view(node, shutdown);
+            shutdown(node, shutdown).start(first);
+            assertThat(view(node, shutdown)).as("%s again, after %s", first, second).isEqualTo(again);
             node.stop();
             dumpAll(node);
         }
@@ -114,23 +114,23 @@ class CompactedDirectoryIT {
     /// kill, producers are left out: either implementation rebuilds them from the cleaned log,
     /// which lacks the marker that bumped an epoch and the latest timestamp of a batch whose last
     /// records were removed.
-    private static SortedMap<String, String> view(Node node, Leave leave) {
+    private static SortedMap<String, String> view(Node node, Shutdown shutdown) {
         SortedMap<String, String> view = new TreeMap<>(ClusterView.of(node.bootstrap()));
         view.keySet().removeIf(line -> line.contains("__consumer_offsets"));
-        if (leave == Leave.KILLED) {
+        if (shutdown == Shutdown.KILLED) {
             view.keySet().removeIf(line -> line.startsWith("producer "));
         }
         return view;
     }
 
-    private static Node leave(Node node, Leave leave) {
-        return switch (leave) {
+    private static Node shutdown(Node node, Shutdown shutdown) {
+        return switch (shutdown) {
             case CLEANLY -> node.stop();
             case KILLED -> node.kill();
         };
     }
 
-    private static Node.Kind served(Node.Kind kind) {
+    private static Node.Kind effectiveKind(Node.Kind kind) {
         return Node.Kind.underTest() == Node.Kind.KAFKA ? Node.Kind.KAFKA : kind;
     }
 }

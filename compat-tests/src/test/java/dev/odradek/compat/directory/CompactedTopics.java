@@ -41,7 +41,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 ///
 /// The cleaner runs only during [#compact].
 public final class CompactedTopics {
-    private static final Duration WAIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String NEVER = "1.0";
     private static final String ALWAYS = "0.001";
     private static final String TICK = "tick";
@@ -166,11 +166,11 @@ public final class CompactedTopics {
             ratio(admin, ALWAYS);
             for (int round = 0; round < 3; round++) {
                 Map<String, Long> ends = tick();
-                long deadline = System.nanoTime() + WAIT.toNanos();
+                long deadline = System.nanoTime() + TIMEOUT.toNanos();
                 while (!isCleanUpTo(ends)) {
                     if (System.nanoTime() > deadline) {
                         throw new AssertionError(
-                                "Not cleaned up to " + ends + " within " + WAIT + ": " + checkpoint());
+                                "Not cleaned up to " + ends + " within " + TIMEOUT + ": " + checkpoint());
                     }
                     LockSupport.parkNanos(200_000_000);
                     // The active segment is never cleaned, so write again to roll it.
@@ -258,8 +258,8 @@ public final class CompactedTopics {
                     topics.stream().map(topic -> new TopicPartition(topic, 0)).toList();
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
-            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, WAIT);
-            long deadline = System.nanoTime() + WAIT.toNanos();
+            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, TIMEOUT);
+            long deadline = System.nanoTime() + TIMEOUT.toNanos();
             while (partitions.stream()
                     .anyMatch(at -> consumer.position(at) < ends.getOrDefault(at, 0L))) {
                 if (System.nanoTime() > deadline) {
@@ -296,7 +296,7 @@ public final class CompactedTopics {
 
     private static RecordMetadata acknowledged(Future<RecordMetadata> sent) {
         try {
-            return sent.get(WAIT.toMillis(), TimeUnit.MILLISECONDS);
+            return sent.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted", e);

@@ -42,7 +42,7 @@ class CompactionIT {
     private static final int RECORDS_PER_KEY = 10;
     private static final String TOPIC = "compacted";
     private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
-    private static final Duration START = Duration.ofMinutes(20);
+    private static final Duration TIMEOUT = Duration.ofMinutes(20);
     private static final Duration POLL = Duration.ofSeconds(5);
 
     private static final Map<String, String> SETTINGS =
@@ -57,7 +57,7 @@ class CompactionIT {
             double seconds, double cpuSeconds, double inMib, double outMib, long records) {}
 
     @Test
-    void theLastValueOfEachKeyStays() {
+    void keepsLastValueOfEachKey() {
         long records = MIB_WRITTEN * (1L << 20) / VALUE_BYTES;
         var bulk = new Bulk(TOPIC, 1, records, VALUE_BYTES, (int) (records / RECORDS_PER_KEY));
         try (Node node = Node.create("compaction", SETTINGS).asShipped()) {
@@ -110,7 +110,7 @@ class CompactionIT {
         awaitCleaned(node, end);
         double seconds = (System.nanoTime() - beginning) / 1e9;
         double cpuSeconds = vitals.cpuSeconds() - cpuBefore;
-        long left = lastValuesAreThere(node, bulk);
+        long left = verifyLastValues(node, bulk);
         double outMib = segments(log).stream().mapToLong(CompactionIT::size).sum() / MIB;
         node.stop();
         return new Cleaning(seconds, cpuSeconds, inMib, outMib, left);
@@ -119,7 +119,7 @@ class CompactionIT {
     private static void awaitCleaned(Node node, long end) {
         Path checkpoint = node.dataDirectory().resolve("cleaner-offset-checkpoint");
         String done = TOPIC + " 0 " + end;
-        long deadline = System.nanoTime() + START.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!lines(checkpoint).contains(done)) {
             assertThat(System.nanoTime())
                     .as("cleaned in time: %s\n%s", lines(checkpoint), node.process().printed())
@@ -129,7 +129,7 @@ class CompactionIT {
     }
 
     /// Asserts that the last value of each key is present, and returns the number of records.
-    private static long lastValuesAreThere(Node node, Bulk bulk) {
+    private static long verifyLastValues(Node node, Bulk bulk) {
         long[] expected = new long[bulk.keys()];
         Arrays.fill(expected, -1);
         for (long number = 0; number < bulk.records(); number++) {
@@ -204,7 +204,7 @@ class CompactionIT {
                         "copy",
                         Map.of(),
                         command)) {
-            assertThat(child.awaitExit(START)).as(child.printed()).isZero();
+            assertThat(child.awaitExit(TIMEOUT)).as(child.printed()).isZero();
         }
     }
 }

@@ -15,57 +15,57 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Apache Kafka is under test, it takes both roles.
 class DataDirectoryIT {
     /// How a server is stopped.
-    enum Leave {
+    enum Shutdown {
         CLEANLY,
         KILLED
     }
 
     @Test
     void kafkaDirectorySurvivesRoundTripWithKills() {
-        roundTrip(Node.Kind.KAFKA, Leave.KILLED);
+        roundTrip(Node.Kind.KAFKA, Shutdown.KILLED);
     }
 
     @Tag("long")
     @ParameterizedTest
     @EnumSource
     void directorySurvivesRoundTripWithCleanShutdowns(Node.Kind filler) {
-        roundTrip(filler, Leave.CLEANLY);
+        roundTrip(filler, Shutdown.CLEANLY);
     }
 
     @Tag("long")
     @Test
     void odradekDirectorySurvivesRoundTripWithKills() {
-        roundTrip(Node.Kind.ODRADEK, Leave.KILLED);
+        roundTrip(Node.Kind.ODRADEK, Shutdown.KILLED);
     }
 
-    private static void roundTrip(Node.Kind filler, Leave leave) {
-        Node.Kind first = served(filler);
-        Node.Kind second = served(other(filler));
-        String name = "directory-" + filler + "-" + leave;
+    private static void roundTrip(Node.Kind filler, Shutdown shutdown) {
+        Node.Kind first = effectiveKind(filler);
+        Node.Kind second = effectiveKind(other(filler));
+        String name = "directory-" + filler + "-" + shutdown;
         try (Node node = Node.create(name.toLowerCase(Locale.ROOT), FilledDirectory.settings())) {
             node.format(second).start(first);
             try (FilledDirectory directory = FilledDirectory.fill(node)) {
                 SortedMap<String, String> filled = ClusterView.of(node.bootstrap());
-                leave(node, leave).start(second);
+                shutdown(node, shutdown).start(second);
                 assertThat(ClusterView.of(node.bootstrap()))
                         .as("%s on a directory filled by %s", second, first)
                         .isEqualTo(filled);
 
-                directory.goOn();
+                directory.writeMore();
                 SortedMap<String, String> grown = ClusterView.of(node.bootstrap());
-                leave(node, leave).start(first);
+                shutdown(node, shutdown).start(first);
                 assertThat(ClusterView.of(node.bootstrap()))
                         .as("%s again, after %s", first, second)
                         .isEqualTo(grown);
 
-                directory.goOn();
+                directory.writeMore();
             }
             node.stop();
         }
     }
 
-    private static Node leave(Node node, Leave leave) {
-        return switch (leave) {
+    private static Node shutdown(Node node, Shutdown shutdown) {
+        return switch (shutdown) {
             case CLEANLY -> node.stop();
             case KILLED -> node.kill();
         };
@@ -78,7 +78,7 @@ class DataDirectoryIT {
         };
     }
 
-    private static Node.Kind served(Node.Kind kind) {
+    private static Node.Kind effectiveKind(Node.Kind kind) {
         return Node.Kind.underTest() == Node.Kind.KAFKA ? Node.Kind.KAFKA : kind;
     }
 }

@@ -26,14 +26,14 @@ class DumpLogIT {
                             + "|^.*, skipping\\..*");
 
     @Test
-    void everyFileLeftByAStopAndByAKillIsReadWithoutComplaint() {
+    void dumpToolReadsAllFilesAfterShutdownAndKill() {
         try (Node node = Node.create("dump-log", FilledDirectory.settings())) {
             node.format(KIND).start(KIND);
             try (FilledDirectory directory = FilledDirectory.fill(node)) {
                 node.stop();
                 readAll(node);
                 node.start(KIND);
-                directory.goOn();
+                directory.writeMore();
                 node.kill().start(KIND).stop();
             }
             readAll(node);
@@ -42,7 +42,7 @@ class DumpLogIT {
 
     /// Recovery rebuilds the indexes, including the transaction index.
     @Test
-    void everyFileOfKafkasIsReadWithoutComplaintAfterRecovery() {
+    void dumpToolReadsKafkaFilesAfterRecovery() {
         try (Node node = Node.create("dump-log-of-kafka", FilledDirectory.settings())) {
             node.format(Node.Kind.KAFKA).start(Node.Kind.KAFKA);
             try (var _ = FilledDirectory.fill(node)) {

@@ -53,7 +53,7 @@ public final class FilledDirectory implements AutoCloseable {
     private static final int PARTITIONS = 2;
     private static final int RECORDS = 5_000;
     private static final int VALUE_BYTES = 1_000;
-    private static final Duration WAIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final long SEGMENT_BYTES = 1024 * 1024;
 
@@ -115,15 +115,15 @@ public final class FilledDirectory implements AutoCloseable {
             filled.produce("emptied", "none", 10);
             filled.deleteRecords(admin, "emptied", 10);
             filled.produce("stamped", "none", 10);
-            filled.outlive(admin);
-            filled.outgrow(admin);
+            filled.expireByTime(admin);
+            filled.expireBySize(admin);
         }
         filled.awaitSnapshot();
         return filled;
     }
 
     /// Makes another round of changes through the server that is running now.
-    public void goOn() {
+    public void writeMore() {
         rounds++;
         try (Admin admin = admin()) {
             for (String codec : CODECS) {
@@ -144,7 +144,7 @@ public final class FilledDirectory implements AutoCloseable {
                     "max.message.bytes",
                     2_000_000 + rounds);
             deleteRecords(admin, "codec-none", 2_000 + 100 * rounds);
-            outgrow(admin);
+            expireBySize(admin);
         }
         produce("emptied", "none", 1);
         staticMember();
@@ -197,15 +197,15 @@ public final class FilledDirectory implements AutoCloseable {
     private static void awaitLeaders(Admin admin, String topic, int partitions) {
         for (int partition = 0; partition < partitions; partition++) {
             var at = new TopicPartition(topic, partition);
-            await("a leader of " + at, () -> isLed(admin, at));
+            await("a leader of " + at, () -> hasLeader(admin, at));
         }
     }
 
-    private static boolean isLed(Admin admin, TopicPartition partition) {
+    private static boolean hasLeader(Admin admin, TopicPartition partition) {
         try {
             admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
                     .all()
-                    .get(WAIT.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (ExecutionException _) {
             return false;
@@ -266,7 +266,7 @@ public final class FilledDirectory implements AutoCloseable {
     }
 
     /// Lowers `retention.ms` after producing, so that retention deletes all records of a topic.
-    private void outlive(Admin admin) {
+    private void expireByTime(Admin admin) {
         produce("outlived", "none", 100);
         set(
                 admin,
@@ -278,7 +278,7 @@ public final class FilledDirectory implements AutoCloseable {
     }
 
     /// Sets `retention.bytes` and waits until retention has deleted the oldest segments of a topic.
-    private void outgrow(Admin admin) {
+    private void expireBySize(Admin admin) {
         produce("outgrown", "none", 2_500);
         set(admin, ConfigResource.Type.TOPIC, "outgrown", "retention.bytes", SEGMENT_BYTES);
         awaitStart(admin, "outgrown", this::startOfOutgrown);
@@ -292,11 +292,11 @@ public final class FilledDirectory implements AutoCloseable {
             return -1;
         }
         Arrays.sort(names);
-        long behindFirst = 0;
+        long bytesAfterFirst = 0;
         for (int i = 1; i < names.length; i++) {
-            behindFirst += log("outgrown", 0).resolve(names[i]).toFile().length();
+            bytesAfterFirst += log("outgrown", 0).resolve(names[i]).toFile().length();
         }
-        return behindFirst >= SEGMENT_BYTES ? -1 : Long.parseLong(names[0].replace(".log", ""));
+        return bytesAfterFirst >= SEGMENT_BYTES ? -1 : Long.parseLong(names[0].replace(".log", ""));
     }
 
     private static void awaitStart(Admin admin, String topic, LongSupplier expected) {
@@ -377,7 +377,7 @@ public final class FilledDirectory implements AutoCloseable {
 
     private static void acknowledged(Future<RecordMetadata> sent) {
         try {
-            sent.get(WAIT.toMillis(), TimeUnit.MILLISECONDS);
+            sent.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted", e);
@@ -448,11 +448,11 @@ public final class FilledDirectory implements AutoCloseable {
                                                 && !name.startsWith("00000000000000000000")));
     }
 
-    private static void await(String what, BooleanSupplier there) {
-        long deadline = System.nanoTime() + WAIT.toNanos();
-        while (!there.getAsBoolean()) {
+    private static void await(String what, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("Timed out after " + WAIT + " waiting for " + what);
+                throw new AssertionError("Timed out after " + TIMEOUT + " waiting for " + what);
             }
             java.util.concurrent.locks.LockSupport.parkNanos(20_000_000);
         }
@@ -468,7 +468,7 @@ public final class FilledDirectory implements AutoCloseable {
 
     private static void close(@Nullable KafkaProducer<byte[], byte[]> producer) {
         if (producer != null) {
-            producer.close(WAIT);
+            producer.close(TIMEOUT);
         }
     }
 }

@@ -23,7 +23,7 @@ class LogCompactionTesterIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"none", "zstd"})
-    void itPasses(String codec) {
+    void testerPasses(String codec) {
         Map<String, String> settings =
                 Map.of(
                         "log.segment.bytes", "1048576",
@@ -74,7 +74,7 @@ class LogCompactionTesterIT {
     @EnabledIfSystemProperty(named = "odradek.compat.all", matches = "true")
     @ParameterizedTest
     @ValueSource(strings = {"gzip", "snappy", "lz4"})
-    void itPassesWithOtherCodecs(String codec) {
-        itPasses(codec);
+    void testerPassesWithOtherCodecs(String codec) {
+        testerPasses(codec);
     }
 }

@@ -22,7 +22,7 @@ class ReleasedDirectoryIT {
         "8c46a880, true,  false",
         "8c46a880, true,  true"
     })
-    void directoryOpensWhole(String release, boolean hasTransactions, boolean isKilled) {
+    void servesAllDataOfReleasedVersion(String release, boolean hasTransactions, boolean isKilled) {
         Path home =
                 Home.checkout().resolve(System.getProperty("odradek.released")).resolve(release);
         String name = "released-" + release + (isKilled ? "-killed" : "-stopped");
@@ -39,7 +39,7 @@ class ReleasedDirectoryIT {
                 node.odradekHome(Home.checkout()).start(Node.Kind.ODRADEK);
 
                 assertThat(ClusterView.of(node.bootstrap())).isEqualTo(written);
-                directory.goOn();
+                directory.writeMore();
             }
             node.stop();
         }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class ShareDirectoryIT {
     private static final String TOPIC = "jobs";
     private static final String GROUP = "workers";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL = Duration.ofMillis(200);
 
     @Test
@@ -40,8 +40,8 @@ class ShareDirectoryIT {
     }
 
     private static void roundTrip(Node.Kind filler) throws Exception {
-        Node.Kind first = served(filler);
-        Node.Kind second = served(filler == Node.Kind.KAFKA ? Node.Kind.ODRADEK : Node.Kind.KAFKA);
+        Node.Kind first = effectiveKind(filler);
+        Node.Kind second = effectiveKind(filler == Node.Kind.KAFKA ? Node.Kind.ODRADEK : Node.Kind.KAFKA);
         try (Node node = Node.create("share-directory-" + filler.ordinal(), Map.of())) {
             node.format(second).start(first);
             fill(node);
@@ -123,7 +123,7 @@ class ShareDirectoryIT {
         ///
         /// @return the delivery count by offset
         Map<Long, Short> take(int records) {
-            long untilNanos = System.nanoTime() + PATIENCE.toNanos();
+            long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
             while (taken.isEmpty()) {
                 assertThat(System.nanoTime()).as("delivered in time").isLessThan(untilNanos);
                 consumer.poll(POLL).forEach(record -> taken.put(record.offset(), record));
@@ -152,7 +152,7 @@ class ShareDirectoryIT {
         }
     }
 
-    private static Node.Kind served(Node.Kind kind) {
+    private static Node.Kind effectiveKind(Node.Kind kind) {
         return Node.Kind.underTest() == Node.Kind.KAFKA ? Node.Kind.KAFKA : kind;
     }
 }

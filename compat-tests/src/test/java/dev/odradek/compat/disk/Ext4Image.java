@@ -37,26 +37,26 @@ public final class Ext4Image implements AutoCloseable {
     /// @param sizeBytes the size of the file system, which is preallocated so that the underlying
     ///   disk cannot run out of space first
     public static Ext4Image create(String name, long sizeBytes) {
-        Mounts.needRoot();
+        Mounts.requireRoot();
         Path directory = Home.work().resolve(name);
-        var made = new Ext4Image(directory);
-        Mounts.unmount(made.mountPoint);
+        var created = new Ext4Image(directory);
+        Mounts.unmount(created.mountPoint);
         Folders.deleteTree(directory);
         try {
-            Files.createDirectories(made.mountPoint);
+            Files.createDirectories(created.mountPoint);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        made.orSkip("fallocate", "-l", Long.toString(sizeBytes), made.image.toString());
-        made.orSkip(
+        created.orSkip("fallocate", "-l", Long.toString(sizeBytes), created.image.toString());
+        created.orSkip(
                 "mkfs.ext4",
                 "-q",
                 "-E",
                 "nodiscard,lazy_itable_init=0,lazy_journal_init=0",
-                made.image.toString());
-        made.orSkip("mount", "-o", "loop", made.image.toString(), made.mountPoint.toString());
-        Runtime.getRuntime().addShutdownHook(made.atExit);
-        return made;
+                created.image.toString());
+        created.orSkip("mount", "-o", "loop", created.image.toString(), created.mountPoint.toString());
+        Runtime.getRuntime().addShutdownHook(created.atExit);
+        return created;
     }
 
     /// Returns the mount point.
@@ -75,13 +75,13 @@ public final class Ext4Image implements AutoCloseable {
 
     /// Remounts the file system after a cut. None of its files may be open.
     public void powerUp() {
-        Mounts.must("umount", mountPoint.toString());
-        Mounts.must("mount", "-o", "loop", image.toString(), mountPoint.toString());
+        Mounts.runOrFail("umount", mountPoint.toString());
+        Mounts.runOrFail("mount", "-o", "loop", image.toString(), mountPoint.toString());
     }
 
     /// Flushes the file system to the device.
     public void sync() {
-        Mounts.must("sync", "-f", mountPoint.toString());
+        Mounts.runOrFail("sync", "-f", mountPoint.toString());
     }
 
     /// Measures the sequential write rate to the device, in bytes per second.

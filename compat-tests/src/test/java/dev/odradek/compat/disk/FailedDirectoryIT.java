@@ -31,13 +31,13 @@ class FailedDirectoryIT {
     private static final String TOPIC = "spread";
     private static final int PARTITIONS = 6;
     private static final int HALF_A_SEGMENT = 600_000;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Path first = Home.work().resolve("failed-directory-first");
     private final Path second = Home.work().resolve("failed-directory-second");
 
     @Test
-    void theOtherDirectoryServesAndARestartBringsTheFailedOneBack() throws Exception {
+    void healthyDirectoryKeepsServingAndRestartRestoresFailedOne() throws Exception {
         Folders.deleteTree(first);
         Folders.deleteTree(second);
         var settings = new HashMap<String, String>();
@@ -47,11 +47,11 @@ class FailedDirectoryIT {
         try (Node node = Node.create("failed-directory", settings)) {
             node.format(Node.Kind.underTest()).start(Node.Kind.underTest());
             new Topics(node.bootstrap()).create(TOPIC, PARTITIONS, Map.of());
-            List<Integer> hurt = partitionsIn(second);
-            List<Integer> sound = partitionsIn(first);
-            assertThat(hurt).hasSize(PARTITIONS / 2);
-            assertThat(sound).hasSize(PARTITIONS / 2);
-            int one = hurt.getFirst();
+            List<Integer> failed = partitionsIn(second);
+            List<Integer> healthy = partitionsIn(first);
+            assertThat(failed).hasSize(PARTITIONS / 2);
+            assertThat(healthy).hasSize(PARTITIONS / 2);
+            int one = failed.getFirst();
             Path obstacle = second.resolve(TOPIC + "-" + one).resolve("%020d.log".formatted(1));
             try (var producer = producer(node)) {
                 send(producer, one);
@@ -65,13 +65,13 @@ class FailedDirectoryIT {
                         .cause()
                         .isInstanceOfAny(InvalidMetadataException.class, TimeoutException.class);
 
-                for (int partition : sound) {
+                for (int partition : healthy) {
                     send(producer, partition);
                 }
             }
-            awaitTold(node, "KafkaStorageException");
+            awaitLogDirsOutput(node, "KafkaStorageException");
             assertThat(describeTopic(node)).contains("Leader: none");
-            for (int partition : hurt) {
+            for (int partition : failed) {
                 assertThat(first.resolve(TOPIC + "-" + partition)).doesNotExist();
             }
 
@@ -119,13 +119,13 @@ class FailedDirectoryIT {
         producer.send(new ProducerRecord<>(TOPIC, partition, null, new byte[HALF_A_SEGMENT])).get();
     }
 
-    private static void awaitTold(Node node, String wanted) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        String told = "";
-        while (!told.contains(wanted)) {
-            assertThat(System.nanoTime()).as("%s", told).isLessThan(deadline);
+    private static void awaitLogDirsOutput(Node node, String wanted) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        String output = "";
+        while (!output.contains(wanted)) {
+            assertThat(System.nanoTime()).as("%s", output).isLessThan(deadline);
             LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-            told =
+            output =
                     StockTool.run("log-dirs", "--bootstrap-server", node.bootstrap(), "--describe")
                             .succeeded();
         }

@@ -45,11 +45,11 @@ class FullDiskIT {
     private static final String TOPIC = "full";
     private static final int PARTITIONS = 2;
     private static final int FIRST_RECORDS = 2_000;
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Duration QUIET = Duration.ofSeconds(3);
 
     @Test
-    void producersWaitConsumersGoOnAndNothingIsLost() {
+    void fullDiskBlocksProducersButNotConsumersAndLosesNothing() {
         Map<TopicPartition, Keeping> partitions = new HashMap<>();
         for (int partition = 0; partition < PARTITIONS; partition++) {
             partitions.put(new TopicPartition(TOPIC, partition), Keeping.ALL);
@@ -72,7 +72,7 @@ class FullDiskIT {
 
                 Path filler = disk.path().resolve("filler");
                 fill(filler);
-                long stoppedAt = awaitStandstill(writer, filler);
+                long stoppedAt = awaitStall(writer, filler);
 
                 assertThatThrownBy(() -> sendOnce(node))
                         .hasRootCauseInstanceOf(KafkaStorageException.class);
@@ -91,7 +91,7 @@ class FullDiskIT {
                         .row("read at the end", history.records())
                         .row("acknowledged, then lost", history.lostAtEnd())
                         .print();
-                assertThat(history.complaints()).isEmpty();
+                assertThat(history.violations()).isEmpty();
                 assertThat(history.lostAtEnd()).isZero();
             }
             node.stop();
@@ -102,7 +102,7 @@ class FullDiskIT {
     /// space must be enough to recover.
     @Tag("long")
     @Test
-    void groupsAreServedAsSoonAsThereIsRoomForTheirTopic() throws Exception {
+    void servesGroupsOnceOffsetsTopicHasSpace() throws Exception {
         Path metadata = Home.work().resolve("full-disk-metadata");
         Folders.deleteTree(metadata);
         try (var disk = Ext4Image.create("full-disk-image", IMAGE_BYTES);
@@ -179,8 +179,8 @@ class FullDiskIT {
     }
 
     /// Waits until acknowledgments stall, and returns the number of acknowledged records.
-    private static long awaitStandstill(Writer writer, Path filler) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+    private static long awaitStall(Writer writer, Path filler) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         long before = -1;
         while (before != writer.acknowledged()) {
             before = writer.acknowledged();
@@ -197,7 +197,7 @@ class FullDiskIT {
     }
 
     private static void await(Node node, Condition condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.holds()) {
             assertThat(System.nanoTime()).as(node.process().printed()).isLessThan(deadline);
             LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
@@ -234,7 +234,7 @@ class FullDiskIT {
             var all = List.of(new TopicPartition(TOPIC, 0), new TopicPartition(TOPIC, 1));
             consumer.assign(all);
             consumer.seekToBeginning(all);
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
+            long deadline = System.nanoTime() + TIMEOUT.toNanos();
             while (count < FIRST_RECORDS && System.nanoTime() < deadline) {
                 count += consumer.poll(Duration.ofMillis(500)).count();
             }

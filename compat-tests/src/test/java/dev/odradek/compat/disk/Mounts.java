@@ -15,7 +15,7 @@ final class Mounts {
     private Mounts() {}
 
     /// Skips the test unless it runs as root.
-    static void needRoot() {
+    static void requireRoot() {
         if (!isRoot()) {
             Requirement.notAllowed("mounting a file system needs root");
         }
@@ -36,7 +36,7 @@ final class Mounts {
         }
     }
 
-    static void must(String... command) {
+    static void runOrFail(String... command) {
         Child.Ended ended = run(command);
         if (ended.status() != 0) {
             throw new AssertionError(String.join(" ", command) + ": " + ended.lines());
@@ -48,7 +48,7 @@ final class Mounts {
         while (isMounted(mountPoint)) {
             if (run("umount", mountPoint.toString()).status() != 0) {
                 // A file is still open. The loop device is released when the last one is closed.
-                must("umount", "-l", mountPoint.toString());
+                runOrFail("umount", "-l", mountPoint.toString());
             }
         }
     }

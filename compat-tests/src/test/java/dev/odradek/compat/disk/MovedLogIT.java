@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// idempotent producer and a consumer.
 class MovedLogIT {
     private static final int NODE = 1;
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final TopicPartition MOVED = new TopicPartition("moved", 0);
     private static final TopicPartition KEPT = new TopicPartition("kept", 0);
 
@@ -49,7 +49,7 @@ class MovedLogIT {
     private final Path second = Home.work().resolve("moved-log-second");
 
     @Test
-    void partitionsMoveUnderLoadAndNothingIsLostOrThereTwice() throws Exception {
+    void movesPartitionsUnderLoadWithoutLossOrDuplicates() throws Exception {
         Folders.deleteTree(first);
         Folders.deleteTree(second);
         try (Node node = Node.create("moved-log", settings())) {
@@ -83,7 +83,7 @@ class MovedLogIT {
                     await("enough records to move", () -> writer.acknowledged() > 8_000);
                     Path home = place(MOVED);
                     Path away = other(home);
-                    byTool(node, admin, away);
+                    moveWithTool(node, admin, away);
                     for (int turn = 0; turn < 6; turn++) {
                         move(admin, MOVED, turn % 2 == 0 ? home : away);
                         move(admin, KEPT, turn % 2 == 0 ? first : second);
@@ -91,7 +91,7 @@ class MovedLogIT {
                     }
                     writer.finish();
                     reader.finish();
-                    assertThat(alongside.complaints()).isEmpty();
+                    assertThat(alongside.violations()).isEmpty();
                 }
                 assertThat(alongside.lostAtEnd()).isZero();
                 awaitOneDirectoryEach();
@@ -116,7 +116,7 @@ class MovedLogIT {
     /// roll may forget the others, whichever directory holds the log.
     @Tag("long")
     @Test
-    void killsInTheMiddleOfMovesLoseNothing() throws Exception {
+    void killsDuringMovesLoseNothing() throws Exception {
         Folders.deleteTree(first);
         Folders.deleteTree(second);
         try (Node node = Node.create("moved-log-killed", settings())) {
@@ -157,7 +157,7 @@ class MovedLogIT {
 
     /// Moves the partition with the stock tool, throttled so that the future replica can be
     /// observed.
-    private void byTool(Node node, Admin admin, Path to) throws IOException {
+    private void moveWithTool(Node node, Admin admin, Path to) throws IOException {
         Path plan = node.directory().resolve("plan.json");
         Files.writeString(
                 plan,
@@ -179,7 +179,7 @@ class MovedLogIT {
                         .succeeded();
         assertThat(begun).contains("Successfully started moving log directory");
         var replica = new TopicPartitionReplica(MOVED.topic(), MOVED.partition(), NODE);
-        var described = answer(admin.describeReplicaLogDirs(List.of(replica)).all());
+        var described = resultOf(admin.describeReplicaLogDirs(List.of(replica)).all());
         assertThat(requireNonNull(described.get(replica)).getFutureReplicaLogDir())
                 .isEqualTo(to.toString());
         ReplicaInfo future = requireNonNull(future(admin, to), "the future replica");
@@ -203,7 +203,7 @@ class MovedLogIT {
     }
 
     private static @Nullable ReplicaInfo future(Admin admin, Path directory) {
-        var brokers = answer(admin.describeLogDirs(List.of(NODE)).allDescriptions());
+        var brokers = resultOf(admin.describeLogDirs(List.of(NODE)).allDescriptions());
         var directories = requireNonNull(brokers.get(NODE));
         ReplicaInfo found =
                 requireNonNull(directories.get(directory.toString())).replicaInfos().get(MOVED);
@@ -212,7 +212,7 @@ class MovedLogIT {
 
     private void move(Admin admin, TopicPartition partition, Path to) {
         var replica = new TopicPartitionReplica(partition.topic(), partition.partition(), NODE);
-        answer(admin.alterReplicaLogDirs(Map.of(replica, to.toString())).all());
+        resultOf(admin.alterReplicaLogDirs(Map.of(replica, to.toString())).all());
         await(partition + " in " + to, () -> to.equals(placeOrNull(partition)));
     }
 
@@ -220,7 +220,7 @@ class MovedLogIT {
     /// is requested again.
     private void killWithin(Node node, Admin admin, Path to, long delayMs) {
         var replica = new TopicPartitionReplica(MOVED.topic(), MOVED.partition(), NODE);
-        answer(admin.alterReplicaLogDirs(Map.of(replica, to.toString())).all());
+        resultOf(admin.alterReplicaLogDirs(Map.of(replica, to.toString())).all());
         LockSupport.parkNanos(Duration.ofMillis(delayMs).toNanos());
         node.kill().start(Node.Kind.underTest());
         await("the partition", () -> placeOrNull(MOVED) != null);
@@ -231,7 +231,7 @@ class MovedLogIT {
     @Tag("long")
     @ParameterizedTest
     @EnumSource(Node.Kind.class)
-    void aMoveGoesOnWhereTheOtherBrokerLeftIt(Node.Kind begins) throws Exception {
+    void moveResumesOnOtherImplementation(Node.Kind begins) throws Exception {
         Node.Kind ends = begins == Node.Kind.KAFKA ? Node.Kind.ODRADEK : Node.Kind.KAFKA;
         Folders.deleteTree(first);
         Folders.deleteTree(second);
@@ -245,7 +245,7 @@ class MovedLogIT {
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
                 throttle(admin, "200000");
                 var replica = new TopicPartitionReplica(MOVED.topic(), 0, NODE);
-                answer(admin.alterReplicaLogDirs(Map.of(replica, to.toString())).all());
+                resultOf(admin.alterReplicaLogDirs(Map.of(replica, to.toString())).all());
                 await(
                         "a partially copied future replica",
                         () -> future(admin, to) instanceof ReplicaInfo found && found.size() > 0);
@@ -274,12 +274,12 @@ class MovedLogIT {
                                 "replica.alter.log.dirs.io.max.bytes.per.second", bytesPerSecond),
                         AlterConfigOp.OpType.SET);
         var broker = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(NODE));
-        answer(admin.incrementalAlterConfigs(Map.of(broker, List.of(operation))).all());
+        resultOf(admin.incrementalAlterConfigs(Map.of(broker, List.of(operation))).all());
     }
 
-    private static <T> T answer(org.apache.kafka.common.KafkaFuture<T> asked) {
+    private static <T> T resultOf(org.apache.kafka.common.KafkaFuture<T> future) {
         try {
-            return asked.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (Exception e) {
             throw new AssertionError(e);
         }
@@ -288,7 +288,7 @@ class MovedLogIT {
     private static void readAll(Node node, Writer writer) {
         History afterwards = History.afterwards(writer.strands());
         Reader.readAll(node.bootstrap(), afterwards);
-        assertThat(afterwards.complaints()).isEmpty();
+        assertThat(afterwards.violations()).isEmpty();
         assertThat(afterwards.lostAtEnd()).isZero();
     }
 
@@ -325,7 +325,7 @@ class MovedLogIT {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).as(what).isLessThan(deadline);
             LockSupport.parkNanos(Duration.ofMillis(20).toNanos());

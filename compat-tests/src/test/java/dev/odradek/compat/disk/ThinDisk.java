@@ -14,8 +14,8 @@ import java.util.List;
 ///
 /// Not thread-safe.
 public final class ThinDisk implements AutoCloseable {
-    private static final String CLAIMED = "600M";
-    private static final String ROOM = "140M";
+    private static final String REPORTED_SIZE = "600M";
+    private static final String ACTUAL_SIZE = "140M";
 
     /// The file system on the disk.
     public enum FileSystem {
@@ -53,24 +53,24 @@ public final class ThinDisk implements AutoCloseable {
     /// @param name the disk's directory under the tests' work directory; leftovers from an earlier
     ///   run are unmounted and deleted
     public static ThinDisk create(String name, FileSystem fileSystem) {
-        Mounts.needRoot();
-        var made = new ThinDisk(Home.work().resolve(name), fileSystem);
-        made.cleanUp();
+        Mounts.requireRoot();
+        var created = new ThinDisk(Home.work().resolve(name), fileSystem);
+        created.cleanUp();
         try {
-            for (Path each : List.of(made.store, made.disk, made.overlay, made.lower())) {
+            for (Path each : List.of(created.store, created.disk, created.overlay, created.lower())) {
                 Files.createDirectories(each);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        made.orSkip("mount", "-t", "tmpfs", "-o", "size=" + ROOM, "tmpfs", made.store.toString());
-        made.orSkip("truncate", "-s", CLAIMED, made.image.toString());
+        created.orSkip("mount", "-t", "tmpfs", "-o", "size=" + ACTUAL_SIZE, "tmpfs", created.store.toString());
+        created.orSkip("truncate", "-s", REPORTED_SIZE, created.image.toString());
         String[] make = fileSystem.make.toArray(new String[fileSystem.make.size() + 1]);
-        make[make.length - 1] = made.image.toString();
-        made.orSkip(make);
-        made.mount();
-        Runtime.getRuntime().addShutdownHook(made.atExit);
-        return made;
+        make[make.length - 1] = created.image.toString();
+        created.orSkip(make);
+        created.mount();
+        Runtime.getRuntime().addShutdownHook(created.atExit);
+        return created;
     }
 
     private Path lower() {
@@ -94,16 +94,16 @@ public final class ThinDisk implements AutoCloseable {
     }
 
     /// Syncs the file system from another process.
-    public void syncByNeighbour() {
+    public void syncFromOtherProcess() {
         Mounts.run("sync", "-f", path().toString());
     }
 
     /// Gives the disk the space that it reports, and discards data that exists only in the page
     /// cache. None of its files may be open.
-    public void mend() {
+    public void repair() {
         Mounts.unmount(overlay);
         Mounts.unmount(disk);
-        Mounts.must("mount", "-o", "remount,size=" + CLAIMED, store.toString());
+        Mounts.runOrFail("mount", "-o", "remount,size=" + REPORTED_SIZE, store.toString());
         mount();
     }
 

@@ -51,7 +51,7 @@ class ThinDiskIT {
         "OVERLAY, false",
         "OVERLAY, true"
     })
-    void whatCountsAsFlushedIsOnTheDevice(FileSystem fileSystem, boolean neighbourSyncs)
+    void flushedRecordsAreOnDevice(FileSystem fileSystem, boolean neighborSyncs)
             throws IOException {
         System.out.println(fileSystem + " with -Dseed=" + SEED);
         Path metadata = Home.work().resolve("thin-disk-metadata");
@@ -60,13 +60,13 @@ class ThinDiskIT {
                 Node node = node(disk, metadata)) {
             new Topics(node.bootstrap()).create(TOPIC, PARTITIONS, Map.of());
 
-            long acknowledged = produceUntilItFails(node, disk, neighbourSyncs);
+            long acknowledged = produceUntilItFails(node, disk, neighborSyncs);
 
             Path data = node.dataDirectory();
             assertThat(node.process().printed()).contains(data + " failed and accepts no more writes");
             Map<Integer, Long> flushed = recoveryPoints(data);
             node.kill();
-            disk.mend();
+            disk.repair();
             node.start(Node.Kind.underTest());
             var topics = new Topics(node.bootstrap());
             long sum = 0;
@@ -77,7 +77,7 @@ class ThinDiskIT {
                 sum += each.getValue();
             }
             System.out.printf(
-                    "%s, neighbor syncs %s: %d acknowledged, %d of them flushed, none lost%n", fileSystem, neighbourSyncs, acknowledged, sum);
+                    "%s, neighbor syncs %s: %d acknowledged, %d of them flushed, none lost%n", fileSystem, neighborSyncs, acknowledged, sum);
             assertThat(sum).as("records that were flushed").isPositive();
             node.stop();
         }
@@ -102,7 +102,7 @@ class ThinDiskIT {
     /// Produces until the node exits because its last log directory has failed.
     ///
     /// @return the number of acknowledged records
-    private long produceUntilItFails(Node node, ThinDisk disk, boolean neighbourSyncs) {
+    private long produceUntilItFails(Node node, ThinDisk disk, boolean neighborSyncs) {
         long acknowledged = 0;
         Map<String, Object> settings =
                 Map.of(
@@ -121,26 +121,26 @@ class ThinDiskIT {
                         settings, new ByteArraySerializer(), new ByteArraySerializer())) {
             for (int round = 0; node.process().isAlive(); round++) {
                 assertThat(round).as("rounds without a disk failure").isLessThan(ROUNDS_MAX);
-                var answers = new ArrayList<Future<?>>();
+                var results = new ArrayList<Future<?>>();
                 for (int partition = 0; partition < PARTITIONS; partition++) {
                     byte[] value = new byte[VALUE_BYTES];
                     random.nextBytes(value);
-                    answers.add(producer.send(new ProducerRecord<>(TOPIC, partition, null, value)));
+                    results.add(producer.send(new ProducerRecord<>(TOPIC, partition, null, value)));
                 }
-                for (var answer : answers) {
-                    acknowledged += isAcknowledged(answer) ? 1 : 0;
+                for (var result : results) {
+                    acknowledged += isAcknowledged(result) ? 1 : 0;
                 }
-                if (neighbourSyncs) {
-                    disk.syncByNeighbour();
+                if (neighborSyncs) {
+                    disk.syncFromOtherProcess();
                 }
             }
         }
         return acknowledged;
     }
 
-    private static boolean isAcknowledged(Future<?> answer) {
+    private static boolean isAcknowledged(Future<?> result) {
         try {
-            answer.get();
+            result.get();
             return true;
         } catch (ExecutionException e) {
             return false;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /// connector copies a topic in two tasks.
 @Tag("long")
 class ConnectIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     // The tasks of a killed worker are reassigned when its session expires.
     private static final Map<String, String> SHORT_SESSIONS =
@@ -72,7 +72,7 @@ class ConnectIT {
     private final int port = Ports.free();
 
     @Test
-    void aSourceConnectorWritesEachRecordOnceAcrossKills() {
+    void sourceConnectorWritesEachRecordOnceAcrossKills() {
         try (Node node = Node.create("connect-exactly-once", SHORT_SESSIONS)) {
             CopiedOnce.acrossKills(
                     node,
@@ -104,7 +104,7 @@ class ConnectIT {
                                     properties.toString()));
             if (first) {
                 worker.awaitOutput(
-                        "the worker to start", out -> out.contains("Kafka Connect started"), PATIENCE);
+                        "the worker to start", out -> out.contains("Kafka Connect started"), TIMEOUT);
                 createConnector(CONNECTOR.formatted(node.bootstrap(), CopiedOnce.ORIGINAL));
             }
             return worker;
@@ -119,12 +119,12 @@ class ConnectIT {
                 HttpRequest.newBuilder(address)
                         .header("Content-Type", "application/json")
                         .PUT(HttpRequest.BodyPublishers.ofString(settings))
-                        .timeout(PATIENCE)
+                        .timeout(TIMEOUT)
                         .build();
         try (var client = HttpClient.newHttpClient()) {
-            HttpResponse<String> answer =
+            HttpResponse<String> response =
                     client.send(request, HttpResponse.BodyHandlers.ofString());
-            assertThat(answer.statusCode()).as(answer.body()).isEqualTo(201);
+            assertThat(response.statusCode()).as(response.body()).isEqualTo(201);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError("Interrupted while calling " + address, e);

@@ -23,11 +23,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// listing the broker's transactions.
 @Tag("long")
 class FlinkIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     @ParameterizedTest
     @ValueSource(strings = {"INCREMENTING", "POOLING"})
-    void aJobCopiesEachRecordOnceAcrossKills(String naming) {
+    void jobCopiesEachRecordOnceAcrossKills(String naming) {
         try (Node node = Node.create("flink-" + naming, Map.of())) {
             CopiedOnce.acrossKills(
                     node, Node.Kind.underTest(), "copy", name -> launch(node, name, naming));
@@ -40,12 +40,12 @@ class FlinkIT {
         boolean first = !Files.exists(node.directory().resolve("checkpoints"));
         Child job = start(node, name, naming, first);
         if (first) {
-            assertThat(job.awaitExit(PATIENCE)).as(job.printed()).isEqualTo(137);
+            assertThat(job.awaitExit(TIMEOUT)).as(job.printed()).isEqualTo(137);
         }
         return job;
     }
 
-    private static Child start(Node node, String name, String naming, boolean endsBeforeCommit) {
+    private static Child start(Node node, String name, String naming, boolean haltsBeforeCommit) {
         Path built = Home.checkout().resolve("compat-tests/flink/target");
         if (!Files.isDirectory(built.resolve("lib"))) {
             Requirement.missing("Apache Flink", "mvn -Plong -pl compat-tests/flink package");
@@ -68,6 +68,6 @@ class FlinkIT {
                         Integer.toString(CopiedOnce.PARTITIONS),
                         node.directory().resolve("checkpoints").toString(),
                         naming,
-                        Boolean.toString(endsBeforeCommit)));
+                        Boolean.toString(haltsBeforeCommit)));
     }
 }

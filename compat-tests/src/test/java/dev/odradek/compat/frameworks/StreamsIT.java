@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /// neither the output nor the stores contain duplicates.
 class StreamsIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String COPY = "copy";
     private static final int RECORDS = 30_000;
 
@@ -43,7 +43,7 @@ class StreamsIT {
 
     @Tag("long")
     @Test
-    void anApplicationCountsEachRecordOnceAcrossKills() {
+    void applicationCountsEachRecordOnceAcrossKills() {
         try (Node node = Node.create("streams", Map.of())) {
             CopiedOnce.acrossKills(node, KIND, COPY, name -> launch(node, name, "classic"));
         }
@@ -51,7 +51,7 @@ class StreamsIT {
 
     /// The broker assigns each process one active task and a standby of the other's task.
     @Test
-    void aStandbyOfAStreamsGroupGoesOnWhereAKilledProcessWas()
+    void standbyInStreamsGroupTakesOverFromKilledProcess()
             throws ExecutionException, InterruptedException {
         try (Node node = Node.create("streams-groups", STREAMS_GROUPS)) {
             node.format(KIND).start(KIND);
@@ -70,14 +70,14 @@ class StreamsIT {
                 original.write(RECORDS / 3 * 2, RECORDS / 3);
 
                 original.copiedTo(COPY).checkCommitted();
-                survivor.terminate(PATIENCE);
+                survivor.terminate(TIMEOUT);
             }
         }
     }
 
     private static void awaitStandbys(Node node, Child... processes)
             throws ExecutionException, InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         try (var admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
             Collection<StreamsGroupMemberDescription> members = List.of();
             while (members.size() != processes.length

@@ -12,7 +12,7 @@ import java.util.Optional;
 public final class Browser {
     static final Path SCRIPTS = Path.of("compat-tests/src/test/resources/console");
 
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private Browser() {}
 
@@ -43,7 +43,7 @@ public final class Browser {
                         "CHROMIUM", binary().orElseThrow().toString());
         Path folder = Home.work().resolve("console");
         try (Child browser = Child.start(folder, test, environment, command)) {
-            assertThat(browser.awaitExit(PATIENCE)).as(browser.printed()).isZero();
+            assertThat(browser.awaitExit(TIMEOUT)).as(browser.printed()).isZero();
             return browser.out();
         }
     }

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /// Checks that these tests can reach the broker only through its scripts, sockets and files.
 class ClassPathTest {
-    private static final String OURS = "dev/odradek/";
-    private static final String THESE = "dev/odradek/compat/";
+    private static final String PRODUCT_PREFIX = "dev/odradek/";
+    private static final String COMPAT_PREFIX = "dev/odradek/compat/";
 
     @Test
     void noClassOfTheBrokerIsOnTheClassPath() throws IOException {
@@ -24,9 +24,9 @@ class ClassPathTest {
             classes.addAll(classes(Path.of(entry)));
         }
 
-        assertThat(classes).anyMatch(name -> name.startsWith(THESE));
+        assertThat(classes).anyMatch(name -> name.startsWith(COMPAT_PREFIX));
         assertThat(classes)
-                .filteredOn(name -> name.startsWith(OURS) && !name.startsWith(THESE))
+                .filteredOn(name -> name.startsWith(PRODUCT_PREFIX) && !name.startsWith(COMPAT_PREFIX))
                 .isEmpty();
     }
 

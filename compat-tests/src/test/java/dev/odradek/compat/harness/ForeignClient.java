@@ -126,7 +126,7 @@ public enum ForeignClient {
     };
 
     private static final String PYTHON = "/usr/bin/python3";
-    private static final Duration RUN = Duration.ofMinutes(4);
+    private static final Duration RUN_TIMEOUT = Duration.ofMinutes(4);
 
     /// Returns the codecs that the client supports, including `none`.
     public abstract List<String> codecs();
@@ -209,7 +209,7 @@ public enum ForeignClient {
                         name,
                         Map.of("CLIENTS", NodeJs.folder().toString()),
                         List.of(command))) {
-            int status = child.awaitExit(RUN);
+            int status = child.awaitExit(RUN_TIMEOUT);
             if (status != 0) {
                 throw new AssertionError(
                         String.join(" ", command) + " exited with status " + status + "\n" + child.printed());

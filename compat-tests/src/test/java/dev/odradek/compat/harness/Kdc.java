@@ -97,7 +97,7 @@ public final class Kdc implements AutoCloseable {
     }
 
     /// Returns a krb5.conf file that points to a port with no KDC.
-    public Path configurationOfNobody() {
+    public Path unreachableConfiguration() {
         try {
             return Files.writeString(folder.resolve("nobody.conf"), configuration(Ports.free()));
         } catch (IOException e) {

@@ -46,7 +46,7 @@ public record MetadataLog(Path directory) {
     }
 
     /// Deletes everything except `quorum-state`, without which the node could vote twice.
-    public void lose() {
+    public void deleteLogAndSnapshots() {
         for (Path file : files("")) {
             if (!file.endsWith("quorum-state")) {
                 Folders.deleteTree(file);

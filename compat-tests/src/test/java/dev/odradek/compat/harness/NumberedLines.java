@@ -75,9 +75,9 @@ public final class NumberedLines {
     }
 
     private void check(String line) {
-        int blank = line.indexOf(' ');
-        int partition = Integer.parseInt(line.substring(0, blank));
-        String value = line.substring(blank + 1);
+        int space = line.indexOf(' ');
+        int partition = Integer.parseInt(line.substring(0, space));
+        String value = line.substring(space + 1);
         long expected = next[partition];
         if (!value.equals(new String(Produce.value(expected), StandardCharsets.ISO_8859_1))) {
             throw new AssertionError(

@@ -13,7 +13,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 /// A topic that holds records 0 to `records` (exclusive) as [Produce] writes them, or a copy of
 /// them.
 public record NumberedTopic(String bootstrap, String name, int partitions, int records) {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Duration POLL = Duration.ofMillis(200);
 
     /// Writes the records.
@@ -56,7 +56,7 @@ public record NumberedTopic(String bootstrap, String name, int partitions, int r
         consumer.assign(List.of(partition));
         consumer.seekToBeginning(List.of(partition));
         long next = partition.partition();
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (next < records || consumer.position(partition) < endOfLog(partition)) {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError(
@@ -64,7 +64,7 @@ public record NumberedTopic(String bootstrap, String name, int partitions, int r
                                 .formatted(
                                         partition,
                                         next,
-                                        PATIENCE,
+                                        TIMEOUT,
                                         consumer.position(partition),
                                         endOfLog(partition)));
             }

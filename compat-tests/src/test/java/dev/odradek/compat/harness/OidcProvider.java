@@ -12,7 +12,7 @@ public final class OidcProvider implements AutoCloseable {
     /// The audience of the tokens of `orders`.
     public static final String AUDIENCE = "kafka";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String NEW_KEYS = "new keys\n";
 
     private final int port;
@@ -43,7 +43,7 @@ public final class OidcProvider implements AutoCloseable {
                                 ForeignClient.resource("oidc-provider.mjs"),
                                 Integer.toString(port),
                                 nodesKey.toString()));
-        process.awaitOutput("the provider to listen", out -> out.contains("listening"), PATIENCE);
+        process.awaitOutput("the provider to listen", out -> out.contains("listening"), TIMEOUT);
         return new OidcProvider(port, nodesKey, process);
     }
 
@@ -70,7 +70,7 @@ public final class OidcProvider implements AutoCloseable {
     public void changeKeys() {
         process.type("change keys");
         int count = ++rotations;
-        process.awaitOutput("new keys", out -> out.split(NEW_KEYS, -1).length > count, PATIENCE);
+        process.awaitOutput("new keys", out -> out.split(NEW_KEYS, -1).length > count, TIMEOUT);
     }
 
     @Override

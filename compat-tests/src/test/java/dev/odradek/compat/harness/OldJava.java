@@ -20,8 +20,8 @@ import javax.tools.ToolProvider;
 public final class OldJava {
     private static final Path INSTALLED = Path.of("/usr/lib/jvm");
     private static final Pattern VERSION = Pattern.compile("(?m)^JAVA_VERSION=\"(\\d+)");
-    private static final int LOWEST = 17;
-    private static final int HIGHEST = 22;
+    private static final int MIN_VERSION = 17;
+    private static final int MAX_VERSION = 22;
 
     private OldJava() {}
 
@@ -51,7 +51,7 @@ public final class OldJava {
             for (Path home : homes.sorted().toList()) {
                 Path java = home.resolve("bin/java");
                 int version = Files.isExecutable(java) ? version(home) : 0;
-                if (version >= LOWEST && version <= HIGHEST) {
+                if (version >= MIN_VERSION && version <= MAX_VERSION) {
                     return java;
                 }
             }
@@ -59,7 +59,7 @@ public final class OldJava {
             // The directory does not exist; reported below.
         }
         Requirement.missing(
-                "Java " + LOWEST + " to " + HIGHEST, "apt-get install default-jre-headless");
+                "Java " + MIN_VERSION + " to " + MAX_VERSION, "apt-get install default-jre-headless");
         throw new AssertionError("not reached");
     }
 
@@ -88,7 +88,7 @@ public final class OldJava {
                                 null,
                                 null,
                                 "--release",
-                                Integer.toString(LOWEST),
+                                Integer.toString(MIN_VERSION),
                                 "-proc:none",
                                 "-Xprefer:source",
                                 "-sourcepath",
@@ -99,7 +99,7 @@ public final class OldJava {
                                 classes.toString(),
                                 sources.resolve(name + ".java").toString());
         if (status != 0) {
-            throw new AssertionError(mainClass + " does not compile for Java " + LOWEST);
+            throw new AssertionError(mainClass + " does not compile for Java " + MIN_VERSION);
         }
         return classes;
     }

@@ -17,7 +17,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Produces a record with the stock client and reads the topic back in a new consumer group.
 public final class RoundTrip {
-    private static final Duration READ = Duration.ofSeconds(30);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
     private RoundTrip() {}
 
@@ -65,7 +65,7 @@ public final class RoundTrip {
                         ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
                         "earliest");
         List<String> values = new ArrayList<>();
-        long deadline = System.nanoTime() + READ.toNanos();
+        long deadline = System.nanoTime() + READ_TIMEOUT.toNanos();
         try (var consumer =
                 new KafkaConsumer<>(
                         settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {

@@ -11,13 +11,13 @@ import java.util.regex.Pattern;
 /// `<token 1>` is the first token created, `<hmac 1>` is its HMAC, and `<login by token 1>` is a
 /// client configuration file that authenticates with it.
 public final class TokenNames {
-    private static final Pattern MADE = Pattern.compile("with tokenId : (\\S+)");
+    private static final Pattern CREATED = Pattern.compile("with tokenId : (\\S+)");
     private static final Pattern ROW = Pattern.compile("^<token (\\d+)>\\s+(\\S{88})\\s");
     private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d");
 
     private final Path folder;
     private final Map<String, String> values = new LinkedHashMap<>();
-    private int made;
+    private int tokenCount;
 
     /// Creates an empty set of placeholders.
     ///
@@ -33,20 +33,20 @@ public final class TokenNames {
     }
 
     /// Replaces the placeholders in a command with their values.
-    public String meant(String command) {
-        String meant = command;
+    public String expand(String command) {
+        String expand = command;
         for (Map.Entry<String, String> named : values.entrySet()) {
-            meant = meant.replace(named.getKey(), named.getValue());
+            expand = expand.replace(named.getKey(), named.getValue());
         }
-        return meant;
+        return expand;
     }
 
     /// Replaces the values in a line of tool output with placeholders, and collapses whitespace.
     public String named(String line) {
-        Matcher created = MADE.matcher(line);
+        Matcher created = CREATED.matcher(line);
         if (created.find()) {
-            made++;
-            values.put("<token " + made + ">", created.group(1));
+            tokenCount++;
+            values.put("<token " + tokenCount + ">", created.group(1));
         }
         String named = line;
         for (Map.Entry<String, String> each : values.entrySet()) {

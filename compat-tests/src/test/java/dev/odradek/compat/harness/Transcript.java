@@ -32,20 +32,20 @@ public record Transcript(
         Node node,
         String brokers,
         String controllers,
-        BinaryOperator<String> normalised,
-        UnaryOperator<String> meant) {
+        BinaryOperator<String> normalizer,
+        UnaryOperator<String> expander) {
     static final boolean REWRITE = Boolean.getBoolean("odradek.compat.rewrite");
-    private static final Duration SETTLED = Duration.ofSeconds(REWRITE ? 2 : 5);
-    private static final String OF_CONTROLLERS = "--bootstrap-controller";
+    private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(REWRITE ? 2 : 5);
+    private static final String BOOTSTRAP_CONTROLLER = "--bootstrap-controller";
     private static final Set<String> AS_PROCESS =
             Set.of("verifiable-producer", "verifiable-share-consumer");
-    private static final Set<String> OPTIONS_AHEAD =
+    private static final Set<String> BOOTSTRAP_OPTION_FIRST =
             Set.of("features", "metadata-quorum", "transactions");
 
     /// Creates a transcript whose commands have no placeholders.
     public Transcript(
-            Node node, String brokers, String controllers, BinaryOperator<String> normalised) {
-        this(node, brokers, controllers, normalised, UnaryOperator.identity());
+            Node node, String brokers, String controllers, BinaryOperator<String> normalizer) {
+        this(node, brokers, controllers, normalizer, UnaryOperator.identity());
     }
 
     /// Returns the named directory in the test resources.
@@ -68,7 +68,7 @@ public record Transcript(
                     actual.add(expected.get(++at));
                     input.append(expected.get(at).substring(2)).append('\n');
                 }
-                actual.addAll(settled(line, input.toString(), outputAfter(expected, at)));
+                actual.addAll(runUntilExpected(line, input.toString(), outputAfter(expected, at)));
             }
         }
         if (REWRITE) {
@@ -87,30 +87,30 @@ public record Transcript(
 
     /// Runs a command. A read-only command is repeated until it prints the expected output or times
     /// out, because brokers apply a change shortly after the controller has acknowledged it.
-    private List<String> settled(String line, String input, List<String> expected)
+    private List<String> runUntilExpected(String line, String input, List<String> expected)
             throws IOException {
         String command = line.substring(line.indexOf(' ') + 1);
-        boolean looks =
+        boolean readOnly =
                 Stream.of(" --describe", " --list", " --verify", " describe", "get-offsets")
                         .anyMatch(line::contains);
-        long deadline = System.nanoTime() + SETTLED.toNanos();
+        long deadline = System.nanoTime() + SETTLE_TIMEOUT.toNanos();
         List<String> output;
         do {
             List<String> printed = run(command, input);
             output = line.startsWith("$~") ? printed.stream().sorted().toList() : printed;
-        } while (looks && (REWRITE || !output.equals(expected)) && System.nanoTime() < deadline);
+        } while (readOnly && (REWRITE || !output.equals(expected)) && System.nanoTime() < deadline);
         return output;
     }
 
     private List<String> run(String command, String input) throws IOException {
-        List<String> arguments = new ArrayList<>(StockTool.words(meant.apply(command)));
+        List<String> arguments = new ArrayList<>(StockTool.words(expander.apply(command)));
         String tool = arguments.removeFirst();
         jsonToFiles(arguments);
-        int controllersAt = arguments.indexOf(OF_CONTROLLERS) + 1;
+        int controllersAt = arguments.indexOf(BOOTSTRAP_CONTROLLER) + 1;
         if (controllersAt > 0) {
             arguments.add(controllersAt, controllers);
         } else {
-            int at = OPTIONS_AHEAD.contains(tool) ? 0 : arguments.size();
+            int at = BOOTSTRAP_OPTION_FIRST.contains(tool) ? 0 : arguments.size();
             arguments.addAll(at, List.of("--bootstrap-server", brokers));
         }
         StockTool.Result result =
@@ -119,7 +119,7 @@ public record Transcript(
                         : StockTool.run(tool, input, arguments);
         List<String> lines = new ArrayList<>();
         for (String line : StockTool.lines(result.output())) {
-            lines.add(normalised.apply(tool, line.stripTrailing()));
+            lines.add(normalizer.apply(tool, line.stripTrailing()));
         }
         if (result.status() != 0) {
             lines.add("[" + result.status() + "]");

@@ -99,20 +99,20 @@ final class BatchCases {
     }
 
     private static List<Case> sets() {
-        byte[] sound = Batch.plain().sealed();
+        byte[] valid = Batch.plain().sealed();
         return List.of(
-                same("a valid batch", "0", produce(sound)),
+                same("a valid batch", "0", produce(valid)),
                 same("a message of magic 0", "87", produce(message(0))),
                 same("a message of magic 1", "87", produce(message(1))),
                 same("an empty record set", "87", produce(new byte[0])),
-                same("two batches", "87", produce(joined(sound, sound))),
+                same("two batches", "87", produce(joined(valid, valid))),
                 better("no record set", SILENCE, "87", produce((byte @Nullable []) null)),
                 better(
                         "junk after the batch",
                         "0",
                         "87",
-                        produce(joined(sound, bytes(1, 2, 3, 4, 5)))),
-                better("a partition twice", "0", "42", twice(sound)));
+                        produce(joined(valid, bytes(1, 2, 3, 4, 5)))),
+                better("a partition twice", "0", "42", twice(valid)));
     }
 
     /// Returns a legacy message of 34 bytes, including the 12 bytes of offset and length.
@@ -148,9 +148,9 @@ final class BatchCases {
 
     private static List<Case> others() {
         long now = System.currentTimeMillis();
-        byte[] sound = Batch.plain().sealed();
+        byte[] valid = Batch.plain().sealed();
         return List.of(
-                same("acks=2", "21", produce(2, HostileInput.WRITTEN, sound)),
+                same("acks=2", "21", produce(2, HostileInput.WRITTEN, valid)),
                 same("1.2 MB", "10", produce(Batch.of(Compression.NONE, large()).sealed())),
                 same("a timestamp in ten years", "32", produce(at(now + 10L * 365 * 86_400_000))),
                 same("timestamp -2^63", "32", produce(at(Long.MIN_VALUE))),
@@ -169,9 +169,9 @@ final class BatchCases {
                                                                 .getBytes(
                                                                         StandardCharsets.US_ASCII)))
                                         .sealed())),
-                same("to __consumer_offsets", "17", produce(-1, "__consumer_offsets", sound)),
-                same("to __transaction_state", "17", produce(-1, "__transaction_state", sound)),
-                same("to an unknown topic", "3", produce(-1, "nowhere", sound)));
+                same("to __consumer_offsets", "17", produce(-1, "__consumer_offsets", valid)),
+                same("to __transaction_state", "17", produce(-1, "__transaction_state", valid)),
+                same("to an unknown topic", "3", produce(-1, "nowhere", valid)));
     }
 
     private static byte[] at(long timestamp) {

@@ -28,8 +28,8 @@ public record Case(String name, List<byte[]> frames, String kafka, String ours) 
     /// No response arrived within two seconds.
     public static final String SILENCE = "silence";
 
-    static Case same(String name, String answer, byte[]... frames) {
-        return new Case(name, List.of(frames), answer, answer);
+    static Case same(String name, String response, byte[]... frames) {
+        return new Case(name, List.of(frames), response, response);
     }
 
     /// A case in which Odradek deliberately differs from Apache Kafka.
@@ -47,38 +47,38 @@ public record Case(String name, List<byte[]> frames, String kafka, String ours) 
 
     /// Sends the frames and returns the results.
     public String play(int port, Duration within) throws IOException {
-        var answers = new ArrayList<String>();
+        var responses = new ArrayList<String>();
         try (var wire = new Wire(port)) {
             for (byte[] frame : frames) {
                 wire.send(frame);
-                String answer = shown(frame, wire.receive(within));
-                answers.add(answer);
-                if (answer.equals(CLOSE)) {
+                String response = describe(frame, wire.receive(within));
+                responses.add(response);
+                if (response.equals(CLOSE)) {
                     break;
                 }
             }
         }
-        return String.join(" ", answers);
+        return String.join(" ", responses);
     }
 
-    private static String shown(byte[] frame, Wire.Reply reply) {
+    private static String describe(byte[] frame, Wire.Result reply) {
         return switch (reply) {
-            case Wire.Reply.Answer(ByteBuffer bytes) -> codes(frame, bytes);
-            case Wire.Reply.Closed _ -> CLOSE;
-            case Wire.Reply.Silence _ -> SILENCE;
+            case Wire.Result.Response(ByteBuffer bytes) -> codes(frame, bytes);
+            case Wire.Result.Closed _ -> CLOSE;
+            case Wire.Result.Silence _ -> SILENCE;
         };
     }
 
-    private static String codes(byte[] frame, ByteBuffer answer) {
+    private static String codes(byte[] frame, ByteBuffer response) {
         var request = ByteBuffer.wrap(frame);
         @Nullable ApiKeys api = ApiKeys.forId(request.getShort(4));
         short version = request.getShort(6);
         if (api == ApiKeys.API_VERSIONS && version > api.latestVersion()) {
-            return apiVersionsOfZero(answer);
+            return apiVersionsOfZero(response);
         }
-        new ResponseHeaderData(new ByteBufferAccessor(answer), api.responseHeaderVersion(version));
+        new ResponseHeaderData(new ByteBufferAccessor(response), api.responseHeaderVersion(version));
         Map<Errors, Integer> counts =
-                AbstractResponse.parseResponse(api, new ByteBufferAccessor(answer), version)
+                AbstractResponse.parseResponse(api, new ByteBufferAccessor(response), version)
                         .errorCounts();
         String codes =
                 counts.keySet().stream()
@@ -91,9 +91,9 @@ public record Case(String name, List<byte[]> frames, String kafka, String ours) 
 
     /// A server responds to an unsupported ApiVersions version in version 0, which every client can
     /// parse.
-    private static String apiVersionsOfZero(ByteBuffer answer) {
-        answer.getInt();
-        var body = new ApiVersionsResponseData(new ByteBufferAccessor(answer), (short) 0);
+    private static String apiVersionsOfZero(ByteBuffer response) {
+        response.getInt();
+        var body = new ApiVersionsResponseData(new ByteBufferAccessor(response), (short) 0);
         return body.errorCode()
                 + " "
                 + body.apiKeys().stream()

@@ -71,15 +71,15 @@ final class GroupCases {
                 same(
                         "OffsetCommit of an unknown member, to an empty group",
                         "25",
-                        commit(it -> ghost(it).setGroupId(HostileInput.GROUP))),
+                        commit(it -> unknownMember(it).setGroupId(HostileInput.GROUP))),
                 same(
                         "OffsetCommit of an unknown member, to an unknown group, by an old" + " client",
                         "22",
-                        commit(it -> ghost(it).setGroupId("none"))),
+                        commit(it -> unknownMember(it).setGroupId("none"))),
                 same(
                         "OffsetCommit of an unknown member, to an unknown group",
                         "69",
-                        commit(9, it -> ghost(it).setGroupId("none"))),
+                        commit(9, it -> unknownMember(it).setGroupId("none"))),
                 // A commit without a member ID creates the group, even if the commit is rejected.
                 same(
                         "OffsetCommit of an unknown member, after a rejected commit",
@@ -87,7 +87,7 @@ final class GroupCases {
                         commit(it ->
                                 partition(it.setGroupId("refused"))
                                         .setCommittedMetadata("m".repeat(5000))),
-                        commit(it -> ghost(it).setGroupId("refused"))),
+                        commit(it -> unknownMember(it).setGroupId("refused"))),
                 // Old simple consumers commit with an empty group ID.
                 same(
                         "OffsetCommit with an empty group ID",
@@ -137,7 +137,7 @@ final class GroupCases {
         return request.topics().getFirst().partitions().getFirst();
     }
 
-    private static OffsetCommitRequestData ghost(OffsetCommitRequestData request) {
+    private static OffsetCommitRequestData unknownMember(OffsetCommitRequestData request) {
         return request.setGenerationIdOrMemberEpoch(5).setMemberId("ghost");
     }
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.TestInstance;
 /// in the cases that are marked as deliberate differences.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class HostileInputReplay {
-    private static final Duration ANSWER = Duration.ofSeconds(15);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration SILENCE = Duration.ofSeconds(2);
     private static final int MUTATIONS = 2_000;
 
@@ -65,15 +65,15 @@ abstract class HostileInputReplay {
     }
 
     @Test
-    void everyCaseGetsTheAnswerOfTheTables() throws Exception {
+    void everyCaseGetsExpectedResponse() throws Exception {
         List<Case> cases = HostileInput.cases();
         assertThat(cases).extracting(Case::name).doesNotHaveDuplicates();
         var differences = new ArrayList<String>();
         for (Case one : cases) {
             String expected = one.expected(kind);
-            String answer = one.play(node.port(), expected.equals(Case.SILENCE) ? SILENCE : ANSWER);
-            if (!answer.equals(expected)) {
-                differences.add(one.name() + ": got " + answer + ", expected " + expected);
+            String response = one.play(node.port(), expected.equals(Case.SILENCE) ? SILENCE : RESPONSE_TIMEOUT);
+            if (!response.equals(expected)) {
+                differences.add(one.name() + ": got " + response + ", expected " + expected);
             }
         }
 
@@ -82,7 +82,7 @@ abstract class HostileInputReplay {
     }
 
     @Test
-    void whatOnlyABrokerSetsIsNotStored() throws Exception {
+    void doesNotStoreClientValuesOfBrokerOwnedFields() throws Exception {
         try (var wire = new Wire(node.port())) {
             long now = System.currentTimeMillis();
             Stored clean = new Stored(0, now, true);
@@ -108,7 +108,7 @@ abstract class HostileInputReplay {
     }
 
     @Test
-    void aBatchSentAgainIsAnsweredWithItsOffset() throws Exception {
+    void duplicateBatchGetsOriginalOffset() throws Exception {
         try (var wire = new Wire(node.port())) {
             byte[] batch = Batch.plain().producer(4711, 0, 0).sealed();
             long first = Stored.offsetOf(wire, batch);
@@ -119,35 +119,35 @@ abstract class HostileInputReplay {
     }
 
     @Test
-    void whoSendsNothingOrHalfARequestIsClosed() throws Exception {
+    void closesIdleConnectionsAndIncompleteRequests() throws Exception {
         try (var silent = new Wire(node.port());
                 var half = new Wire(node.port());
                 var announced = new Wire(node.port())) {
             half.send(Wire.bytes(0, 0, 0, 40, 0, 3));
             announced.send(Wire.bytes(0x06, 0, 0, 0));
 
-            Duration within = IDLE.plus(ANSWER);
-            assertThat(silent.receive(within)).isEqualTo(new Wire.Reply.Closed());
-            assertThat(half.receive(within)).isEqualTo(new Wire.Reply.Closed());
-            assertThat(announced.receive(within)).isEqualTo(new Wire.Reply.Closed());
+            Duration within = IDLE.plus(RESPONSE_TIMEOUT);
+            assertThat(silent.receive(within)).isEqualTo(new Wire.Result.Closed());
+            assertThat(half.receive(within)).isEqualTo(new Wire.Result.Closed());
+            assertThat(announced.receive(within)).isEqualTo(new Wire.Result.Closed());
         }
     }
 
     /// After UNKNOWN_SERVER_ERROR (-1), a stock producer may write a batch twice. Apache Kafka does
     /// return that error, which shows that these batches are hostile enough.
     @Test
-    void noBatchIsAnsweredWithUnknownServerError() throws Exception {
+    void neverReturnsUnknownServerErrorForMutatedBatch() throws Exception {
         long seed = Long.getLong("seed", 1);
         var random = new Random(seed);
-        SortedMap<Short, Integer> answers = new TreeMap<>();
+        SortedMap<Short, Integer> errorCounts = new TreeMap<>();
         try (var wire = new Wire(node.port())) {
             for (int n = 0; n < MUTATIONS; n++) {
                 short code = Stored.codeOf(wire, Mutations.batch(random));
-                answers.merge(code, 1, Integer::sum);
+                errorCounts.merge(code, 1, Integer::sum);
             }
         }
 
-        var codes = assertThat(answers.keySet()).as("seed %d: %s", seed, answers);
+        var codes = assertThat(errorCounts.keySet()).as("seed %d: %s", seed, errorCounts);
         codes.contains(Errors.NONE.code(), Errors.INVALID_RECORD.code());
         switch (kind) {
             case ODRADEK -> codes.doesNotContain(Errors.UNKNOWN_SERVER_ERROR.code());

@@ -16,9 +16,9 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 /// A batch as it is read back.
 ///
 /// @param attributes all attribute bits
-/// @param sound whether the checksum is valid
-public record Stored(int attributes, long maxTimestamp, boolean sound) {
-    private static final Duration ANSWER = Duration.ofSeconds(15);
+/// @param valid whether the checksum is valid
+public record Stored(int attributes, long maxTimestamp, boolean valid) {
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
     private static final short FETCH_VERSION = 11;
     private static final int ATTRIBUTES_AT = 21;
 
@@ -40,8 +40,8 @@ public record Stored(int attributes, long maxTimestamp, boolean sound) {
                         .setMaxWaitMs(5_000)
                         .setMinBytes(1)
                         .setTopics(List.of(topic));
-        ByteBuffer answer = answer(wire, Wire.frame(ApiKeys.FETCH, FETCH_VERSION, request));
-        var fetched = new FetchResponseData(new ByteBufferAccessor(answer), FETCH_VERSION);
+        ByteBuffer response = exchange(wire, Wire.frame(ApiKeys.FETCH, FETCH_VERSION, request));
+        var fetched = new FetchResponseData(new ByteBufferAccessor(response), FETCH_VERSION);
         var records =
                 (MemoryRecords) fetched.responses().getFirst().partitions().getFirst().records();
         var read = (DefaultRecordBatch) records.batches().iterator().next();
@@ -70,8 +70,8 @@ public record Stored(int attributes, long maxTimestamp, boolean sound) {
 
     private static ProduceResponseData.PartitionProduceResponse produce(Wire wire, byte[] batch)
             throws IOException {
-        ByteBuffer answer = answer(wire, ProduceFrames.produce(batch));
-        return new ProduceResponseData(new ByteBufferAccessor(answer), ProduceFrames.VERSION)
+        ByteBuffer response = exchange(wire, ProduceFrames.produce(batch));
+        return new ProduceResponseData(new ByteBufferAccessor(response), ProduceFrames.VERSION)
                 .responses()
                 .iterator()
                 .next()
@@ -79,9 +79,9 @@ public record Stored(int attributes, long maxTimestamp, boolean sound) {
                 .getFirst();
     }
 
-    private static ByteBuffer answer(Wire wire, byte[] frame) throws IOException {
+    private static ByteBuffer exchange(Wire wire, byte[] frame) throws IOException {
         wire.send(frame);
-        if (wire.receive(ANSWER) instanceof Wire.Reply.Answer(ByteBuffer bytes)) {
+        if (wire.receive(RESPONSE_TIMEOUT) instanceof Wire.Result.Response(ByteBuffer bytes)) {
             // Both responses use the header version without tagged fields.
             new ResponseHeaderData(new ByteBufferAccessor(bytes), (short) 0);
             return bytes;

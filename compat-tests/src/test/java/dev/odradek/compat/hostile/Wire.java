@@ -34,15 +34,15 @@ public final class Wire implements AutoCloseable {
     }
 
     /// The result of waiting for a response.
-    public sealed interface Reply {
+    public sealed interface Result {
         /// A response, starting with its header.
-        record Answer(ByteBuffer bytes) implements Reply {}
+        record Response(ByteBuffer bytes) implements Result {}
 
         /// The server closed the connection.
-        record Closed() implements Reply {}
+        record Closed() implements Result {}
 
         /// Nothing arrived before the timeout.
-        record Silence() implements Reply {}
+        record Silence() implements Result {}
     }
 
     /// A whole frame: length, header, body.
@@ -118,17 +118,17 @@ public final class Wire implements AutoCloseable {
     }
 
     /// Waits for one response.
-    public Reply receive(Duration within) throws IOException {
+    public Result receive(Duration within) throws IOException {
         socket.setSoTimeout((int) within.toMillis());
         try {
             var in = new DataInputStream(socket.getInputStream());
-            byte[] answer = new byte[in.readInt()];
-            in.readFully(answer);
-            return new Reply.Answer(ByteBuffer.wrap(answer));
+            byte[] response = new byte[in.readInt()];
+            in.readFully(response);
+            return new Result.Response(ByteBuffer.wrap(response));
         } catch (SocketTimeoutException _) {
-            return new Reply.Silence();
+            return new Result.Silence();
         } catch (EOFException | SocketException _) {
-            return new Reply.Closed();
+            return new Result.Closed();
         }
     }
 

@@ -89,14 +89,14 @@ class NodeMetricsIT {
     private static final Recording KAFKA = new Recording("node-mbeans");
 
     @Test
-    void mbeansAreThoseOfKafka() throws Exception {
-        KAFKA.assertMatchesOdradek(lines(after(Node.Kind.ODRADEK)));
+    void mbeansMatchKafka() throws Exception {
+        KAFKA.assertMatchesOdradek(lines(beansAfterWorkload(Node.Kind.ODRADEK)));
     }
 
     @Tag("long")
     @Test
     void recordingMatchesKafka() throws Exception {
-        Map<String, Set<String>> beans = after(Node.Kind.KAFKA);
+        Map<String, Set<String>> beans = beansAfterWorkload(Node.Kind.KAFKA);
         LEFT_OUT.forEach((names, attributes) ->
                 beans.forEach((name, each) -> {
                     if (Pattern.compile(names).matcher(name).find()) {
@@ -123,7 +123,7 @@ class NodeMetricsIT {
 
     /// Runs the workload on a new node and returns the attributes of each MBean.
     @SuppressWarnings("BanJNDI") // the server is the one this test started
-    private static Map<String, Set<String>> after(Node.Kind kind) throws Exception {
+    private static Map<String, Set<String>> beansAfterWorkload(Node.Kind kind) throws Exception {
         try (Node node = Node.create("node-metrics-" + kind, Map.of())) {
             node.format(kind).start(kind);
             work(node.bootstrap());

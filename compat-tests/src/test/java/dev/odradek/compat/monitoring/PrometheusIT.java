@@ -37,7 +37,7 @@ class PrometheusIT {
     private final int port = Ports.free();
 
     @Test
-    void usersOfTheClusterSeeItsMetrics() throws Exception {
+    void servesMetricsOnlyToAuthorizedUsers() throws Exception {
         var settings = new HashMap<String, String>();
         settings.put("odradek.http.port", Integer.toString(port));
         settings.put(
@@ -60,7 +60,7 @@ class PrometheusIT {
             var users = new ArrayList<String>(List.of("--standalone"));
             users.addAll(SCRAM.addScram());
             node.format(Kind.ODRADEK, users).start(Kind.ODRADEK);
-            fallBehind(node);
+            createLag(node);
 
             assertThat(get("/health/live", null).body()).isEqualTo("live\n");
             assertThat(get("/health/ready", null).statusCode()).isEqualTo(200);
@@ -85,7 +85,7 @@ class PrometheusIT {
     }
 
     /// Produces three records and commits offset 1, which leaves the group a lag of two.
-    private static void fallBehind(Node node) throws Exception {
+    private static void createLag(Node node) throws Exception {
         Map<String, Object> access = new HashMap<>();
         ALICE.settings().forEach((name, value) -> access.put(name.toString(), value));
         access.put("bootstrap.servers", node.bootstrap());

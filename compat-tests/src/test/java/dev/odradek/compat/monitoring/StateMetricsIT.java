@@ -101,7 +101,7 @@ class StateMetricsIT {
     private record Bean(Map<String, String> types, Object value) {}
 
     @Test
-    void afterTheSameWorkTheMBeansAreThoseOfKafka() throws Exception {
+    void mbeansMatchKafkaAfterSameWorkload() throws Exception {
         KAFKA.assertMatchesOdradek(lines(beansAfterWork(Node.Kind.ODRADEK)));
     }
 
@@ -157,13 +157,13 @@ class StateMetricsIT {
     }
 
     private static void produce(Node node) throws Exception {
-        var own = new Properties();
-        own.put("bootstrap.servers", node.bootstrap());
+        var settings = new Properties();
+        settings.put("bootstrap.servers", node.bootstrap());
         // One record per batch, so that both brokers receive the same number of bytes.
-        own.put("batch.size", "0");
-        own.put("enable.idempotence", "false");
+        settings.put("batch.size", "0");
+        settings.put("enable.idempotence", "false");
         var text = new StringSerializer();
-        try (var producer = new KafkaProducer<>(own, text, text)) {
+        try (var producer = new KafkaProducer<>(settings, text, text)) {
             for (int i = 0; i < RECORDS; i++) {
                 producer.send(new ProducerRecord<>(TOPIC, 0, "key", "value " + i)).get();
             }
@@ -178,11 +178,11 @@ class StateMetricsIT {
     }
 
     private static void consume(Node node) {
-        var own = new Properties();
-        own.put("bootstrap.servers", node.bootstrap());
+        var settings = new Properties();
+        settings.put("bootstrap.servers", node.bootstrap());
         var text = new StringDeserializer();
         var partition = new TopicPartition(TOPIC, 0);
-        try (var consumer = new KafkaConsumer<>(own, text, text)) {
+        try (var consumer = new KafkaConsumer<>(settings, text, text)) {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
             long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
@@ -220,17 +220,17 @@ class StateMetricsIT {
             producer.send(new ProducerRecord<>(COMPACTED, "a", "value")).get();
             producer.send(new ProducerRecord<>(COMPACTED, "b", "value")).get();
             member.subscribe(List.of(COMPACTED));
-            var answers =
+            var acknowledgements =
                     new ArrayDeque<>(
                             List.of(
                                     AcknowledgeType.RELEASE,
                                     AcknowledgeType.ACCEPT,
                                     AcknowledgeType.REJECT));
             long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-            while (!answers.isEmpty()) {
+            while (!acknowledgements.isEmpty()) {
                 assertThat(System.nanoTime()).as("read in time").isLessThan(deadline);
                 member.poll(Duration.ofMillis(100))
-                        .forEach(each -> member.acknowledge(each, answers.remove()));
+                        .forEach(each -> member.acknowledge(each, acknowledgements.remove()));
                 member.commitSync();
             }
             return beans(node, SHARE_PATTERNS);

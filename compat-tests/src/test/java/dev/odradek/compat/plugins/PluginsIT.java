@@ -45,13 +45,13 @@ import org.junit.jupiter.api.Test;
 
 /// Tests plug-ins written for Apache Kafka, loaded from a jar on `CLASSPATH`.
 class PluginsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String PLAIN_MODULE =
             "org.apache.kafka.common.security.plain.PlainLoginModule";
 
     @Tag("long")
     @Test
-    void policiesAndConfigProvidersOfUsersWork() throws Exception {
+    void customPoliciesAndConfigProviderWork() throws Exception {
         var kind = Node.Kind.underTest();
         var settings =
                 Map.of(
@@ -77,17 +77,17 @@ class PluginsIT {
                             Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, node.bootstrap()))) {
                 assertThat(admin.describeCluster().nodes().get().iterator().next().rack())
                         .isEqualTo("box-in-attic");
-                topicsFollowTheRules(admin);
-                configsFollowTheRules(admin);
+                checkCreateTopicPolicy(admin);
+                checkAlterConfigPolicy(admin);
             }
             node.stop();
             assertThat(node.process().out()).contains("Names is closed");
         }
     }
 
-    private static void topicsFollowTheRules(Admin admin) throws Exception {
-        var onlyAsked = new CreateTopicsOptions().validateOnly(true);
-        for (var options : List.of(new CreateTopicsOptions(), onlyAsked)) {
+    private static void checkCreateTopicPolicy(Admin admin) throws Exception {
+        var validateOnly = new CreateTopicsOptions().validateOnly(true);
+        for (var options : List.of(new CreateTopicsOptions(), validateOnly)) {
             assertThatThrownBy(() -> admin.createTopics(List.of(topic("x")), options).all().get())
                     .isInstanceOf(ExecutionException.class)
                     .hasCause(new PolicyViolationException("Say house.x"));
@@ -104,7 +104,7 @@ class PluginsIT {
                 .configs(Map.of("retention.ms", "60000"));
     }
 
-    private static void configsFollowTheRules(Admin admin) throws Exception {
+    private static void checkAlterConfigPolicy(Admin admin) throws Exception {
         var topic = new ConfigResource(ConfigResource.Type.TOPIC, "house.x");
         var entry = new ConfigEntry("retention.ms", "70000");
         admin.incrementalAlterConfigs(
@@ -127,7 +127,7 @@ class PluginsIT {
     /// A producer pushes the metrics that a subscription requests.
     @Tag("long")
     @Test
-    void metricsOfClientsReachClassesOfUsers() throws Exception {
+    void clientMetricsReachCustomReporter() throws Exception {
         var kind = Node.Kind.underTest();
         Map<String, String> settings = Map.of("metric.reporters", HouseMetrics.class.getName());
         try (Node node = Node.create("plugins-metrics", settings)) {
@@ -155,12 +155,12 @@ class PluginsIT {
                     Map.of("bootstrap.servers", node.bootstrap(), "client.id", "baker");
             try (var producer = new KafkaProducer<>(baker, bytes, bytes)) {
                 producer.send(new ProducerRecord<>("bread", new byte[1])).get();
-                String pushed = "baker as " + producer.clientInstanceId(PATIENCE) + " pushed ";
+                String pushed = "baker as " + producer.clientInstanceId(TIMEOUT) + " pushed ";
                 node.process()
                         .awaitOutput(
                                 "metrics pushed by the producer",
                                 out -> out.contains(pushed + "what it sent"),
-                                PATIENCE);
+                                TIMEOUT);
             }
         }
     }
@@ -168,7 +168,7 @@ class PluginsIT {
     /// A client that authenticates with the custom mechanism or the custom password handler gets a
     /// `Resident` principal, which every plug-in sees, on the broker and on the controller.
     @Test
-    void securityClassesOfUsersWork() throws Exception {
+    void customSecurityPluginsWork() throws Exception {
         var kind = Node.Kind.underTest();
         var certificates = Certificates.make(Home.work().resolve("plugins-certificates"), "node");
         try (Node node = Node.create("plugins-security", securitySettings(certificates))) {
@@ -195,11 +195,11 @@ class PluginsIT {
                 guest.createTopics(List.of(topic("attic"))).all().get();
                 assertThat(guest.listTopics().names().get()).containsExactly("attic");
                 assertThat(owner.listTopics().names().get()).contains("attic", "cellar");
-                rulesAreKeptByTheAuthorizer(owner);
+                checkAclsAreStoredByAuthorizer(owner);
             }
-            Map<String, Object> thief = client(node, certificates, plain("alice", "alice"));
-            try (Admin refused = Admin.create(thief)) {
-                assertThatThrownBy(() -> refused.listTopics().names().get())
+            Map<String, Object> wrongPassword = client(node, certificates, plain("alice", "alice"));
+            try (Admin rejected = Admin.create(wrongPassword)) {
+                assertThatThrownBy(() -> rejected.listTopics().names().get())
                         .hasCauseInstanceOf(SaslAuthenticationException.class);
             }
             assertThat(isThrottled(bob)).isTrue();
@@ -249,15 +249,15 @@ class PluginsIT {
         return settings;
     }
 
-    private static void rulesAreKeptByTheAuthorizer(Admin admin) throws Exception {
-        var note =
+    private static void checkAclsAreStoredByAuthorizer(Admin admin) throws Exception {
+        var acl =
                 new AclBinding(
                         new ResourcePattern(ResourceType.TOPIC, "attic", PatternType.LITERAL),
                         new AccessControlEntry(
                                 "Resident:bob", "*", AclOperation.READ, AclPermissionType.ALLOW));
-        admin.createAcls(List.of(note)).all().get();
-        assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get()).containsExactly(note);
-        assertThat(admin.deleteAcls(List.of(note.toFilter())).all().get()).containsExactly(note);
+        admin.createAcls(List.of(acl)).all().get();
+        assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get()).containsExactly(acl);
+        assertThat(admin.deleteAcls(List.of(acl.toFilter())).all().get()).containsExactly(acl);
         assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get()).isEmpty();
     }
 

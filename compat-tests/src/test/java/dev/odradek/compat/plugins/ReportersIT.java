@@ -29,10 +29,10 @@ import org.junit.jupiter.api.Test;
 
 /// Tests metrics reporters written for Apache Kafka.
 class ReportersIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final String SAYS = "House ledger: ";
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String OUTPUT_PREFIX = "House ledger: ";
 
-    private static final String OF_TOPIC =
+    private static final String TOPIC_METRIC =
             "kafka.server:type=BrokerTopicMetrics,name=%sPerSec,topic=%s ";
 
     /// Patterns of the metrics that may differ from Kafka's, with the reason.
@@ -56,7 +56,7 @@ class ReportersIT {
     private static final Recording KAFKA = new Recording("reported-metrics");
 
     @Test
-    void reportersHearOfTheMetricsThatKafkaHas() throws Exception {
+    void reportersReceiveSameMetricsAsOnKafka() throws Exception {
         KAFKA.assertMatchesOdradek(reportedBy(Node.Kind.ODRADEK));
     }
 
@@ -74,14 +74,14 @@ class ReportersIT {
         try (Node node = Node.create("reporters-" + kind, settings)) {
             String jar = HouseJar.make(node.directory().resolve("house.jar")).toString();
             node.environment("CLASSPATH", jar).format(Node.Kind.ODRADEK).start(kind);
-            return MetricLines.mergeApis(heard(node));
+            return MetricLines.mergeApis(runWorkload(node));
         }
     }
 
     /// The agent loads Kafka's classes from the class path, to which the user has added them.
     @Tag("long")
     @Test
-    void anAgentFindsTheMetricsInTheClassPath() throws Exception {
+    void agentFindsMetricsThroughClassPath() throws Exception {
         try (Node node = Node.create("reporters-agent", Map.of())) {
             String jar = HouseJar.make(node.directory().resolve("house.jar")).toString();
             String kafka =
@@ -98,12 +98,12 @@ class ReportersIT {
                     .awaitOutput(
                             "the agent's report",
                             out -> out.contains("House agent: the broker is in state "),
-                            PATIENCE);
+                            TIMEOUT);
         }
     }
 
     /// Runs a workload and returns the metrics that the reporter has received.
-    private static Set<String> heard(Node node) throws Exception {
+    private static Set<String> runWorkload(Node node) throws Exception {
         Map<String, Object> client = Map.of("bootstrap.servers", node.bootstrap());
         try (Admin admin = Admin.create(client);
                 var producer =
@@ -119,14 +119,14 @@ class ReportersIT {
             producer.send(new ProducerRecord<>("deleted", "v")).get();
             producer.send(new ProducerRecord<>("t.1", "v")).get();
             consume(client, new TopicPartition("t.1", 0));
-            await(node, "+ " + OF_TOPIC.formatted("MessagesIn", "deleted"));
+            await(node, "+ " + TOPIC_METRIC.formatted("MessagesIn", "deleted"));
             admin.deleteTopics(List.of("deleted")).all().get();
             await(node, "- kafka.log:type=Log,name=Size,topic=deleted,partition=0 ");
-            await(node, "- " + OF_TOPIC.formatted("MessagesIn", "deleted"));
+            await(node, "- " + TOPIC_METRIC.formatted("MessagesIn", "deleted"));
             // Odradek reports metrics one at a time. These arrive after the earlier ones.
             producer.send(new ProducerRecord<>("last", "v")).get();
             for (String name : List.of("BytesIn", "MessagesIn", "TotalProduceRequests")) {
-                await(node, "+ " + OF_TOPIC.formatted(name, "last"));
+                await(node, "+ " + TOPIC_METRIC.formatted(name, "last"));
             }
         }
         return known(node);
@@ -137,10 +137,10 @@ class ReportersIT {
         node.process()
                 .out()
                 .lines()
-                .filter(line -> line.startsWith(SAYS))
+                .filter(line -> line.startsWith(OUTPUT_PREFIX))
                 .forEach(line -> {
-                    String metric = line.substring(SAYS.length() + 2);
-                    if (line.startsWith(SAYS + "+")) {
+                    String metric = line.substring(OUTPUT_PREFIX.length() + 2);
+                    if (line.startsWith(OUTPUT_PREFIX + "+")) {
                         known.add(metric);
                     } else {
                         known.removeIf(each -> each.startsWith(metric + " "));
@@ -158,8 +158,8 @@ class ReportersIT {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static void await(Node node, String said) {
-        node.process().awaitOutput(said, out -> out.contains(SAYS + said), PATIENCE);
+    private static void await(Node node, String expected) {
+        node.process().awaitOutput(expected, out -> out.contains(OUTPUT_PREFIX + expected), TIMEOUT);
     }
 
     private static void consume(Map<String, Object> client, TopicPartition partition) {
@@ -167,7 +167,7 @@ class ReportersIT {
                 new KafkaConsumer<>(client, new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
-            assertThat(consumer.poll(PATIENCE).count()).isEqualTo(1);
+            assertThat(consumer.poll(TIMEOUT).count()).isEqualTo(1);
         }
     }
 }

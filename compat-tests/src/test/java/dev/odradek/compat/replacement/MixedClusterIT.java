@@ -35,7 +35,7 @@ class MixedClusterIT {
     private static final int KILLS =
             Integer.getInteger("odradek.mixed.kills", MINUTES > 0 ? 20 : 1);
     private static final long SEED = Long.getLong("seed", 1);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     // Controllers write snapshots and delete older records. Leaders remove a lagging follower from
     // the ISR before the controller fences it.
@@ -46,8 +46,8 @@ class MixedClusterIT {
                     "replica.lag.time.max.ms", "2000");
 
     @Test
-    void anOdradekBrokerLivesUnderKafkaControllers() {
-        goThrough(
+    void odradekBrokerWorksWithKafkaController() {
+        runWithKills(
                 "broker-among-kafka",
                 Shape.apart(1, 3),
                 Kind.KAFKA,
@@ -57,8 +57,8 @@ class MixedClusterIT {
     }
 
     @Test
-    void kafkaBrokersLiveUnderAnOdradekController() {
-        goThrough(
+    void kafkaBrokersWorkWithOdradekController() {
+        runWithKills(
                 "controller-of-kafka",
                 Shape.apart(1, 3),
                 Kind.ODRADEK,
@@ -69,7 +69,7 @@ class MixedClusterIT {
 
     @Test
     void votersOfBothKindsElectEachOther() {
-        goThrough("voters", Shape.combined(3), Kind.ODRADEK, Kind.KAFKA, Kind.ODRADEK);
+        runWithKills("voters", Shape.combined(3), Kind.ODRADEK, Kind.KAFKA, Kind.ODRADEK);
     }
 
     /// With two voters, an election needs both. The voter that has lost its log must therefore
@@ -89,19 +89,19 @@ class MixedClusterIT {
             cluster.format().start();
             var topics = new Topics(cluster.bootstrap());
             topics.create("before", 1, Map.of());
-            losesItsLogAndFollows(cluster.member(2), cluster.member(1));
-            losesItsLogAndFollows(cluster.member(1), cluster.member(2));
+            recoversFromSnapshot(cluster.member(2), cluster.member(1));
+            recoversFromSnapshot(cluster.member(1), cluster.member(2));
             topics.create("after", 1, Map.of());
             assertThat(topics.end("before", 0)).isZero();
         }
     }
 
-    private static void losesItsLogAndFollows(Member loser, Member leader) {
+    private static void recoversFromSnapshot(Member loser, Member leader) {
         MetadataLog lost = MetadataLog.of(loser);
         MetadataLog kept = MetadataLog.of(leader);
         awaitOwnSnapshot(kept);
         loser.kill();
-        lost.lose();
+        lost.deleteLogAndSnapshots();
         loser.start();
 
         assertThat(lost.start()).as("%s has not loaded a snapshot", loser).isPositive();
@@ -113,7 +113,7 @@ class MixedClusterIT {
 
     /// Waits for a snapshot that the node wrote itself, rather than fetched or was formatted with.
     private static void awaitOwnSnapshot(MetadataLog log) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (log.snapshots().stream().noneMatch(one -> MetadataLog.offset(one) > log.start())) {
             assertThat(System.nanoTime())
                     .as("no snapshot in %s", log.directory())
@@ -122,7 +122,7 @@ class MixedClusterIT {
         }
     }
 
-    private static void goThrough(String name, Shape shape, Kind... kinds) {
+    private static void runWithKills(String name, Shape shape, Kind... kinds) {
         System.out.println(name + " with -Dseed=" + SEED);
         Kind[] served = Arrays.stream(kinds).map(MixedClusterIT::served).toArray(Kind[]::new);
         try (var cluster = Cluster.create("mixed-" + name, shape, SETTINGS).of(served)) {
@@ -134,11 +134,11 @@ class MixedClusterIT {
                 for (Member broker : cluster.brokers()) {
                     // No ISR can change while the active controller is paused.
                     if (topics.activeController() != broker.id() && tried.add(broker.kind())) {
-                        isLeftBehindAndReturns(broker, cluster, traffic);
+                        leavesAndRejoinsIsr(broker, cluster, traffic);
                     }
                 }
                 var kills = new Kills(cluster, traffic, new Random(SEED));
-                kills.go(KILLS, Duration.ofMinutes(MINUTES));
+                kills.run(KILLS, Duration.ofMinutes(MINUTES));
                 assertThat(new Topics(cluster.bootstrap()).leaders("mixed"))
                         .as("leaders")
                         .containsExactlyInAnyOrderElementsOf(
@@ -148,19 +148,19 @@ class MixedClusterIT {
                                 new Figures(name, Arrays.toString(served))
                                         .row("kills", kills.toString()))
                         .print();
-                outcome.atLeast(MINUTES > 0 ? 1_000 : 0);
+                outcome.assertRateAtLeast(MINUTES > 0 ? 1_000 : 0);
             }
         }
     }
 
     /// Pauses a broker for less than its session timeout. The leaders must remove it from their
     /// ISRs on their own, and add it again afterwards.
-    private static void isLeftBehindAndReturns(Member broker, Cluster cluster, Traffic traffic) {
+    private static void leavesAndRejoinsIsr(Member broker, Cluster cluster, Traffic traffic) {
         MetadataLog log = MetadataLog.of(cluster.member(broker.id() == 1 ? 2 : 1));
         int before = log.records().size();
         broker.pause();
         try {
-            awaitLeftBehind(broker, log, before);
+            awaitRemovedFromIsr(broker, log, before);
         } finally {
             broker.resume();
         }
@@ -170,7 +170,7 @@ class MixedClusterIT {
     }
 
     /// @param before the number of records in the log before the broker was paused
-    private static void awaitLeftBehind(Member broker, MetadataLog log, int before) {
+    private static void awaitRemovedFromIsr(Member broker, MetadataLog log, int before) {
         var isrWithout =
                 Pattern.compile("\"isr\":\\[(?!([0-9]+,)*" + broker.id() + "[,\\]])").asPredicate();
         var fenced =
@@ -179,7 +179,7 @@ class MixedClusterIT {
                                         + broker.id()
                                         + ",\"brokerEpoch\":[0-9]+,\"fenced\":1")
                         .asPredicate();
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         List<String> since;
         do {
             assertThat(System.nanoTime()).as("%s is still in the ISR", broker).isLessThan(deadline);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 class MixedShareStateIT {
     private static final String TOPIC = "jobs";
     private static final String GROUP = "workers";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL = Duration.ofMillis(200);
 
     private static final Map<String, String> SETTINGS =
@@ -46,7 +46,7 @@ class MixedShareStateIT {
 
     @Test
     @Timeout(400)
-    void recordsThatWereAcknowledgedDoNotComeAgain()
+    void acknowledgedRecordsAreNotRedelivered()
             throws InterruptedException, ExecutionException, TimeoutException {
         var shape =
                 new Shape(List.of(Shape.Role.COMBINED, Shape.Role.BROKER), Shape.Voters.DYNAMIC);
@@ -55,34 +55,34 @@ class MixedShareStateIT {
                         .format()
                         .of(Kind.KAFKA, Kind.underTest())
                         .start()) {
-            Member serves = cluster.member(1);
-            Member keeps = cluster.member(2);
-            prepare(serves);
+            Member shareBroker = cluster.member(1);
+            Member stateBroker = cluster.member(2);
+            prepare(shareBroker);
 
-            assertThat(work(serves, "a", "b", "c")).containsExactly("a", "b", "c");
+            assertThat(produceAndConsume(shareBroker, "a", "b", "c")).containsExactly("a", "b", "c");
             for (Kind next : List.of(Kind.KAFKA, Kind.underTest())) {
-                keeps.stop();
-                keeps.become(next);
-                keeps.start();
+                stateBroker.stop();
+                stateBroker.become(next);
+                stateBroker.start();
                 // The restart forces the broker to read the share state again.
-                serves.stop();
-                serves.start();
+                shareBroker.stop();
+                shareBroker.start();
 
-                assertThat(work(serves, "d", "e")).containsExactly("d", "e");
+                assertThat(produceAndConsume(shareBroker, "d", "e")).containsExactly("d", "e");
             }
         }
     }
 
-    private static void prepare(Member serves)
+    private static void prepare(Member shareBroker)
             throws InterruptedException, ExecutionException, TimeoutException {
-        try (var admin = Admin.create(settings(serves, Map.of()))) {
+        try (var admin = Admin.create(settings(shareBroker, Map.of()))) {
             admin.createTopics(
                             List.of(
                                     on(1, TOPIC),
                                     on(1, "__consumer_offsets"),
                                     on(2, "__share_group_state")))
                     .all()
-                    .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             var group = new ConfigResource(ConfigResource.Type.GROUP, GROUP);
             var earliest = new ConfigEntry("share.auto.offset.reset", "earliest");
             admin.incrementalAlterConfigs(
@@ -90,7 +90,7 @@ class MixedShareStateIT {
                                     group,
                                     List.of(new AlterConfigOp(earliest, AlterConfigOp.OpType.SET))))
                     .all()
-                    .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
@@ -101,32 +101,32 @@ class MixedShareStateIT {
     /// Writes the records, and consumes with a group member until as many have arrived.
     ///
     /// @return the values that the member received
-    private static List<String> work(Member serves, String... values)
+    private static List<String> produceAndConsume(Member shareBroker, String... values)
             throws InterruptedException, ExecutionException, TimeoutException {
         var serializer = new StringSerializer();
         try (var producer =
-                new KafkaProducer<>(settings(serves, Map.of()), serializer, serializer)) {
+                new KafkaProducer<>(settings(shareBroker, Map.of()), serializer, serializer)) {
             for (String value : values) {
                 producer.send(new ProducerRecord<>(TOPIC, value))
-                        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
         }
         var deserializer = new StringDeserializer();
-        var got = new ArrayList<String>();
+        var received = new ArrayList<String>();
         try (var consumer =
                 new KafkaShareConsumer<>(
-                        settings(serves, Map.of("group.id", GROUP)), deserializer, deserializer)) {
+                        settings(shareBroker, Map.of("group.id", GROUP)), deserializer, deserializer)) {
             consumer.subscribe(List.of(TOPIC));
-            long untilNanos = System.nanoTime() + PATIENCE.toNanos();
-            while (got.size() < values.length) {
-                assertThat(System.nanoTime()).as("received only %s", got).isLessThan(untilNanos);
-                consumer.poll(POLL).forEach(record -> got.add(record.value()));
+            long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
+            while (received.size() < values.length) {
+                assertThat(System.nanoTime()).as("received only %s", received).isLessThan(untilNanos);
+                consumer.poll(POLL).forEach(record -> received.add(record.value()));
                 consumer.commitSync()
                         .forEach((partition, error) ->
                                 assertThat(error).as(partition.toString()).isEmpty());
             }
         }
-        return got;
+        return received;
     }
 
     private static Map<String, Object> settings(Member member, Map<String, String> own) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 /// An Apache Kafka broker coordinates transactions on a partition that the broker under test leads.
 class MixedTransactionsIT {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL = Duration.ofMillis(100);
 
     // The transaction state topic is created before the other broker starts.
@@ -40,7 +40,7 @@ class MixedTransactionsIT {
 
     @Test
     @Timeout(300)
-    void whatAKafkaCoordinatorDecidesHoldsHere()
+    void honorsCommitsAndAbortsOfKafkaCoordinator()
             throws InterruptedException, ExecutionException, TimeoutException {
         var shape =
                 new Shape(List.of(Shape.Role.COMBINED, Shape.Role.BROKER), Shape.Voters.DYNAMIC);
@@ -73,7 +73,7 @@ class MixedTransactionsIT {
             throws InterruptedException, ExecutionException, TimeoutException {
         try (var admin = Admin.create(settings(node, Map.of()))) {
             var topic = new NewTopic(ORDERS.topic(), Map.of(ORDERS.partition(), List.of(broker)));
-            admin.createTopics(List.of(topic)).all().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            admin.createTopics(List.of(topic)).all().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
@@ -82,7 +82,7 @@ class MixedTransactionsIT {
         producer.beginTransaction();
         for (String value : values) {
             producer.send(new ProducerRecord<>(ORDERS.topic(), value))
-                    .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
@@ -94,7 +94,7 @@ class MixedTransactionsIT {
                         settings(node, Map.of("isolation.level", "read_committed")), text, text)) {
             consumer.assign(List.of(ORDERS));
             consumer.seekToBeginning(List.of(ORDERS));
-            long untilNanos = System.nanoTime() + PATIENCE.toNanos();
+            long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
             while (values.size() < count) {
                 assertThat(System.nanoTime()).as("received only %s", values).isLessThan(untilNanos);
                 consumer.poll(POLL).forEach(record -> values.add(record.value()));

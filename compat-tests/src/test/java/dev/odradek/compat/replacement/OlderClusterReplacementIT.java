@@ -105,7 +105,7 @@ class OlderClusterReplacementIT {
             awaitProgress("while " + member + " is stopped");
             member.become(successor).start();
             traffic.awaitInSync();
-            traffic.leadByPreference();
+            traffic.electPreferredLeaders();
             awaitProgress("after " + member + " took over");
         }
 

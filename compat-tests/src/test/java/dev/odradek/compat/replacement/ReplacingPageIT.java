@@ -93,7 +93,7 @@ class ReplacingPageIT {
             traffic.awaitFlow();
         } else {
             traffic.awaitInSync();
-            traffic.leadByPreference();
+            traffic.electPreferredLeaders();
         }
         host.isServedBy(kind);
         traffic.check("since " + kind + " serves " + host);

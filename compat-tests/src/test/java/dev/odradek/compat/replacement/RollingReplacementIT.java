@@ -45,13 +45,13 @@ class RollingReplacementIT {
 
     @ParameterizedTest
     @EnumSource(Shape.Voters.class)
-    void aLiveClusterIsReplacedAndReplacedBack(Shape.Voters voters) {
+    void replacesLiveClusterAndRollsBack(Shape.Voters voters) {
         replaceAndBack(voters + " voters", voters, Map.of(), List.of());
     }
 
     /// Nodes authenticate to each other over TLS, and an authorizer enforces ACLs.
     @Test
-    void aSecuredClusterIsReplacedAndReplacedBack() {
+    void replacesSecuredClusterAndRollsBack() {
         replaceAndBack("secured", Shape.Voters.DYNAMIC, secured(), BROKERS.addScram());
     }
 
@@ -100,16 +100,16 @@ class RollingReplacementIT {
                 var kills = new Kills(cluster, traffic, random);
                 replaceAll(cluster, OTHER, traffic, kills);
                 replaceAll(cluster, Kind.KAFKA, traffic, kills);
-                int made = changes.finish();
+                int changeCount = changes.finish();
                 Traffic.Outcome outcome = traffic.finish();
                 outcome.addTo(
                                 new Figures(
                                                 "replaced node by node, " + what,
                                                 "KAFKA, " + OTHER + ", KAFKA")
                                         .row("kills", kills.toString())
-                                        .row("topics created, configs changed", made))
+                                        .row("topics created, configs changed", changeCount))
                         .print();
-                outcome.atLeast(1_000);
+                outcome.assertRateAtLeast(1_000);
             }
         }
     }
@@ -118,9 +118,9 @@ class RollingReplacementIT {
         for (Member member : cluster.members()) {
             member.stop().become(by).start();
             traffic.awaitInSync();
-            traffic.leadByPreference();
+            traffic.electPreferredLeaders();
             traffic.check("after " + member + " took over");
-            kills.go(Math.ceilDiv(KILLS, STAGES), Duration.ofMinutes(MINUTES).dividedBy(STAGES));
+            kills.run(Math.ceilDiv(KILLS, STAGES), Duration.ofMinutes(MINUTES).dividedBy(STAGES));
         }
     }
 }

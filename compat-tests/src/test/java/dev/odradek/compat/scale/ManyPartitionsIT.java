@@ -44,7 +44,7 @@ class ManyPartitionsIT {
     private static final int WRITTEN_OF_MORE = 2_000;
     private static final int RANDOM_APPENDS = 10_000;
     private static final long SEED = 20260;
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final long MIB = 1024 * 1024;
     // Each partition has about six files, and the file system has one inode per 16 KiB.
     private static final long IMAGE_BYTES = 2048 * MIB + PARTITIONS * 160L * 1024;
@@ -52,7 +52,7 @@ class ManyPartitionsIT {
     private static final long HEAP_MIB = PARTITIONS <= WRITTEN_MAX ? 512 : 1024;
 
     @Test
-    void filesAndHeapStayBoundedAndAStartOpensNothing() {
+    void boundsOpenFilesAndHeapAndOpensNoLogsAtStartup() {
         Map<String, String> settings = new TreeMap<>();
         settings.put("initial.broker.registration.timeout.ms", "300000");
         // The default follows the machine's limit, which may allow a file for every partition.
@@ -70,7 +70,7 @@ class ManyPartitionsIT {
             long filesAfterWrites = openFiles(first);
             double stopAfterWrites = seconds(node::stop);
 
-            var acknowledged = new Start(node);
+            var acknowledged = new TimedStartup(node);
             Child server = node.process();
             var vitals = Vitals.of(server.pid());
             long filesAtStart = openFiles(vitals);
@@ -113,19 +113,19 @@ class ManyPartitionsIT {
     }
 
     /// One startup, timed by a producer that waits for the node.
-    private static final class Start {
+    private static final class TimedStartup {
         final double serving;
         final double first;
         final double cpu;
 
-        Start(Node node) {
+        TimedStartup(Node node) {
             try (var producer = producer(node.bootstrap(), 0)) {
                 var record = new ProducerRecord<byte[], byte[]>(topic(0), 0, null, new byte[100]);
                 long beginning = System.nanoTime();
                 Child server = node.launch(KIND);
                 Future<?> sent = CompletableFuture.supplyAsync(() -> await(producer.send(record)));
                 server.awaitOutput(
-                        "serving", out -> out.contains("Kafka Server started"), PATIENCE);
+                        "serving", out -> out.contains("Kafka Server started"), TIMEOUT);
                 serving = (System.nanoTime() - beginning) / 1e9;
                 await(sent);
                 first = (System.nanoTime() - beginning) / 1e9;
@@ -216,8 +216,8 @@ class ManyPartitionsIT {
                         "bootstrap.servers", bootstrap,
                         "acks", "all",
                         "linger.ms", Integer.toString(lingerMs),
-                        "max.block.ms", PATIENCE.toMillis(),
-                        "delivery.timeout.ms", (int) PATIENCE.toMillis(),
+                        "max.block.ms", TIMEOUT.toMillis(),
+                        "delivery.timeout.ms", (int) TIMEOUT.toMillis(),
                         "reconnect.backoff.ms", "5",
                         "reconnect.backoff.max.ms", "5",
                         "retry.backoff.ms", "5",
@@ -235,13 +235,13 @@ class ManyPartitionsIT {
         return (System.nanoTime() - beginning) / 1e9;
     }
 
-    private static <T> T await(org.apache.kafka.common.KafkaFuture<T> answer) {
-        return await(answer.toCompletionStage().toCompletableFuture());
+    private static <T> T await(org.apache.kafka.common.KafkaFuture<T> future) {
+        return await(future.toCompletionStage().toCompletableFuture());
     }
 
-    private static <T> T await(Future<T> answer) {
+    private static <T> T await(Future<T> future) {
         try {
-            return answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError(e);

@@ -127,7 +127,7 @@ class ManyProcessorsIT {
         }
         for (Wire connection : connections) {
             assertThat(connection.receive(Duration.ofMinutes(1)))
-                    .isInstanceOf(Wire.Reply.Answer.class);
+                    .isInstanceOf(Wire.Result.Response.class);
         }
         var loads = new ArrayList<PartitionLoad>();
         for (int partition = 0; partition < PARTITIONS; partition++) {

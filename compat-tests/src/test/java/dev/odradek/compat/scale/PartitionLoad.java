@@ -24,7 +24,7 @@ public final class PartitionLoad {
     private static final short PRODUCE_VERSION = 8;
 
     private static final short FETCH_VERSION = 11;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final Wire producer;
     private final Wire consumer;
@@ -102,10 +102,10 @@ public final class PartitionLoad {
     }
 
     private static ByteBufferAccessor body(Wire connection) throws IOException {
-        Wire.Reply reply = connection.receive(PATIENCE);
-        if (reply instanceof Wire.Reply.Answer(ByteBuffer payload)) {
+        Wire.Result result = connection.receive(TIMEOUT);
+        if (result instanceof Wire.Result.Response(ByteBuffer payload)) {
             return new ByteBufferAccessor(payload.position(Integer.BYTES));
         }
-        throw new AssertionError("Expected a response, but got " + reply);
+        throw new AssertionError("Expected a response, but got " + result);
     }
 }

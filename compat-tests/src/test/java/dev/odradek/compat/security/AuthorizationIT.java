@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 /// the administrator by its address.
 class AuthorizationIT {
     private static final String CLIENT = "127.0.0.2";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final Map<String, String> SETTINGS =
             Map.of(
@@ -93,7 +93,7 @@ class AuthorizationIT {
     private static final Recording KAFKA = new Recording("authorization");
 
     @Test
-    void whoMayNotDoSomethingGetsTheAnswerOfKafka() throws Exception {
+    void deniedRequestsGetSameResponsesAsFromKafka() throws Exception {
         KAFKA.assertMatchesOdradek(responses(Node.Kind.ODRADEK).lines());
     }
 
@@ -121,7 +121,7 @@ class AuthorizationIT {
     /// members.
     @Tag("long")
     @Test
-    void whoMayNotCreateTopicsHearsWhichOnesItsApplicationLacks() throws Exception {
+    void reportsMissingInternalTopicsWithoutCreatePermission() throws Exception {
         Node.Kind kind = Node.Kind.underTest();
         try (Node node = Node.create("authorization-streams", SETTINGS)) {
             node.format(kind).start(kind);
@@ -132,16 +132,16 @@ class AuthorizationIT {
                                 denial(ResourceType.TOPIC, AclOperation.CREATE),
                                 denial(ResourceType.CLUSTER, AclOperation.CREATE));
                 admin.createAcls(denied).all().get();
-                awaitThat(List.of(admin), denied, true);
+                awaitAcls(List.of(admin), denied, true);
             }
 
             try (var wire = new Wire(node.port(), InetAddress.getByName(CLIENT))) {
                 wire.send(Wire.frame(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, counting()));
-                assertThat(wire.receive(PATIENCE))
+                assertThat(wire.receive(TIMEOUT))
                         .isInstanceOfSatisfying(
-                                Wire.Reply.Answer.class,
-                                answer ->
-                                        assertThat(text(answer.bytes()))
+                                Wire.Result.Response.class,
+                                response ->
+                                        assertThat(text(response.bytes()))
                                                 .contains(
                                                         "Internal topics are missing:"
                                                                 + " counts-changelog; Unauthorized"
@@ -151,8 +151,8 @@ class AuthorizationIT {
         }
     }
 
-    private static String text(ByteBuffer answer) {
-        return StandardCharsets.ISO_8859_1.decode(answer).toString();
+    private static String text(ByteBuffer response) {
+        return StandardCharsets.ISO_8859_1.decode(response).toString();
     }
 
     /// Returns the first heartbeat of a member whose topology counts its input.
@@ -182,23 +182,23 @@ class AuthorizationIT {
         try (Node node = Node.create(name, SETTINGS)) {
             node.format(kind).start(kind);
             int controller = controllerPort(node);
-            try (Admin ofBroker = Admin.create(Map.of("bootstrap.servers", node.bootstrap()));
-                    Admin ofController =
+            try (Admin brokerAdmin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()));
+                    Admin controllerAdmin =
                             Admin.create(
                                     Map.of("bootstrap.controllers", "127.0.0.1:" + controller))) {
-                prepare(node, ofBroker);
-                var lists = List.of(ofBroker, ofController);
+                prepare(node, brokerAdmin);
+                var lists = List.of(brokerAdmin, controllerAdmin);
                 var responses =
                         new Responses(node.port(), controller, InetAddress.getByName(CLIENT));
                 responses.collect(Responses.NOTHING_DENIED);
                 for (List<AclBinding> denied : denials()) {
-                    ofBroker.createAcls(denied).all().get();
-                    awaitThat(lists, denied, true);
+                    brokerAdmin.createAcls(denied).all().get();
+                    awaitAcls(lists, denied, true);
                     responses.collect(text(denied));
-                    ofBroker.deleteAcls(denied.stream().map(AclBinding::toFilter).toList())
+                    brokerAdmin.deleteAcls(denied.stream().map(AclBinding::toFilter).toList())
                             .all()
                             .get();
-                    awaitThat(lists, denied, false);
+                    awaitAcls(lists, denied, false);
                 }
                 return responses;
             }
@@ -233,7 +233,7 @@ class AuthorizationIT {
                         .map(type -> entry(type, "*", AclOperation.ALL, AclPermissionType.ALLOW))
                         .toList();
         admin.createAcls(all).all().get();
-        awaitThat(List.of(admin), all, true);
+        awaitAcls(List.of(admin), all, true);
     }
 
     private static AclBinding entry(
@@ -279,19 +279,19 @@ class AuthorizationIT {
     }
 
     /// Brokers and controllers apply a change a moment after it is acknowledged.
-    private static void awaitThat(List<Admin> nodes, List<AclBinding> entries, boolean areThere)
+    private static void awaitAcls(List<Admin> nodes, List<AclBinding> entries, boolean present)
             throws ExecutionException, InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         for (Admin node : nodes) {
-            while (!isSo(node, entries, areThere)) {
-                assertThat(System.nanoTime()).as("%s: %s", entries, areThere).isLessThan(deadline);
+            while (!aclsMatch(node, entries, present)) {
+                assertThat(System.nanoTime()).as("%s: %s", entries, present).isLessThan(deadline);
             }
         }
     }
 
-    private static boolean isSo(Admin node, List<AclBinding> entries, boolean areThere)
+    private static boolean aclsMatch(Admin node, List<AclBinding> entries, boolean present)
             throws ExecutionException, InterruptedException {
         Collection<AclBinding> known = node.describeAcls(AclBindingFilter.ANY).values().get();
-        return areThere ? known.containsAll(entries) : entries.stream().noneMatch(known::contains);
+        return present ? known.containsAll(entries) : entries.stream().noneMatch(known::contains);
     }
 }

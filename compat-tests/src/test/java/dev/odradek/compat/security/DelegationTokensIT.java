@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 class DelegationTokensIT {
     private static final Kind KIND = Kind.underTest();
     private static final String TOPIC = "orders";
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
     private static final SaslLogin ADMIN = user("admin");
     private static final SaslLogin ANN = user("ann");
     private static final SaslLogin BEN = user("ben");
@@ -79,25 +79,25 @@ class DelegationTokensIT {
     private static void createTopic(Member at) throws Exception {
         try (Admin admin = admin(at)) {
             var topic = new NewTopic(TOPIC, Optional.of(1), Optional.empty());
-            admin.createTopics(List.of(topic)).all().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            admin.createTopics(List.of(topic)).all().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         }
     }
 
-    private static DelegationToken make(Member at) throws Exception {
+    private static DelegationToken createToken(Member at) throws Exception {
         try (Admin admin = admin(at)) {
             return admin.createDelegationToken()
                     .delegationToken()
-                    .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         }
     }
 
     /// Waits until a node knows a token that was created on another node.
     private static void awaitKnown(Member at, DelegationToken token) throws Exception {
-        long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         try (Admin admin = admin(at)) {
             while (!admin.describeDelegationToken()
                     .delegationTokens()
-                    .get(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .contains(token)) {
                 assertThat(System.nanoTime()).as("%s knows the token", at).isLessThan(untilNanos);
             }
@@ -116,44 +116,44 @@ class DelegationTokensIT {
         var text = new StringSerializer();
         try (var producer = new KafkaProducer<>(settings, text, text)) {
             return producer.send(new ProducerRecord<>(TOPIC, "hello"))
-                    .get(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .offset();
         }
     }
 
-    private static void assertRefused(Member at, SaslLogin login) {
+    private static void assertRejected(Member at, SaslLogin login) {
         assertThatThrownBy(() -> produce(at, login))
                 .hasRootCauseInstanceOf(SaslAuthenticationException.class)
                 .hasMessageContaining("due to invalid credentials with SASL mechanism");
     }
 
     @Test
-    void tokensAreMadeUsedAndEndedAsWithKafka() throws Exception {
+    void createsUsesAndExpiresTokensLikeKafka() throws Exception {
         try (Cluster cluster = cluster("tokens", Shape.Role.COMBINED, Shape.Role.BROKER)) {
             cluster.of(KIND).format(users()).start();
             Member first = cluster.member(1);
             Member second = cluster.member(2);
             createTopic(second);
 
-            DelegationToken token = make(second);
+            DelegationToken token = createToken(second);
             awaitKnown(first, token);
             SaslLogin login = login("SCRAM-SHA-256", token);
             assertThat(produce(first, login)).isEqualTo(0);
             assertThat(produce(second, login("SCRAM-SHA-512", token))).isEqualTo(1);
-            assertRefused(first, login.wrong());
-            end(first, token);
-            assertRefused(first, login);
+            assertRejected(first, login.wrong());
+            expireToken(first, token);
+            assertRejected(first, login);
 
             replay(cluster);
         }
     }
 
-    private static void end(Member at, DelegationToken token) throws Exception {
+    private static void expireToken(Member at, DelegationToken token) throws Exception {
         try (Admin admin = admin(at)) {
             admin.expireDelegationToken(
                             token.hmac(), new ExpireDelegationTokenOptions().expiryTimePeriodMs(-1))
                     .expiryTimestamp()
-                    .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         }
     }
 
@@ -161,22 +161,22 @@ class DelegationTokensIT {
         Node node = cluster.member(1).node();
         var names = new TokenNames(node.directory());
         List.of(ADMIN, ANN, BEN, CAT).forEach(names::with);
-        new Transcript(node, node.bootstrap(), "", (_, line) -> names.named(line), names::meant)
+        new Transcript(node, node.bootstrap(), "", (_, line) -> names.named(line), names::expand)
                 .replay(Transcript.folder("token-transcripts").resolve("tokens.txt"));
     }
 
     @Tag("long")
     @Test
-    void aDirectoryWithTokensChangesHands() throws Exception {
+    void tokensSurviveSwitchBetweenImplementations() throws Exception {
         try (Cluster cluster = cluster("token-directory", Shape.Role.COMBINED)) {
             cluster.of(KIND).format(users()).start();
             Member node = cluster.member(1);
             createTopic(node);
-            SaslLogin first = login("SCRAM-SHA-512", make(node));
+            SaslLogin first = login("SCRAM-SHA-512", createToken(node));
 
             node.stop().become(Kind.KAFKA).start();
             assertThat(produce(node, first)).isEqualTo(0);
-            SaslLogin second = login("SCRAM-SHA-512", make(node));
+            SaslLogin second = login("SCRAM-SHA-512", createToken(node));
 
             node.stop().become(KIND).start();
             assertThat(produce(node, first)).isEqualTo(1);

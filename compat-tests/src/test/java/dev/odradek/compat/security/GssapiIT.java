@@ -33,7 +33,7 @@ class GssapiIT {
     private static final Kind KIND = Kind.underTest();
     private static final String CONFIGURATION = "java.security.krb5.conf";
     private static final String OPTIONS = "JAVA_TOOL_OPTIONS";
-    private static final String REFUSAL =
+    private static final String AUTHENTICATION_ERROR =
             "Authentication failed during authentication due to invalid credentials with SASL"
                     + " mechanism GSSAPI";
     private static final int DAY = 86_400;
@@ -122,12 +122,12 @@ class GssapiIT {
     }
 
     @Test
-    void aJavaClientLogsInAndIsWhoTheRulesSay() {
+    void javaClientAuthenticatesAndIsMappedByRules() {
         assertThat(produce(clients, "kafka", "alice", alice)).isEqualTo("1");
         assertThatThrownBy(() -> produce(clients, "kafka", "bob", bob))
                 .hasMessageContaining("AuthorizationException");
         assertThatThrownBy(() -> produce(stale, "stale", "alice", alice))
-                .hasMessageContaining(REFUSAL);
+                .hasMessageContaining(AUTHENTICATION_ERROR);
     }
 
     private static String produce(String bootstrap, String service, String user, Path keyTab) {
@@ -146,7 +146,7 @@ class GssapiIT {
     }
 
     @Test
-    void librdkafkaLogsIn() {
+    void librdkafkaAuthenticates() {
         ForeignClient.KCAT.require();
         assertThat(kcat()).anySatisfy(line -> assertThat(line).contains("1 brokers:"));
     }
@@ -166,7 +166,7 @@ class GssapiIT {
     /// Uses brokers and voters of both kinds, whose tickets expire while they run.
     @Tag("long")
     @Test
-    void nodesLogInAtEachOther() {
+    void nodesAuthenticateToEachOther() {
         String service = "node/" + Kdc.host();
         Path key = kdc.add(service, 6);
         var settings = new HashMap<String, String>();
@@ -251,11 +251,11 @@ class GssapiIT {
 
     @Tag("long")
     @Test
-    void aNodeThatCannotLogInDoesNotStart() {
+    void refusesToStartIfKerberosLoginFails() {
         Node refused = Node.create("gssapi-refused", Map.of()).format(KIND);
         Path ghost = kdc.add("ghost", DAY);
         kdc.delete("ghost");
-        assertRefused(
+        assertStartupFails(
                 refused,
                 kdc.configuration(),
                 "ghost",
@@ -263,19 +263,19 @@ class GssapiIT {
                 "Client not found in Kerberos database",
                 "add the principal with kadmin");
 
-        Path nobody = kdc.configurationOfNobody();
-        assertRefused(
+        Path unreachableKdc = kdc.unreachableConfiguration();
+        assertStartupFails(
                 refused,
-                nobody,
+                unreachableKdc,
                 "alice",
                 alice,
                 "PortUnreachableException",
-                "correct its address in " + nobody);
+                "correct its address in " + unreachableKdc);
     }
 
     /// @param reason the cause, which both implementations print
     /// @param advice the advice that Odradek adds in its single line of output
-    private static void assertRefused(
+    private static void assertStartupFails(
             Node refused,
             Path configuration,
             String principal,

@@ -27,31 +27,31 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OAuthIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
-    private static final String KAFKAS = "org.apache.kafka.common.security.oauthbearer.";
+    private static final String KAFKA_OAUTH_PACKAGE = "org.apache.kafka.common.security.oauthbearer.";
     private static final String ALLOWED_FILES = "org.apache.kafka.sasl.oauthbearer.allowed.files";
     private static final String ALLOWED = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
     private static final String TOKENS = "TOKENS";
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final OidcProvider provider = OidcProvider.start(Home.work().resolve("oidc-provider"));
     private final Node node = Node.create("oauth", settings());
 
     private Map<String, String> settings() {
-        var settings = new HashMap<>(takesTokens("listener.name.tokens.oauthbearer.sasl."));
+        var settings = new HashMap<>(validatorSettings("listener.name.tokens.oauthbearer.sasl."));
         settings.put(
                 "listener.security.protocol.map",
                 "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT," + TOKENS + ":SASL_PLAINTEXT");
         return settings;
     }
 
-    private Map<String, String> takesTokens(String prefix) {
+    private Map<String, String> validatorSettings(String prefix) {
         return Map.of(
                 "sasl.enabled.mechanisms",
                 "OAUTHBEARER",
                 prefix + "jaas.config",
-                KAFKAS + "OAuthBearerLoginModule required;",
+                KAFKA_OAUTH_PACKAGE + "OAuthBearerLoginModule required;",
                 prefix + "server.callback.handler.class",
-                KAFKAS + "OAuthBearerValidatorCallbackHandler",
+                KAFKA_OAUTH_PACKAGE + "OAuthBearerValidatorCallbackHandler",
                 prefix + "oauthbearer.jwks.endpoint.url",
                 provider.keysUrl(),
                 prefix + "oauthbearer.expected.audience",
@@ -75,19 +75,19 @@ class OAuthIT {
     }
 
     @Test
-    void aClientOfTheProviderComesIn() {
+    void authenticatesClientWithProviderToken() {
         assertThat(produce("orders", "orders-secret")).containsEntry("acknowledged", "1");
     }
 
     @Test
-    void aWrongSecretGetsNoToken() {
+    void wrongSecretGetsNoToken() {
         assertThatThrownBy(() -> produce("orders", "wrong"))
                 .isInstanceOf(KafkaException.class)
                 .hasStackTraceContaining("401");
     }
 
     @Test
-    void aTokenForAnotherServiceIsRefused() {
+    void rejectsTokenForAnotherAudience() {
         assertThatThrownBy(() -> produce("stranger", "stranger-secret"))
                 .hasCauseInstanceOf(SaslAuthenticationException.class)
                 .hasMessageContaining("{\"status\":\"invalid_token\"}");
@@ -96,12 +96,12 @@ class OAuthIT {
     /// The first token that is signed with a new key is rejected, and makes the broker fetch the
     /// keys again.
     @Test
-    void newKeysOfTheProviderAreTakenOver() {
+    void picksUpRotatedProviderKeys() {
         assertThat(produce("orders", "orders-secret")).containsEntry("acknowledged", "1");
 
         provider.changeKeys();
 
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         String outcome;
         do {
             assertThat(System.nanoTime())
@@ -118,14 +118,14 @@ class OAuthIT {
     void nodesGetTokensForAssertions() {
         String prefix = "listener.name.brokers.oauthbearer.sasl.";
         String assertion = prefix + "oauthbearer.assertion.";
-        var settings = new HashMap<>(takesTokens(prefix));
+        var settings = new HashMap<>(validatorSettings(prefix));
         settings.put(
                 "listener.security.protocol.map",
                 "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,BROKERS:SASL_PLAINTEXT");
         settings.put("sasl.mechanism.inter.broker.protocol", "OAUTHBEARER");
         settings.put(
                 prefix + "login.callback.handler.class",
-                KAFKAS + "OAuthBearerLoginCallbackHandler");
+                KAFKA_OAUTH_PACKAGE + "OAuthBearerLoginCallbackHandler");
         settings.put(prefix + "oauthbearer.token.endpoint.url", provider.tokenUrl());
         settings.put(assertion + "private.key.file", provider.nodesKey().toString());
         settings.put(assertion + "claim.iss", "nodes");
@@ -167,8 +167,8 @@ class OAuthIT {
         Properties task = task(node.bootstrap(TOKENS), "by-token", 1);
         task.put("security.protocol", "SASL_PLAINTEXT");
         task.put("sasl.mechanism", "OAUTHBEARER");
-        task.put("sasl.jaas.config", KAFKAS + "OAuthBearerLoginModule required;");
-        task.put("sasl.login.callback.handler.class", KAFKAS + "OAuthBearerLoginCallbackHandler");
+        task.put("sasl.jaas.config", KAFKA_OAUTH_PACKAGE + "OAuthBearerLoginModule required;");
+        task.put("sasl.login.callback.handler.class", KAFKA_OAUTH_PACKAGE + "OAuthBearerLoginCallbackHandler");
         task.put("sasl.oauthbearer.token.endpoint.url", provider.tokenUrl());
         task.put("sasl.oauthbearer.client.credentials.client.id", client);
         task.put("sasl.oauthbearer.client.credentials.client.secret", secret);

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The responses of one node to each [Question], under changing ACLs.
+/// The responses of one node to each [AccessRequest], under changing ACLs.
 final class Responses {
     static final String NOTHING_DENIED = "[]";
 
@@ -16,13 +16,13 @@ final class Responses {
     private final InetAddress client;
 
     /// For each request and each distinct response to it, the ACLs under which it was returned.
-    private final Map<Question, Map<String, List<String>>> collected = new LinkedHashMap<>();
+    private final Map<AccessRequest, Map<String, List<String>>> collected = new LinkedHashMap<>();
 
     Responses(int brokerPort, int controllerPort, InetAddress client) throws IOException {
         this.brokerPort = brokerPort;
         this.controllerPort = controllerPort;
         this.client = client;
-        Question.all().forEach(question -> collected.put(question, new LinkedHashMap<>()));
+        AccessRequest.all().forEach(request -> collected.put(request, new LinkedHashMap<>()));
     }
 
     /// Sends every request once.
@@ -30,10 +30,10 @@ final class Responses {
     /// @param denied the permissions that are denied, or [#NOTHING_DENIED]
     void collect(String denied) throws IOException {
         for (var entry : collected.entrySet()) {
-            Question question = entry.getKey();
-            int port = question.isForController() ? controllerPort : brokerPort;
+            AccessRequest request = entry.getKey();
+            int port = request.isForController() ? controllerPort : brokerPort;
             entry.getValue()
-                    .computeIfAbsent(question.answer(port, client), _ -> new ArrayList<>())
+                    .computeIfAbsent(request.send(port, client), _ -> new ArrayList<>())
                     .add(denied);
         }
     }
@@ -42,8 +42,8 @@ final class Responses {
     /// led to it.
     List<String> lines() {
         var lines = new ArrayList<String>();
-        collected.forEach((question, responses) -> {
-            lines.add(question.line());
+        collected.forEach((request, responses) -> {
+            lines.add(request.line());
             responses.forEach(
                     (response, denials) -> lines.add("  " + label(denials) + ": " + response));
         });

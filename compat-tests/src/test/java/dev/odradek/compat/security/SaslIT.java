@@ -37,9 +37,9 @@ class SaslIT {
     private static final SaslLogin SCRAM_512 = new SaslLogin("SCRAM-SHA-512", "scram", "other");
     private static final SaslLogin NODES = new SaslLogin("SCRAM-SHA-512", "node", "node-secret");
     private static final SaslLogin VOTERS = new SaslLogin("PLAIN", "voter", "voter-secret");
-    private static final String PLAIN_REFUSAL =
+    private static final String PLAIN_ERROR =
             "Authentication failed: Invalid username or password";
-    private static final String SCRAM_REFUSAL =
+    private static final String SCRAM_ERROR =
             "Authentication failed during authentication due to invalid credentials with SASL"
                     + " mechanism ";
 
@@ -92,17 +92,17 @@ class SaslIT {
     /// Clients before 3.9 cannot use SASL on the JVM version that runs these tests.
     @ParameterizedTest
     @EnumSource(names = {"V3_9_2", "CURRENT"})
-    void javaClientsLogIn(ClientRelease release) {
+    void javaClientsAuthenticate(ClientRelease release) {
         for (SaslLogin login : List.of(PLAIN, SCRAM, SCRAM_512)) {
             assertThat(produce(release, login)).as(login.mechanism()).isEqualTo("1");
         }
         assertThatThrownBy(() -> produce(release, PLAIN.wrong()))
-                .hasMessageContaining(PLAIN_REFUSAL);
+                .hasMessageContaining(PLAIN_ERROR);
         assertThatThrownBy(() -> produce(release, SCRAM.wrong()))
-                .hasMessageContaining(SCRAM_REFUSAL + SCRAM.mechanism());
+                .hasMessageContaining(SCRAM_ERROR + SCRAM.mechanism());
         assertThatThrownBy(
                         () -> produce(release, new SaslLogin("SCRAM-SHA-512", "ghost", "secret")))
-                .hasMessageContaining(SCRAM_REFUSAL + "SCRAM-SHA-512");
+                .hasMessageContaining(SCRAM_ERROR + "SCRAM-SHA-512");
     }
 
     private static String produce(ClientRelease release, SaslLogin login) {
@@ -121,13 +121,13 @@ class SaslIT {
     /// rejects it too.
     @Tag("long")
     @Test
-    void librdkafkaLogsIn() {
+    void librdkafkaAuthenticates() {
         ForeignClient.KCAT.require();
         assertThat(kcat(PLAIN)).anySatisfy(line -> assertThat(line).contains("1 brokers:"));
         assertThat(kcat(PLAIN.wrong()))
-                .anySatisfy(line -> assertThat(line).contains(PLAIN_REFUSAL));
+                .anySatisfy(line -> assertThat(line).contains(PLAIN_ERROR));
         assertThat(kcat(SCRAM.wrong()))
-                .anySatisfy(line -> assertThat(line).contains(SCRAM_REFUSAL));
+                .anySatisfy(line -> assertThat(line).contains(SCRAM_ERROR));
     }
 
     private static List<String> kcat(SaslLogin login) {
@@ -138,7 +138,7 @@ class SaslIT {
     }
 
     @Test
-    void toolsMakeUsersAndLogIn() {
+    void toolsCreateUsersAndAuthenticate() {
         var carol = new SaslLogin("SCRAM-SHA-512", "carol", "carol-secret");
         tool(
                         "configs",
@@ -154,9 +154,9 @@ class SaslIT {
 
         assertThat(tool("topics", carol, "--list").succeeded()).isNotNull();
 
-        StockTool.Result refused = tool("topics", carol.wrong(), "--list");
-        assertThat(refused.status()).isEqualTo(1);
-        assertThat(refused.output()).contains(SCRAM_REFUSAL + carol.mechanism());
+        StockTool.Result rejected = tool("topics", carol.wrong(), "--list");
+        assertThat(rejected.status()).isEqualTo(1);
+        assertThat(rejected.output()).contains(SCRAM_ERROR + carol.mechanism());
     }
 
     private static StockTool.Result tool(String name, SaslLogin login, String... arguments) {
@@ -168,7 +168,7 @@ class SaslIT {
 
     /// Uses replicas and voters of both kinds, all of which require authentication.
     @Test
-    void nodesLogInAtEachOther() {
+    void nodesAuthenticateToEachOther() {
         var settings = new HashMap<>(betweenNodes("BROKERS"));
         settings.put(
                 "listener.security.protocol.map",

@@ -36,16 +36,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SecuredClientsIT {
     private static final Kind KIND = Kind.underTest();
     private static final String CERTIFIED = "CERTIFIED";
-    private static final String ANYBODY = "ANYBODY";
+    private static final String SASL_LISTENER = "ANYBODY";
     private static final String TOPIC = "by-clients";
     private static final SaslLogin PLAIN = new SaslLogin("PLAIN", "alice", "alice-secret");
     private static final SaslLogin SCRAM_256 = new SaslLogin("SCRAM-SHA-256", "bob", "bob-secret");
     private static final SaslLogin SCRAM_512 = new SaslLogin("SCRAM-SHA-512", "bob", "other");
 
     private static final List<SaslLogin> LOGINS = List.of(PLAIN, SCRAM_256, SCRAM_512);
-    private static final String PLAIN_REFUSAL =
+    private static final String PLAIN_ERROR =
             "Authentication failed: Invalid username or password";
-    private static final String SCRAM_REFUSAL =
+    private static final String SCRAM_ERROR =
             "Authentication failed during authentication due to invalid credentials with SASL"
                     + " mechanism ";
 
@@ -62,9 +62,9 @@ class SecuredClientsIT {
                 "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,CERTIFIED:SSL,ANYBODY:SASL_SSL");
         settings.put("listener.name.certified.ssl.client.auth", "required");
         settings.put("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512");
-        settings.put(PLAIN.setting(ANYBODY), PLAIN.jaas(Map.of("user_alice", "alice-secret")));
+        settings.put(PLAIN.setting(SASL_LISTENER), PLAIN.jaas(Map.of("user_alice", "alice-secret")));
         for (SaslLogin scram : List.of(SCRAM_256, SCRAM_512)) {
-            settings.put(scram.setting(ANYBODY), scram.jaas(Map.of()));
+            settings.put(scram.setting(SASL_LISTENER), scram.jaas(Map.of()));
         }
         return settings;
     }
@@ -87,7 +87,7 @@ class SecuredClientsIT {
     @Tag("long")
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CURRENT")
-    void javaClientsComeInOrHearWhyNot(ClientRelease release) throws IOException {
+    void javaClientsAuthenticateOrGetExpectedError(ClientRelease release) throws IOException {
         var files = new ArrayList<String>();
         Map<String, String> mallory = strangers.settings("mallory");
         mallory.putAll(certificates.trust());
@@ -97,7 +97,7 @@ class SecuredClientsIT {
             for (SaslLogin tried : List.of(login, login.wrong())) {
                 var settings = new TreeMap<>(tried.settings());
                 settings.putAll(certificates.trust());
-                files.add(task(name(login, tried), ANYBODY, "SASL_SSL", settings));
+                files.add(task(name(login, tried), SASL_LISTENER, "SASL_SSL", settings));
             }
         }
 
@@ -128,24 +128,24 @@ class SecuredClientsIT {
 
     @Tag("long")
     @Test
-    void kafkajsComesInOrHearsWhyNot() throws IOException {
+    void kafkajsAuthenticatesOrGetsExpectedError() throws IOException {
         check(logins(ForeignClient.KAFKAJS), "certificate unknown", "acknowledged");
     }
 
     @Tag("long")
     @Test
-    void platformaticComesInOrHearsWhyNot() throws IOException {
+    void platformaticAuthenticatesOrGetsExpectedError() throws IOException {
         check(logins(ForeignClient.PLATFORMATIC), "Connection closed", "acknowledged");
     }
 
     /// Before 2.6.1, librdkafka does not echo the SCRAM nonce correctly, and Apache Kafka 4.3.1
     /// rejects it too.
     @Test
-    void confluentPythonComesInOrHearsWhyNot() throws IOException {
+    void confluentPythonAuthenticatesOrGetsExpectedError() throws IOException {
         var outcomes = new ArrayList<>(logins(ForeignClient.CONFLUENT_PYTHON));
         var librdkafka = Version.parse(outcomes.removeLast().replace("librdkafka: ", ""));
         boolean repeatsNonce = librdkafka.compareTo(Version.parse("2.6.1")) >= 0;
-        check(outcomes, "brokers are down", repeatsNonce ? "acknowledged" : SCRAM_REFUSAL);
+        check(outcomes, "brokers are down", repeatsNonce ? "acknowledged" : SCRAM_ERROR);
     }
 
     private List<String> logins(ForeignClient client) throws IOException {
@@ -160,7 +160,7 @@ class SecuredClientsIT {
                                 "name",
                                 name(login, tried),
                                 "bootstrap",
-                                node.bootstrap(ANYBODY),
+                                node.bootstrap(SASL_LISTENER),
                                 "ca",
                                 certificates.pem("node").toString(),
                                 "mechanism",
@@ -192,17 +192,17 @@ class SecuredClientsIT {
         return right.mechanism() + (tried.equals(right) ? "" : "-wrong");
     }
 
-    /// @param toStranger the error that a client reports if its certificate is not trusted
-    /// @param byScram the outcome of SCRAM authentication with the correct password
-    private static void check(List<String> outcomes, String toStranger, String byScram) {
+    /// @param untrustedError the error that a client reports if its certificate is not trusted
+    /// @param scramOutcome the outcome of SCRAM authentication with the correct password
+    private static void check(List<String> outcomes, String untrustedError, String scramOutcome) {
         var expected = new LinkedHashMap<String, String>();
         expected.put("certified", "acknowledged");
-        expected.put("stranger", toStranger);
+        expected.put("stranger", untrustedError);
         expected.put("PLAIN", "acknowledged");
-        expected.put("PLAIN-wrong", PLAIN_REFUSAL);
+        expected.put("PLAIN-wrong", PLAIN_ERROR);
         for (SaslLogin scram : List.of(SCRAM_256, SCRAM_512)) {
-            expected.put(scram.mechanism(), byScram);
-            expected.put(scram.mechanism() + "-wrong", SCRAM_REFUSAL + scram.mechanism());
+            expected.put(scram.mechanism(), scramOutcome);
+            expected.put(scram.mechanism() + "-wrong", SCRAM_ERROR + scram.mechanism());
         }
         assertThat(outcomes).hasSameSizeAs(expected.keySet());
         int line = 0;

@@ -53,7 +53,7 @@ class TlsIT {
     private static final int RECORD_BYTES = 100_000;
     // Ten full fetches. The test JVM has no AES intrinsics, so every megabyte is expensive.
     private static final int RECORDS = 100;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Certificates certificates =
             Certificates.make(Home.work().resolve("tls-certificates"), "node", "alice");
@@ -88,7 +88,7 @@ class TlsIT {
     }
 
     @Test
-    void recordsComeBackAsTheyWere() throws Exception {
+    void recordsRoundTripUnchanged() throws Exception {
         var partition = new TopicPartition("records", 0);
         Map<String, Object> alice = client(certificates.settings("alice"));
         alice.put("max.request.size", "2000000");
@@ -105,13 +105,13 @@ class TlsIT {
                         alice, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
+            long deadline = System.nanoTime() + TIMEOUT.toNanos();
             while (read < RECORDS && System.nanoTime() < deadline) {
                 for (var record : consumer.poll(Duration.ofMillis(200))) {
                     assertThat(record.value()).isEqualTo(record(read));
                     read++;
                     // Only a stall fails the test: this JVM decrypts slowly on a busy machine.
-                    deadline = System.nanoTime() + PATIENCE.toNanos();
+                    deadline = System.nanoTime() + TIMEOUT.toNanos();
                 }
             }
         }
@@ -125,7 +125,7 @@ class TlsIT {
     }
 
     @Test
-    void toolsTakeACommandConfig() throws IOException {
+    void toolsConnectWithCommandConfig() throws IOException {
         Map<String, String> alice = certificates.settings("alice");
         alice.put("security.protocol", "SSL");
         Path file =
@@ -155,7 +155,7 @@ class TlsIT {
     }
 
     @Test
-    void whoIsNotTrustedIsTold() {
+    void rejectsMissingOrUntrustedClientCertificate() {
         for (Map<String, String> ssl :
                 List.of(certificates.trust(), mixed(strangers.settings("mallory")))) {
             assertThatThrownBy(() -> clusterId(ssl))
@@ -172,7 +172,7 @@ class TlsIT {
     }
 
     @Test
-    void aNodeThatIsNotTrustedIsLeft() {
+    void clientRejectsUntrustedNodeCertificate() {
         var settings = new TreeMap<>(certificates.settings("alice"));
         settings.putAll(strangers.trust());
 
@@ -188,7 +188,7 @@ class TlsIT {
     }
 
     @Test
-    void openSslAgrees() {
+    void openSslCompletesHandshake() {
         for (String version : List.of("-tls1_2", "-tls1_3")) {
             Child.Ended ended =
                     Child.run(
@@ -232,7 +232,7 @@ class TlsIT {
     /// Kafka reloads a certificate only after an AlterConfigs request.
     @Tag("long")
     @Test
-    void aNewCertificateIsShownWithoutARestart() throws Exception {
+    void presentsRenewedCertificateWithoutRestart() throws Exception {
         Certificates own = Certificates.make(Home.work().resolve("tls-renewal"), "node");
         var settings = new TreeMap<>(own.settings("node"));
         // The node connects to itself on this listener, so it must trust its own certificate.
@@ -240,12 +240,12 @@ class TlsIT {
         settings.put("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,PLAINTEXT:SSL");
         try (Node renewed = Node.create("tls-renewed", settings)) {
             renewed.format(Kind.ODRADEK).start(Kind.ODRADEK);
-            assertThat(shownBy(renewed)).isEqualTo(own.certificate("node"));
+            assertThat(certificateOf(renewed)).isEqualTo(own.certificate("node"));
 
             own.issue("node");
 
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
-            while (!shownBy(renewed).equals(own.certificate("node"))) {
+            long deadline = System.nanoTime() + TIMEOUT.toNanos();
+            while (!certificateOf(renewed).equals(own.certificate("node"))) {
                 assertThat(System.nanoTime())
                         .as("the old certificate is still presented%n%s", renewed.process().printed())
                         .isLessThan(deadline);
@@ -253,8 +253,8 @@ class TlsIT {
         }
     }
 
-    private static Certificate shownBy(Node node) throws GeneralSecurityException, IOException {
-        var anybody =
+    private static Certificate certificateOf(Node node) throws GeneralSecurityException, IOException {
+        var trustAll =
                 new X509TrustManager() {
                     @Override
                     public void checkClientTrusted(X509Certificate[] chain, String type) {}
@@ -268,7 +268,7 @@ class TlsIT {
                     }
                 };
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, new TrustManager[] {anybody}, null);
+        context.init(null, new TrustManager[] {trustAll}, null);
         try (var socket =
                 (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", node.port())) {
             return socket.getSession().getPeerCertificates()[0];
@@ -276,7 +276,7 @@ class TlsIT {
     }
 
     @Test
-    void aPlaintextNodeLoadsNothingOfTls() throws IOException {
+    void plaintextNodeLoadsNoTlsClasses() throws IOException {
         try (Node plain = Node.create("tls-not", Map.of())) {
             Path loaded = plain.directory().resolve("loaded.txt");
             // With the AOT cache, the JVM loads every class of the training run at startup.

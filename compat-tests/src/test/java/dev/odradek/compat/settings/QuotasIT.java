@@ -40,9 +40,9 @@ class QuotasIT {
     /// Bounds on the ratio of measured rate to quota. On a busy machine clients may stay below
     /// their quota, but they must not exceed it. Apache Kafka admits a burst that fills its windows
     /// and then overcompensates.
-    private static final double LEAST = KIND == Node.Kind.ODRADEK ? 0.85 : 0.3;
+    private static final double MIN_RATIO = KIND == Node.Kind.ODRADEK ? 0.85 : 0.3;
 
-    private static final double MOST = KIND == Node.Kind.ODRADEK ? 1.05 : 1.35;
+    private static final double MAX_RATIO = KIND == Node.Kind.ODRADEK ? 1.05 : 1.35;
 
     private static final int RECORD_BYTES = 10_000;
     private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -119,7 +119,7 @@ class QuotasIT {
     }
 
     @Test
-    void aProducerIsHeldToItsRate() {
+    void throttlesProducerToItsByteRate() {
         limit("writer", "producer_byte_rate=1000000");
         var acknowledged = new LongAdder();
         try (var producer = producer("writer")) {
@@ -137,14 +137,14 @@ class QuotasIT {
                                                 });
                             },
                             acknowledged);
-            assertThat(rate / BYTES_PER_SECOND).isBetween(LEAST, MOST);
+            assertThat(rate / BYTES_PER_SECOND).isBetween(MIN_RATIO, MAX_RATIO);
             assertThat(metric(producer.metrics(), "produce-throttle-time-max")).isPositive();
         }
     }
 
     @Tag("long")
     @Test
-    void aConsumerIsHeldToItsRate() {
+    void throttlesConsumerToItsByteRate() {
         limit("reader", "consumer_byte_rate=1000000");
         try (var producer = producer("unlimited")) {
             for (int sent = 0; sent < 5_000; sent++) {
@@ -173,7 +173,7 @@ class QuotasIT {
                                 }
                             },
                             read);
-            assertThat(rate / BYTES_PER_SECOND).isBetween(LEAST, MOST);
+            assertThat(rate / BYTES_PER_SECOND).isBetween(MIN_RATIO, MAX_RATIO);
             assertThat(metric(consumer.metrics(), "fetch-throttle-time-max")).isPositive();
         }
     }
@@ -181,7 +181,7 @@ class QuotasIT {
     /// The quota allows a burst of two partitions, and six more take six seconds.
     @Tag("long")
     @Test
-    void aNewClientIsToldThatItsMutationsAreTooMany() throws Exception {
+    void rejectsNewClientThatExceedsMutationQuota() throws Exception {
         limit("new-admin", "controller_mutation_rate=1");
         try (Admin admin =
                 Admin.create(
@@ -199,14 +199,14 @@ class QuotasIT {
                     .cause()
                     .isInstanceOfSatisfying(
                             ThrottlingQuotaExceededException.class,
-                            refusal -> assertThat(refusal.throttleTimeMs()).isBetween(1, 6_000));
+                            error -> assertThat(error.throttleTimeMs()).isBetween(1, 6_000));
             admin.createTopics(second).all().get();
         }
     }
 
     @Tag("long")
     @Test
-    void anOldClientWaitsInsteadOfBeingRefused() {
+    void delaysOldClientThatExceedsMutationQuota() {
         limit("old-admin", "controller_mutation_rate=1");
         var task = new Properties();
         task.setProperty("bootstrap.servers", node.bootstrap());

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 class SettingsAtRunTimeIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
     // Apache Kafka checks for directories to delete once a minute by default.
-    private static final Duration WAIT = Duration.ofSeconds(150);
+    private static final Duration TIMEOUT = Duration.ofSeconds(150);
     private static final String ALL_BROKERS = "";
     private static final int SEGMENT_BYTES = 1024 * 1024;
 
@@ -106,7 +106,7 @@ class SettingsAtRunTimeIT {
 
     private static <T> T get(KafkaFuture<T> future) {
         try {
-            return future.get(WAIT.toMillis(), TimeUnit.MILLISECONDS);
+            return future.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
             throw new AssertionError(e.toString(), e);
         }
@@ -125,7 +125,7 @@ class SettingsAtRunTimeIT {
         try {
             return producer.send(
                             new ProducerRecord<>(topic, 0, timestamp, null, new byte[valueBytes]))
-                    .get(WAIT.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException | TimeoutException e) {
             throw new AssertionError(e.toString(), e);
         }
@@ -133,11 +133,11 @@ class SettingsAtRunTimeIT {
 
     /// Waits for a condition. A config change is acknowledged when the controller has committed it,
     /// and the broker applies it slightly later.
-    private static void await(String what, BooleanSupplier there) {
-        long deadline = System.nanoTime() + WAIT.toNanos();
-        while (!there.getAsBoolean()) {
+    private static void await(String what, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("Timed out after " + WAIT + " waiting for " + what);
+                throw new AssertionError("Timed out after " + TIMEOUT + " waiting for " + what);
             }
             LockSupport.parkNanos(20_000_000);
         }
@@ -154,7 +154,7 @@ class SettingsAtRunTimeIT {
     }
 
     @Test
-    void aTopicCompressesAnew() {
+    void appliesTopicCompressionType() {
         create("compressed");
         set(ConfigResource.Type.TOPIC, "compressed", "compression.type", "zstd");
 
@@ -171,30 +171,30 @@ class SettingsAtRunTimeIT {
     }
 
     @Test
-    void aTopicTakesNoLargerBatches() {
+    void appliesTopicMaxMessageBytes() {
         create("small");
         set(ConfigResource.Type.TOPIC, "small", "max.message.bytes", "1000");
 
-        await("the record to be rejected", () -> isRefused("small", 0, 2_000, RecordTooLargeException.class));
+        await("the record to be rejected", () -> isRejected("small", 0, 2_000, RecordTooLargeException.class));
         send("small", System.currentTimeMillis(), 500);
 
         unset(ConfigResource.Type.TOPIC, "small", "max.message.bytes");
-        await("the record to be accepted", () -> !isRefused("small", 0, 2_000, RecordTooLargeException.class));
+        await("the record to be accepted", () -> !isRejected("small", 0, 2_000, RecordTooLargeException.class));
     }
 
-    private static boolean isRefused(
-            String topic, long aheadMs, int valueBytes, Class<? extends Exception> with) {
+    private static boolean isRejected(
+            String topic, long aheadMs, int valueBytes, Class<? extends Exception> expectedError) {
         try {
             trySend(topic, System.currentTimeMillis() + aheadMs, valueBytes);
             return false;
         } catch (ExecutionException e) {
-            assertThat(e).hasCauseInstanceOf(with);
+            assertThat(e).hasCauseInstanceOf(expectedError);
             return true;
         }
     }
 
     @Test
-    void allBrokersPutTheirTime() {
+    void appliesClusterWideTimestampType() {
         create("stamped");
         long given = 1_000_000;
         assertThat(send("stamped", given, 10).timestamp()).isEqualTo(given);
@@ -208,14 +208,14 @@ class SettingsAtRunTimeIT {
     }
 
     @Test
-    void oneBrokerTakesNoRecordsFromTheFuture() {
+    void appliesPerBrokerLimitOnFutureTimestamps() {
         create("future");
         String setting = "log.message.timestamp.after.max.ms";
         set(ConfigResource.Type.BROKER, "1", setting, "1000");
         try {
             await(
                     "the record to be rejected",
-                    () -> isRefused("future", 600_000, 10, InvalidTimestampException.class));
+                    () -> isRejected("future", 600_000, 10, InvalidTimestampException.class));
             assertThatThrownBy(() -> trySend("future", System.currentTimeMillis() + 600_000, 10))
                     .hasCauseInstanceOf(InvalidTimestampException.class);
         } finally {
@@ -223,11 +223,11 @@ class SettingsAtRunTimeIT {
         }
         await(
                 "the record to be accepted",
-                () -> !isRefused("future", 600_000, 10, InvalidTimestampException.class));
+                () -> !isRejected("future", 600_000, 10, InvalidTimestampException.class));
     }
 
     @Test
-    void producersAreForgottenSooner() {
+    void appliesProducerIdExpiration() {
         create("idempotent");
         assertThat(producersOf("idempotent")).isOne();
         String setting = "producer.id.expiration.ms";
@@ -247,7 +247,7 @@ class SettingsAtRunTimeIT {
     }
 
     @Test
-    void segmentsGetSmallerGoAndLeaveTheDisk() {
+    void appliesSegmentSizeRetentionAndDeleteDelay() {
         create("shrunk");
         long start = System.currentTimeMillis() - 60_000;
         for (int i = 0; i < 6; i++) {
@@ -270,7 +270,7 @@ class SettingsAtRunTimeIT {
     }
 
     @Test
-    void aDroppedTopicLeavesTheDiskWhenTheBrokerSays() {
+    void appliesBrokerDeleteDelayToDeletedTopic() {
         create("dropped");
         String setting = "log.segment.delete.delay.ms";
         set(ConfigResource.Type.BROKER, ALL_BROKERS, setting, "1000");

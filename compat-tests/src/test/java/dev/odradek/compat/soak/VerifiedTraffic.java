@@ -71,7 +71,7 @@ public final class VerifiedTraffic implements AutoCloseable {
                     return sent.entrySet().stream()
                             .allMatch(each -> each.getKey().acknowledged() >= each.getValue());
                 });
-        assertThat(history.complaints()).as("violations seen by the consumer").isEmpty();
+        assertThat(history.violations()).as("violations seen by the consumer").isEmpty();
     }
 
     public long acknowledged() {
@@ -85,9 +85,9 @@ public final class VerifiedTraffic implements AutoCloseable {
         reader.finish();
         var afterwards = History.afterwards(strands());
         Reader.readAll(cluster.bootstrap(), afterwards);
-        afterwards.holdsWhatWasReadBy(history);
+        afterwards.checkContainsReadsOf(history);
         for (History each : List.of(history, afterwards)) {
-            assertThat(each.complaints()).as("violations seen by the consumer").isEmpty();
+            assertThat(each.violations()).as("violations seen by the consumer").isEmpty();
             assertThat(each.lostAtEnd()).as("lost at the ends of logs").isZero();
         }
     }
@@ -99,7 +99,7 @@ public final class VerifiedTraffic implements AutoCloseable {
 
     @Override
     public void close() {
-        writers.forEach(Writer::abandonLater);
+        writers.forEach(Writer::abandonAsync);
         reader.close();
         writers.forEach(Writer::close);
     }

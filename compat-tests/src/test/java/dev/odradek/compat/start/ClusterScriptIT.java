@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /// Tests `odradek-cluster.sh`, which runs a three-node cluster for evaluation.
 @Tag("long")
 class ClusterScriptIT {
-    private static final int SOME_RUN_NOT = 3;
+    private static final int STATUS_NOT_ALL_RUNNING = 3;
 
     private final Path directory = Home.work().resolve("cluster script");
     private final Path linked = Home.work().resolve("cluster room/link");
@@ -30,7 +30,7 @@ class ClusterScriptIT {
             "127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d".formatted(port, port + 1, port + 2);
 
     @Test
-    void oneCommandStartsThreeNodesAndBringsBackWhatWasKilled() throws IOException {
+    void startsThreeNodesAndRestartsKilledNode() throws IOException {
         Folders.deleteTree(directory);
         assertThat(succeeds("start")).contains("Three nodes are running on " + clients);
         RoundTrip.check(clients, "first", List.of("one"));
@@ -40,7 +40,7 @@ class ClusterScriptIT {
         killed.destroyForcibly();
         killed.onExit().join();
         Child.Ended status = run("status", directory);
-        assertThat(status.status()).isEqualTo(SOME_RUN_NOT);
+        assertThat(status.status()).isEqualTo(STATUS_NOT_ALL_RUNNING);
         assertThat(status.out()).contains("Node 1 is not running", "Node 2 is running", "Node 3 is running");
 
         Child.Ended another = run("start", directory.resolveSibling("cluster script, another"));
@@ -52,22 +52,22 @@ class ClusterScriptIT {
         assertThat(succeeds("start")).contains("already running");
         RoundTrip.check(clients, "first", List.of("one", "two"));
         assertThat(succeeds("stop")).contains("Stopped nodes: 1 2 3");
-        assertThat(run("status", directory).status()).isEqualTo(SOME_RUN_NOT);
+        assertThat(run("status", directory).status()).isEqualTo(STATUS_NOT_ALL_RUNNING);
     }
 
     /// The directory name has a non-ASCII letter and a comma, which `log.dirs` cannot express. Each
     /// node has its own debugger and JMX port, and is stopped through a symbolic link.
     @Test
-    void aFolderMayHaveAnyNameAndWhoeverWatchesANodeHasAPortOfItsOwn() throws IOException {
-        Path room = Home.work().resolve("cluster room");
-        Folders.deleteTree(room);
-        Files.createDirectories(room);
+    void supportsAnyDirectoryNameAndPerNodeDebugPorts() throws IOException {
+        Path parent = Home.work().resolve("cluster room");
+        Folders.deleteTree(parent);
+        Files.createDirectories(parent);
         int debugger = port + 30;
         int jmx = port + 40;
 
         Child.Ended ended =
                 Child.run(
-                        room,
+                        parent,
                         Map.of(
                                 "ODRADEK_CLUSTER_PORT",
                                 Integer.toString(port),
@@ -99,7 +99,7 @@ class ClusterScriptIT {
                     .content()
                     .contains("dt_socket at address: " + (debugger + node - 1) + "\n");
         }
-        try (Stream<Path> beside = Files.list(room)) {
+        try (Stream<Path> beside = Files.list(parent)) {
             assertThat(beside.filter(Files::isDirectory)).hasSize(2);
         }
         assertThat(run("stop", linked).out()).contains("Stopped nodes: 1 2 3");

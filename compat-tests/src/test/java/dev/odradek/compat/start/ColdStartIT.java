@@ -34,9 +34,9 @@ class ColdStartIT {
     private static final int RUNS = Integer.getInteger("odradek.compat.starts", 1);
     private static final double WALL_SECONDS = 1.5;
     private static final double IDLE_RESIDENT_MIB = 250;
-    private static final Duration SETTLE = Duration.ofSeconds(3);
-    private static final Duration START = Duration.ofSeconds(60);
-    private static final Duration PREPARE = Duration.ofMinutes(5);
+    private static final Duration IDLE_PERIOD = Duration.ofSeconds(3);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration PREPARE_TIMEOUT = Duration.ofMinutes(5);
 
     private static final String CPU_COMMAND =
             "awk -v hz=$(getconf CLK_TCK) '{print ($14+$15+$16+$17)/hz}' /proc/$pid/stat";
@@ -44,7 +44,7 @@ class ColdStartIT {
     private static final String THREADS_COMMAND = "ps -o nlwp= -p $pid";
 
     @Test
-    void anIdleNodeTakesLittleMemory() {
+    void idleNodeUsesLittleMemory() {
         assertThat(start("cold-start-idle").idleResidentMib()).isLessThan(IDLE_RESIDENT_MIB);
     }
 
@@ -71,7 +71,7 @@ class ColdStartIT {
                 wall,
                 median(runs, Figures::cpuSeconds),
                 CPU_COMMAND,
-                SETTLE.toSeconds(),
+                IDLE_PERIOD.toSeconds(),
                 resident,
                 RESIDENT_COMMAND,
                 median(runs, Figures::threads),
@@ -105,7 +105,7 @@ class ColdStartIT {
             long nanos = System.nanoTime() - beginning;
             var vitals = Vitals.of(server.pid());
             double cpuSeconds = number(vitals, CPU_COMMAND);
-            LockSupport.parkNanos(SETTLE.toNanos());
+            LockSupport.parkNanos(IDLE_PERIOD.toNanos());
             var figures =
                     new Figures(
                             nanos / 1e9,
@@ -125,7 +125,7 @@ class ColdStartIT {
                         "bootstrap.servers", bootstrap,
                         "acks", "all",
                         "linger.ms", "0",
-                        "max.block.ms", START.toMillis(),
+                        "max.block.ms", START_TIMEOUT.toMillis(),
                         "reconnect.backoff.ms", "5",
                         "reconnect.backoff.max.ms", "5",
                         "retry.backoff.ms", "5",
@@ -136,7 +136,7 @@ class ColdStartIT {
     private static void acknowledge(KafkaProducer<byte[], byte[]> producer, Child server) {
         try {
             producer.send(new ProducerRecord<>("first", new byte[100]))
-                    .get(START.toSeconds(), TimeUnit.SECONDS);
+                    .get(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError(e);
@@ -150,7 +150,7 @@ class ColdStartIT {
     static void prepare() {
         String script = Home.checkout().resolve("bin/odradek-build.sh").toString();
         try (Child prepare = Child.start(Home.work(), "prepare", Map.of(), List.of(script))) {
-            assertThat(prepare.awaitExit(PREPARE)).as(prepare.printed()).isZero();
+            assertThat(prepare.awaitExit(PREPARE_TIMEOUT)).as(prepare.printed()).isZero();
         }
     }
 

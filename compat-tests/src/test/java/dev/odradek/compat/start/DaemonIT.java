@@ -33,7 +33,7 @@ class DaemonIT {
     }
 
     @Test
-    void aSecondStartFailsAndLeavesTheOutputOfTheRunningNode() throws IOException {
+    void secondStartFailsAndPreservesOutputOfRunningNode() throws IOException {
         startAndAwait(node.format(Node.Kind.ODRADEK));
         String before = Files.readString(out);
 
@@ -46,7 +46,7 @@ class DaemonIT {
     }
 
     @Test
-    void aStartThatFailsEarlyPrintsTheErrorAndKeepsItInTheOutputFile() {
+    void earlyFailureIsPrintedAndKeptInOutputFile() {
         StockTool.Result start = machine.type(daemon(node) + " --override num.partitions=many");
 
         assertThat(start.status()).isEqualTo(1);

@@ -14,14 +14,14 @@ import java.util.jar.Manifest;
 /// A Java agent that gets the platform MBean server at startup, as monitoring agents do.
 public final class EarlyAgent {
     /// The system property that is set once the agent has run.
-    static final String ASKED = "odradek.test.asked";
+    static final String RAN_PROPERTY = "odradek.test.asked";
 
     private EarlyAgent() {}
 
     /// Called by the JVM before `main`.
     public static void premain(String arguments) {
         ManagementFactory.getPlatformMBeanServer();
-        System.setProperty(ASKED, "true");
+        System.setProperty(RAN_PROPERTY, "true");
     }
 
     /// Writes the agent's jar.

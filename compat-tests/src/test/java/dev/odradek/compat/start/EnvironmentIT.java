@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EnvironmentIT {
     @Test
     @SuppressWarnings("BanJNDI") // the server is the one this test started
-    void theVariablesOfKafkaReachTheJavaProcess() throws IOException {
+    void kafkaVariablesReachTheJvm() throws IOException {
         int jmxPort = Ports.free();
         try (Node node = Node.create("environment", Map.of())) {
             Path logs = node.directory().resolve("logs of: node 1");
@@ -76,7 +76,7 @@ class EnvironmentIT {
     @Tag("long")
     @Test
     @SuppressWarnings("BanJNDI") // the server is the one this test started
-    void whoeverAttachesLaterFindsTheMBeans() throws Exception {
+    void exposesMBeansToClientThatAttachesLater() throws Exception {
         try (Node node = Node.create("attached", Map.of())) {
             node.format(Node.Kind.ODRADEK).start(Node.Kind.ODRADEK);
             // Attach as jcmd, jconsole and monitoring agents do.
@@ -101,7 +101,7 @@ class EnvironmentIT {
     @Tag("long")
     @Test
     @SuppressWarnings("BanJNDI") // the server is the one this test started
-    void anAgentOfTheCommandLineFindsTheMBeans() throws Exception {
+    void exposesMBeansWithCommandLineAgent() throws Exception {
         try (Node node = Node.create("agent", Map.of())) {
             Path agent = EarlyAgent.jar(node.directory().resolve("agent.jar"));
             node.format(Node.Kind.ODRADEK)
@@ -109,11 +109,11 @@ class EnvironmentIT {
                     .start(Node.Kind.ODRADEK);
 
             VirtualMachine process = VirtualMachine.attach(Long.toString(node.process().pid()));
-            String asked = process.getSystemProperties().getProperty(EarlyAgent.ASKED);
+            String agentRan = process.getSystemProperties().getProperty(EarlyAgent.RAN_PROPERTY);
             String address = process.startLocalManagementAgent();
             process.detach();
 
-            assertThat(asked).isEqualTo("true");
+            assertThat(agentRan).isEqualTo("true");
             try (var connector = JMXConnectorFactory.connect(new JMXServiceURL(address))) {
                 assertThat(kafkaBeans(connector.getMBeanServerConnection())).isNotEmpty();
             }
@@ -123,7 +123,7 @@ class EnvironmentIT {
 
     /// A running node already uses the JMX port, the agent's port and the GC log.
     @Test
-    void theStorageToolLeavesAloneWhatIsTheNodes() throws IOException {
+    void storageToolIgnoresJmxPortAgentsAndGcLogOfNode() throws IOException {
         try (Node node = Node.create("tool-beside-node", Map.of());
                 var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Path log = node.directory().resolve("gc.log");
@@ -142,7 +142,7 @@ class EnvironmentIT {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"kafka-server-start.sh --version", "kafka-storage.sh random-uuid"})
-    void whatOnlyPrintsSomethingLeavesARunningNodeItsPortsAndLogs(String command)
+    void informationalCommandsDoNotUsePortsOrLogsOfRunningNode(String command)
             throws IOException {
         Path directory = Home.work().resolve("prints-beside-node");
         Folders.deleteTree(directory);
@@ -178,7 +178,7 @@ class EnvironmentIT {
 
     @Tag("long")
     @Test
-    void overridesAreStrongerThanTheFile() throws Exception {
+    void overridesTakePrecedenceOverFile() throws Exception {
         try (Node node = Node.create("overrides", Map.of("num.partitions", "3"))) {
             node.format(Node.Kind.ODRADEK);
             List<String> command =

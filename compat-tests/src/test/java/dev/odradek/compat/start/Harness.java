@@ -21,7 +21,7 @@ enum Harness {
             return List.of(
                     ". /etc/confluent/docker/bash-config",
                     "sed -i /KAFKA_ZOOKEEPER_CONNECT/d /etc/confluent/docker/configure",
-                    formatting("$(kafka-storage random-uuid)"),
+                    formatCommand("$(kafka-storage random-uuid)"),
                     "echo >/etc/confluent/docker/ensure",
                     "/etc/confluent/docker/configure",
                     "/etc/confluent/docker/launch");
@@ -32,7 +32,7 @@ enum Harness {
         List<String> commands() {
             return List.of(
                     "sed -i /KAFKA_ZOOKEEPER_CONNECT/d /etc/confluent/docker/configure",
-                    formatting(CLUSTER),
+                    formatCommand(CLUSTER),
                     ". /etc/confluent/docker/bash-config",
                     "/etc/confluent/docker/configure",
                     "/etc/confluent/docker/launch");
@@ -70,7 +70,7 @@ enum Harness {
     abstract List<String> commands();
 
     GenericContainer<?> container(DockerImageName image) {
-        return new Late(image)
+        return new DeferredStartContainer(image)
                 .withEnv(environment())
                 .withExposedPorts(PORT)
                 .withCreateContainerCmdModifier(command -> command.withEntrypoint("sh"))
@@ -108,14 +108,14 @@ enum Harness {
         return variables;
     }
 
-    private static String formatting(String clusterId) {
+    private static String formatCommand(String clusterId) {
         return "echo 'kafka-storage format --ignore-formatted -t "
                 + clusterId
                 + " -c /etc/kafka/kafka.properties' >>/etc/confluent/docker/configure";
     }
 
-    private final class Late extends GenericContainer<Late> {
-        Late(DockerImageName image) {
+    private final class DeferredStartContainer extends GenericContainer<DeferredStartContainer> {
+        DeferredStartContainer(DockerImageName image) {
             super(image);
         }
 

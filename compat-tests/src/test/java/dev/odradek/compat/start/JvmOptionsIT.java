@@ -73,7 +73,7 @@ class JvmOptionsIT {
                     -XX:SharedArchiveFile=kafka.jsa,        -XX:SharedArchiveFile=kafka.jsa
                     -XX:AOTMode=off,                        -XX:AOTMode=off
                     """)
-    void anOptionReplacesTheDefaultsThatConflictWithIt(String options, String expected) {
+    void optionReplacesConflictingDefaults(String options, String expected) {
         for (String program : List.of(NODE, TOOL)) {
             assertThat(flags(program, Map.of("KAFKA_OPTS", options)))
                     .as(program)
@@ -88,7 +88,7 @@ class JvmOptionsIT {
         "-XX:ActiveProcessorCount=2,                  -XX:+UseSerialGC,   -XX:MaxNewSize=25165824",
         "-XX:ActiveProcessorCount=2 -Xmn100m,         -XX:+UseSerialGC,   -XX:MaxNewSize=104857600"
     })
-    void aLargeHeapGetsACollectorForItsProcessors(String options, String collector, String flag) {
+    void selectsCollectorForLargeHeapByProcessorCount(String options, String collector, String flag) {
         assertThat(flags(NODE, Map.of("KAFKA_HEAP_OPTS", "-Xmx2g", "KAFKA_OPTS", options)))
                 .contains(collector, flag);
     }
@@ -96,7 +96,7 @@ class JvmOptionsIT {
     /// The JVM reads this variable before its command line, so the order of options alone cannot
     /// give it precedence.
     @Test
-    void aFlagInJavaToolOptionsOverridesOneDefaultAndKeepsTheOthers() {
+    void flagInJavaToolOptionsOverridesOnlyItsOwnDefault() {
         assertThat(flags(NODE, Map.of("JAVA_TOOL_OPTIONS", "-XX:-ExitOnOutOfMemoryError")))
                 .contains("-XX:-ExitOnOutOfMemoryError")
                 .contains("-XX:+UseSerialGC", "-XX:MaxHeapSize=" + (512 << 20));
@@ -109,7 +109,7 @@ class JvmOptionsIT {
         "-XX:VMOptionsFile=, -XX:+UseParallelGC",
         "-XX:Flags=, +UseParallelGC"
     })
-    void optionsInFilesCount(String reference, String option) throws IOException {
+    void honorsOptionsInFiles(String reference, String option) throws IOException {
         Path file = Files.writeString(directory.resolve("options"), "\r\n" + option + "\r\n");
 
         assertThat(flags(NODE, Map.of("KAFKA_OPTS", reference + file.getFileName())))
@@ -132,7 +132,7 @@ class JvmOptionsIT {
     }
 
     @Test
-    void aMisspelledOptionStillFailsTheStart() {
+    void misspelledOptionFailsStartup() {
         Child.Ended ended = version(NODE, Map.of("KAFKA_OPTS", "-XX:+UseG2GC"));
 
         assertThat(ended.status()).isEqualTo(1);

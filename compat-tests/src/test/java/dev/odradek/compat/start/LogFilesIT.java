@@ -59,7 +59,7 @@ class LogFilesIT {
             """;
 
     @Test
-    void theFilesOfKafkaAreWrittenBesideStandardOutput() throws Exception {
+    void writesKafkaLogFilesAndStandardOutput() throws Exception {
         try (Node node = Node.create("log-files", Map.of())) {
             node.format(Node.Kind.ODRADEK).start(Node.Kind.ODRADEK);
             try (Admin admin = admin(node)) {
@@ -87,7 +87,7 @@ class LogFilesIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"log4j2.configurationFile", "log4j.configuration"})
-    void aConfigurationOfTheUsersIsFollowed(String property) throws Exception {
+    void appliesCustomLoggingConfiguration(String property) throws Exception {
         boolean isOld = property.equals("log4j.configuration");
         try (Node node = Node.create("log-configuration-" + isOld, Map.of())) {
             Path file = node.directory().resolve(isOld ? "log4j.properties" : "log4j2.yaml");

@@ -22,20 +22,20 @@ import org.junit.jupiter.api.Test;
 /// Simulates a machine without JDK 25, using a mount namespace whose JVM directory contains only an
 /// older JDK.
 class MissingJdkIT {
-    private static final Path FOLDER = Path.of("/usr/lib/jvm");
-    private static final String LINE =
+    private static final Path JVM_DIRECTORY = Path.of("/usr/lib/jvm");
+    private static final String MISSING_JDK_MESSAGE =
             "Odradek requires JDK 25 or later, but none was found in JAVA_HOME (%s), PATH," + " /usr/lib/jvm or %s/.sdkman/candidates/java";
 
-    private final Path room = Home.work().resolve("missing-jdk");
+    private final Path directory = Home.work().resolve("missing-jdk");
 
     @BeforeEach
-    void room() throws IOException {
-        Folders.deleteTree(room);
-        Files.createDirectories(room);
+    void createDirectory() throws IOException {
+        Folders.deleteTree(directory);
+        Files.createDirectories(directory);
     }
 
     @Test
-    void eachScriptSaysInOneLineWhatIsMissingAndWhereItLooked() {
+    void scriptsReportMissingJdkAndSearchedLocationsInOneLine() {
         Path older = olderJdk();
         for (String script :
                 List.of(
@@ -45,13 +45,13 @@ class MissingJdkIT {
             Child.Ended ended = withoutJdk25(older, Home.checkout() + "/bin/" + script);
 
             assertThat(ended.status()).as(script).isEqualTo(1);
-            assertThat(ended.lines()).containsExactly(LINE.formatted(older, room));
+            assertThat(ended.lines()).containsExactly(MISSING_JDK_MESSAGE.formatted(older, directory));
         }
     }
 
     @Test
-    void aJdk25InTheFolderOfSdkmanIsFound() throws IOException {
-        Path jdk = room.resolve(".sdkman/candidates/java/25");
+    void findsJdk25InSdkmanDirectory() throws IOException {
+        Path jdk = directory.resolve(".sdkman/candidates/java/25");
         Files.createDirectories(jdk);
         Path own = Path.of(System.getProperty("java.home"));
         // Bind-mount the JDK, because its real location is hidden.
@@ -70,10 +70,10 @@ class MissingJdkIT {
 
     /// Version managers put a shim on the PATH, away from the JDK that it starts.
     @Test
-    void aJdk25BehindAScriptOnThePathIsFound() throws IOException {
-        Path jdk = room.resolve("versions/25");
+    void findsJdk25ThroughShimOnPath() throws IOException {
+        Path jdk = directory.resolve("versions/25");
         Files.createDirectories(jdk);
-        Path shim = Files.createDirectories(room.resolve("shims")).resolve("java");
+        Path shim = Files.createDirectories(directory.resolve("shims")).resolve("java");
         Files.writeString(shim, "#!/bin/sh\nexec %s/bin/java \"$@\"\n".formatted(jdk));
         Files.setPosixFilePermissions(shim, PosixFilePermissions.fromString("rwxr-xr-x"));
         Path own = Path.of(System.getProperty("java.home"));
@@ -91,7 +91,7 @@ class MissingJdkIT {
 
     @Tag("long")
     @Test
-    void mavenSaysItInOneLineToo() {
+    void mavenReportsMissingJdkInOneLine() {
         Path older = olderJdk();
         if (!Files.isExecutable(Path.of("/usr/bin/mvn"))) {
             Requirement.missing("mvn in /usr/bin", "apt-get install maven");
@@ -104,7 +104,7 @@ class MissingJdkIT {
         // Maven ends its error output with an ANSI reset sequence.
         List<String> lines =
                 ended.lines().stream().map(line -> line.replaceAll("\u001B\\[0m", "")).toList();
-        assertThat(lines).contains(LINE.formatted(older, room));
+        assertThat(lines).contains(MISSING_JDK_MESSAGE.formatted(older, directory));
         assertThat(lines.stream().filter(line -> line.contains("JDK 25"))).hasSize(1);
         assertThat(lines).noneMatch(line -> line.startsWith("\tat "));
     }
@@ -115,29 +115,29 @@ class MissingJdkIT {
 
     /// Returns commands that hide everything in the JVM directory except `older`.
     private String hide(Path older) {
-        Path kept = room.resolve("kept");
+        Path kept = directory.resolve("kept");
         return String.join(
                 "\n",
                 "mkdir -p " + kept,
                 "mount --bind " + older + " " + kept,
-                "mount -t tmpfs none " + FOLDER,
+                "mount -t tmpfs none " + JVM_DIRECTORY,
                 "mkdir -p " + older,
                 "mount --bind " + kept + " " + older);
     }
 
     private Child.Ended inNamespace(String mounts, Path javaHome, String command) {
         String clean =
-                "exec env -i HOME=" + room + " PATH=/usr/bin:/bin JAVA_HOME=" + javaHome + " ";
-        var namespace = new ArrayList<>(Namespaces.mounts(room));
+                "exec env -i HOME=" + directory + " PATH=/usr/bin:/bin JAVA_HOME=" + javaHome + " ";
+        var namespace = new ArrayList<>(Namespaces.mounts(directory));
         namespace.addAll(List.of("bash", "-e", "-c"));
         namespace.add(mounts + "\n" + clean + command);
-        return Child.run(room, Map.of(), namespace);
+        return Child.run(directory, Map.of(), namespace);
     }
 
     /// Returns the home of a JDK older than 25 in the JVM directory.
     private static Path olderJdk() {
-        if (Files.isDirectory(FOLDER)) {
-            try (Stream<Path> homes = Files.list(FOLDER)) {
+        if (Files.isDirectory(JVM_DIRECTORY)) {
+            try (Stream<Path> homes = Files.list(JVM_DIRECTORY)) {
                 for (Path home : homes.sorted().toList()) {
                     Path release = home.resolve("release");
                     if (Files.isExecutable(home.resolve("bin/java"))
@@ -153,7 +153,7 @@ class MissingJdkIT {
             }
         }
         Requirement.missing(
-                "a JDK from 11 to 24 in " + FOLDER, "apt-get install openjdk-17-jdk-headless");
+                "a JDK from 11 to 24 in " + JVM_DIRECTORY, "apt-get install openjdk-17-jdk-headless");
         throw new AssertionError("not reached");
     }
 }

@@ -76,7 +76,7 @@ class NativeLibrariesIT {
         "aarch64, musl, libc.so.6",
         "ppc64le, gnu, libc.so.6"
     })
-    void snappyIsThatOfTheMachineAndItsCLibrary(String machine, String library, String needed)
+    void selectsSnappyLibraryByArchitectureAndLibc(String machine, String library, String needed)
             throws IOException {
         Path jdk = Home.work().resolve("native-libraries-jdk");
         Folders.deleteTree(jdk);

@@ -21,12 +21,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PathsIT {
     private static final String UUID = "[A-Za-z0-9_-]{22}";
 
-    private final Path room = Home.work().resolve("paths");
+    private final Path directory = Home.work().resolve("paths");
 
     @BeforeEach
-    void room() throws IOException {
-        Folders.deleteTree(room);
-        Files.createDirectories(room);
+    void createDirectory() throws IOException {
+        Folders.deleteTree(directory);
+        Files.createDirectories(directory);
     }
 
     /// Uses a relative link to an absolute link, in a directory that is itself a link.
@@ -44,7 +44,7 @@ class PathsIT {
                     odradek-cluster.sh    | status /not/there | 3 | No cluster found in /not/there
                     odradek-simulate.sh   | ''               | 2 | Runs .* simulated clusters .*
                     """)
-    void aScriptIsFoundThroughLinks(String script, String arguments, int status, String line) {
+    void scriptWorksThroughSymbolicLinks(String script, String arguments, int status, String line) {
         Child.Ended ended =
                 bash(
                         """
@@ -72,7 +72,7 @@ class PathsIT {
                     kafka-server-start.sh | --version   | 4\\.3\\.2
                     kafka-topics.sh       | --version   | 4\\.3\\.2
                     """)
-    void theFolderOfTheScriptsMayBeALink(String script, String arguments, String line) {
+    void binDirectoryMayBeSymbolicLink(String script, String arguments, String line) {
         Child.Ended ended =
                 bash(
                         """
@@ -83,13 +83,13 @@ class PathsIT {
                                 .formatted(script, arguments));
 
         assertThat(ended.lines()).singleElement().asString().matches(line);
-        assertThat(room.resolve("kafka")).isDirectoryNotContaining("glob:**/target");
+        assertThat(directory.resolve("kafka")).isDirectoryNotContaining("glob:**/target");
     }
 
     /// Services and cron jobs run with a minimal environment. Without a locale, Java cannot find a
     /// jar below a non-ASCII path.
     @Test
-    void anyFolderWillDoAndHardlyAnyEnvironmentIsNeeded() {
+    void worksWithSpecialCharactersInPathAndMinimalEnvironment() {
         Child.Ended ended =
                 bash(
                         """
@@ -115,7 +115,7 @@ class PathsIT {
                 "odradek-benchmark.sh",
                 "odradek-microbenchmark.sh"
             })
-    void aBuildWithoutALocaleFindsItsFilesToo(String script) {
+    void buildUsesUtf8FileNamesWithoutLocale(String script) {
         Child.Ended ended =
                 bash(
                         """
@@ -141,8 +141,8 @@ class PathsIT {
 
     @Tag("long")
     @Test
-    void fastStartsArePreparedBelowAFolderWithABlank() throws IOException {
-        Path beside = Files.writeString(room.resolve("my"), "a letter");
+    void createsAotCacheUnderPathWithSpace() throws IOException {
+        Path beside = Files.writeString(directory.resolve("my"), "a letter");
 
         Child.Ended ended =
                 bash(
@@ -155,13 +155,13 @@ class PathsIT {
 
         assertThat(ended.lines()).containsExactly("Creating AOT caches for faster startup");
         assertThat(beside).hasContent("a letter");
-        assertThat(room.resolve("my broker/broker/target/odradek.aot")).isNotEmptyFile();
+        assertThat(directory.resolve("my broker/broker/target/odradek.aot")).isNotEmptyFile();
     }
 
     /// Runs commands in the test's directory.
     private Child.Ended bash(String commands) {
         return Child.run(
-                room,
+                directory,
                 Map.of(
                         "CHECKOUT",
                         Home.checkout().toString(),

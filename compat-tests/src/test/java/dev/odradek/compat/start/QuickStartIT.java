@@ -25,57 +25,57 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests starting a node without a properties file.
 class QuickStartIT {
-    private static final Duration START = Duration.ofSeconds(90);
-    private static final Duration STOP = Duration.ofSeconds(30);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
     private static final int API_VERSIONS = 18;
 
     private final int port = Ports.free();
     private final int controllerPort = Ports.free();
 
     @Test
-    void theFirstStartFormatsAndEachSaysInAtMostTenLinesHowToGoOn() throws IOException {
+    void formatsOnFirstStartAndPrintsNextStepWithinTenLines() throws IOException {
         ScratchHome home = ScratchHome.create("quick-start");
         String first;
         try (Child node = start(home, "first")) {
-            node.awaitOutput("ready", out -> out.contains("; try: "), START);
-            saysHowToGoOn(node);
+            node.awaitOutput("ready", out -> out.contains("; try: "), START_TIMEOUT);
+            assertPrintsNextStep(node);
             first = Files.readString(home.data().resolve("meta.properties"));
             RoundTrip.check("127.0.0.1:" + port, "first", List.of("one"));
-            assertThat(node.terminate(STOP)).isEqualTo(143);
+            assertThat(node.terminate(STOP_TIMEOUT)).isEqualTo(143);
         }
         assertThat(first).contains("cluster.id=", "node.id=1\n", "version=1\n");
         assertThat(home.path()).isDirectoryContaining("glob:**/data");
 
         try (Child node = start(home, "second")) {
-            node.awaitOutput("ready", out -> out.contains("; try: "), START);
-            saysHowToGoOn(node);
+            node.awaitOutput("ready", out -> out.contains("; try: "), START_TIMEOUT);
+            assertPrintsNextStep(node);
             RoundTrip.check("127.0.0.1:" + port, "first", List.of("one", "two"));
-            assertThat(node.terminate(STOP)).isEqualTo(143);
+            assertThat(node.terminate(STOP_TIMEOUT)).isEqualTo(143);
         }
         assertThat(home.data().resolve("meta.properties")).hasContent(first);
     }
 
     @Test
-    void theLinesThatContainerHarnessesAwaitComeWhenAConnectionIsServed() throws IOException {
+    void servesRequestsOnceReadinessLinesAreLogged() throws IOException {
         ScratchHome home = ScratchHome.create("quick-start-lines");
         try (Child node = start(home, "node")) {
-            node.awaitOutput("\"Kafka Server started\"", QuickStartIT::awaited, START);
+            node.awaitOutput("\"Kafka Server started\"", QuickStartIT::hasStarted, START_TIMEOUT);
             int served = apiVersions(port);
             assertThat(node.out().lines().limit(10))
                     .anyMatch(line -> line.matches(".*Transitioning from RECOVERY to RUNNING.*"));
             assertThat(served).isEqualTo(0);
-            node.terminate(STOP);
+            node.terminate(STOP_TIMEOUT);
         }
     }
 
     @Test
-    void dataWithoutItsPropertiesIsNotFormatted() throws IOException {
+    void doesNotFormatDataWithoutMetaProperties() throws IOException {
         ScratchHome home = ScratchHome.create("quick-start-lost");
         Path data = Files.createDirectories(home.data().resolve("orders-0"));
 
         try (Child node = start(home, "node")) {
-            assertThat(node.awaitExit(START)).isEqualTo(1);
-            assertThat(withoutPreparations(node.out()))
+            assertThat(node.awaitExit(START_TIMEOUT)).isEqualTo(1);
+            assertThat(withoutAotCacheLine(node.out()))
                     .singleElement()
                     .asString()
                     .contains(home.data() + " is not empty (it contains orders-0)")
@@ -86,12 +86,12 @@ class QuickStartIT {
     }
 
     @Test
-    void aFolderThatLogDirsCannotNameIsRefused() {
+    void rejectsDataDirectoryWithCommaInPath() {
         ScratchHome home = ScratchHome.create("quick-start, comma");
 
         try (Child node = start(home, "node")) {
-            assertThat(node.awaitExit(START)).isEqualTo(1);
-            assertThat(withoutPreparations(node.out()))
+            assertThat(node.awaitExit(START_TIMEOUT)).isEqualTo(1);
+            assertThat(withoutAotCacheLine(node.out()))
                     .singleElement()
                     .asString()
                     .contains("Cannot store data in " + home.data())
@@ -110,11 +110,11 @@ class QuickStartIT {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"", "data"})
-    void whereNothingCanBeWrittenTheUserGetsAFolderOfTheirOwn(String readOnly) throws IOException {
+    void fallsBackToUserDirectoryWhenHomeIsReadOnly(String readOnly) throws IOException {
         ScratchHome home = ScratchHome.create("quick-start-read-only");
-        Path barred = Files.createDirectories(home.path().resolve(readOnly));
-        Path own = home.path().resolveSibling("quick-start-own");
-        Folders.deleteTree(own);
+        Path readOnlyDirectory = Files.createDirectories(home.path().resolve(readOnly));
+        Path userDirectory = home.path().resolveSibling("quick-start-own");
+        Folders.deleteTree(userDirectory);
         var command = new ArrayList<>(Namespaces.mounts(home.path()));
         command.addAll(
                 List.of(
@@ -122,22 +122,22 @@ class QuickStartIT {
                         "-e",
                         "-c",
                         "mount --bind $0 $0; mount -o remount,ro,bind $0; exec \"$@\"",
-                        barred.toString()));
+                        readOnlyDirectory.toString()));
         command.addAll(quickStart(home));
 
         try (Child node =
-                Child.start(own, "node", Map.of("XDG_DATA_HOME", own.toString()), command)) {
-            node.awaitOutput("ready", out -> out.contains("; try: "), START);
-            assertThat(withoutPreparations(node.out()))
+                Child.start(userDirectory, "node", Map.of("XDG_DATA_HOME", userDirectory.toString()), command)) {
+            node.awaitOutput("ready", out -> out.contains("; try: "), START_TIMEOUT);
+            assertThat(withoutAotCacheLine(node.out()))
                     .first()
                     .isEqualTo(
-                            "Using %s/odradek/data because %s is not writable".formatted(own, barred));
-            assertThat(node.terminate(STOP)).isEqualTo(143);
+                            "Using %s/odradek/data because %s is not writable".formatted(userDirectory, readOnlyDirectory));
+            assertThat(node.terminate(STOP_TIMEOUT)).isEqualTo(143);
         }
-        assertThat(own.resolve("odradek/data/meta.properties")).exists();
+        assertThat(userDirectory.resolve("odradek/data/meta.properties")).exists();
     }
 
-    private void saysHowToGoOn(Child node) {
+    private void assertPrintsNextStep(Child node) {
         List<String> lines = node.out().lines().toList();
         assertThat(lines).hasSizeLessThanOrEqualTo(10);
         assertThat(lines.getLast())
@@ -168,14 +168,14 @@ class QuickStartIT {
                         "controller.quorum.bootstrap.servers=127.0.0.1:" + controllerPort));
     }
 
-    private static boolean awaited(String out) {
+    private static boolean hasStarted(String out) {
         return out.lines().anyMatch(line -> line.matches(".*Kafka Server started.*"));
     }
 
     /// Sends a single ApiVersions request and returns the error code of the response.
     private static int apiVersions(int port) throws IOException {
         try (var socket = new Socket("127.0.0.1", port)) {
-            socket.setSoTimeout((int) STOP.toMillis());
+            socket.setSoTimeout((int) STOP_TIMEOUT.toMillis());
             var out = new DataOutputStream(socket.getOutputStream());
             int correlationId = 7;
             out.writeInt(3 * Short.BYTES + Integer.BYTES);
@@ -191,7 +191,7 @@ class QuickStartIT {
     }
 
     /// Returns the output lines, without the line that the first start after a build prints.
-    private static List<String> withoutPreparations(String out) {
+    private static List<String> withoutAotCacheLine(String out) {
         return out.lines().filter(line -> !line.startsWith("Creating AOT caches ")).toList();
     }
 }

@@ -44,7 +44,7 @@ class ScriptsTest {
                     date -d, stat -c, xargs -r     => \\bdate -d|\\bstat -|\\bxargs -[a-z]*r
                     setsid, nohup, pgrep, pkill    => \\b(setsid|nohup|pgrep|pkill)\\b
                     """)
-    void noScriptUsesWhatSomeMachinesLack(String name, Pattern pattern) throws IOException {
+    void scriptsUseNoUnportableFeatures(String name, Pattern pattern) throws IOException {
         for (Path script : scripts()) {
             assertThat(Files.readAllLines(script).stream().filter(line -> !isComment(line)))
                     .as("%s in %s", name, script)
@@ -54,7 +54,7 @@ class ScriptsTest {
 
     /// Before bash 4.4, an empty array counts as unset.
     @Test
-    void whereUnsetVariablesAreErrorsArraysMayBeEmpty() throws IOException {
+    void scriptsWithNounsetGuardEmptyArrays() throws IOException {
         Pattern strict = Pattern.compile("(?m)^set -[a-z]*u");
         Pattern bare = Pattern.compile("(?<!\\+)\"\\$\\{\\w+\\[@]}\"");
         for (Path script : scripts()) {
@@ -66,7 +66,7 @@ class ScriptsTest {
     }
 
     @Test
-    void shellCheckHasNothingToSay() {
+    void shellCheckReportsNoWarnings() {
         Requirement.program("shellcheck", "shellcheck");
 
         Child.Ended ended = inCheckout("shellcheck -x --severity=warning bin/*.sh");
@@ -77,7 +77,7 @@ class ScriptsTest {
 
     /// Surefire splits JVM arguments at spaces, and the path of the checkout may contain one.
     @Test
-    void pathsThatTheBuildGivesToAJvmAreQuoted() throws IOException {
+    void pathsInJvmArgumentsOfBuildAreQuoted() throws IOException {
         Pattern arguments =
                 Pattern.compile("<(test\\.jvm\\.args|argLine)>(.*?)</\\1>", Pattern.DOTALL);
         Pattern bare = Pattern.compile("^(?:[^\"]|\"[^\"]*\")*\\$\\{project\\.(?:basedir|build)");

@@ -51,12 +51,12 @@ class SizingIT {
                     -XX:MaxRAM=2g -XX:MaxRAMPercentage=50, 16 1024 -XX:+UseSerialGC
                     -Xmx48m,                               16 48 -XX:+UseSerialGC -XX:MetaspaceSize
                     """)
-    void followsTheOptions(String options, String expected) {
+    void honorsJvmOptions(String options, String expected) {
         assertThat(sizing(options)).startsWith(expected);
     }
 
     @Test
-    void followsTheLimitsOfCgroupV2AtAnyLevel() throws IOException {
+    void honorsCgroupV2LimitsAtAnyLevel() throws IOException {
         write("proc/self/cgroup", "0::/kafka.slice/node.service\n");
         write("sys/fs/cgroup/kafka.slice/node.service/cpu.max", "max 100000\n");
         write("sys/fs/cgroup/kafka.slice/node.service/memory.max", "max\n");
@@ -68,7 +68,7 @@ class SizingIT {
     }
 
     @Test
-    void followsTheLimitsOfCgroupV1() throws IOException {
+    void honorsCgroupV1Limits() throws IOException {
         write("proc/self/cgroup", "4:cpu,cpuacct:/docker/1\n3:memory:/docker/1\n");
         write("sys/fs/cgroup/cpu/cpu.cfs_quota_us", "200000\n");
         write("sys/fs/cgroup/cpu/cpu.cfs_period_us", "100000\n");

@@ -38,7 +38,7 @@ class StartErrorsIT {
 
     /// The script must check first, because an error after it has exited would be lost.
     @Test
-    void aDaemonThatCanNotWriteItsLogIsNotStarted() throws IOException {
+    void daemonDoesNotStartIfLogDirIsNotWritable() throws IOException {
         Path file = Files.writeString(node.directory().resolve("a file"), "");
         Path logs = file.resolve("logs");
 
@@ -79,9 +79,9 @@ class StartErrorsIT {
                     principal.builder.class=org.example.Builder       | in a jar on CLASSPATH
                     client.quota.callback.class=org.example.Quotas    | not found; add its jar
                     """)
-    void anInvalidValueNamesTheSettingTheValueAndWhatIsAllowed(String setting, String allowed) {
+    void reportsSettingValueAndAllowedValues(String setting, String allowed) {
         String[] nameAndValue = setting.split("=", 2);
-        assertThat(refusal("--override", setting))
+        assertThat(startupError("--override", setting))
                 .contains(
                         "Invalid value "
                                 + nameAndValue[1]
@@ -93,17 +93,17 @@ class StartErrorsIT {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"remote.log.storage.system.enable=true"})
-    void whatProtectsDataOrAccessIsRefusedWhileItIsNotBuilt(String setting) {
-        assertThat(refusal("--override", setting))
+    void refusesToStartWithTieredStorage(String setting) {
+        assertThat(startupError("--override", setting))
                 .contains(setting + ": tiered storage is not supported yet")
                 .contains("Keep Apache Kafka on brokers that host topics with");
     }
 
     @Tag("long")
     @Test
-    void aListenerWithoutItsLoginsIsRefused() {
+    void rejectsSaslListenerWithoutJaasConfig() {
         assertThat(
-                        refusal(
+                        startupError(
                                 "--override",
                                 "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:"
                                         + "SASL_PLAINTEXT",
@@ -114,7 +114,7 @@ class StartErrorsIT {
     }
 
     @Test
-    void aListenerThatSpeaksTlsNeedsAKey() {
+    void reportsMissingKeyStoreOfTlsListener() {
         String[] overrides = {
             "--override",
             "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:SSL",
@@ -124,7 +124,7 @@ class StartErrorsIT {
             "ssl.keystore.password=hush"
         };
 
-        assertThat(refusal(overrides))
+        assertThat(startupError(overrides))
                 .contains("ssl.keystore.location=/not/there.jks")
                 .contains("listener PLAINTEXT", "the file does not exist")
                 .doesNotContain("hush");
@@ -132,9 +132,9 @@ class StartErrorsIT {
 
     @Tag("long")
     @Test
-    void aClassThatMakesTlsEnginesMustBeThere() {
+    void reportsMissingSslEngineFactoryClass() {
         assertThat(
-                        refusal(
+                        startupError(
                                 "--override",
                                 "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:SSL",
                                 "--override",
@@ -143,21 +143,21 @@ class StartErrorsIT {
     }
 
     @Test
-    void aForeignNodeIdNamesTheFileAndBothIds() {
-        assertThat(refusal("--override", "node.id=7"))
+    void reportsNodeIdMismatch() {
+        assertThat(startupError("--override", "node.id=7"))
                 .contains(node.dataDirectory().resolve("meta.properties").toString())
                 .contains("node.id=1", "node.id=7", "use another directory");
     }
 
     @Tag("long")
     @Test
-    void aForeignClusterIdNamesTheFileAndBothIds() throws IOException {
+    void reportsClusterIdMismatch() throws IOException {
         Path meta = other.dataDirectory().resolve("meta.properties");
         String text = Files.readString(meta);
         Files.writeString(meta, text.replaceFirst("cluster.id=.*", "cluster.id=another"));
 
         assertThat(
-                        refusal(
+                        startupError(
                                 "--override",
                                 "log.dirs=" + other.dataDirectory() + "," + node.dataDirectory(),
                                 "--override",
@@ -169,12 +169,12 @@ class StartErrorsIT {
     }
 
     @Test
-    void aPortInUseNamesTheListenerAndThePort() {
+    void reportsListenerAndPortInUse() {
         other.start(Node.Kind.ODRADEK);
         int port = other.port();
 
         assertThat(
-                        refusal(
+                        startupError(
                                 "--override",
                                 "listeners=PLAINTEXT://127.0.0.1:"
                                         + port
@@ -188,11 +188,11 @@ class StartErrorsIT {
 
     @Tag("long")
     @Test
-    void aLockedDirectoryIsNamed() {
+    void reportsLockedDirectory() {
         node.start(Node.Kind.ODRADEK);
 
         assertThat(
-                        refusal(
+                        startupError(
                                 "--override",
                                 "listeners=PLAINTEXT://127.0.0.1:"
                                         + Ports.free()
@@ -206,19 +206,19 @@ class StartErrorsIT {
 
     @Tag("long")
     @Test
-    void aFileInPlaceOfTheDirectoryIsNamed() {
-        assertThat(refusal("--override", "log.dirs=" + node.propertiesFile()))
+    void reportsLogDirectoryThatIsAFile() {
+        assertThat(startupError("--override", "log.dirs=" + node.propertiesFile()))
                 .contains(node.propertiesFile() + " cannot be used: it is not a directory")
                 .contains("correct log.dirs");
     }
 
     @Tag("long")
     @Test
-    void aDirectoryThatThisUserMayNotReadIsNotTakenForAnUnformattedOne() throws IOException {
-        Path barred = Home.work().resolve("start-errors-barred");
-        Folders.deleteTree(barred);
-        Files.createDirectories(barred.resolve("data"));
-        List<String> start = start("--override", "log.dirs=" + barred.resolve("data"));
+    void reportsUnreadableDirectoryAsPermissionError() throws IOException {
+        Path unreadable = Home.work().resolve("start-errors-barred");
+        Folders.deleteTree(unreadable);
+        Files.createDirectories(unreadable.resolve("data"));
+        List<String> start = start("--override", "log.dirs=" + unreadable.resolve("data"));
         // Root can read everything, so drop privileges.
         if (isRoot()) {
             if (!Files.isExecutable(Path.of("/usr/bin/setpriv"))) {
@@ -228,32 +228,32 @@ class StartErrorsIT {
                     0,
                     List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "--"));
         }
-        Files.setPosixFilePermissions(barred.resolve("data"), java.util.Set.of());
+        Files.setPosixFilePermissions(unreadable.resolve("data"), java.util.Set.of());
 
         Child.Ended ended = Child.run(node.directory(), Map.of(), start);
 
-        assertThat(theOneLine(ended))
-                .contains(barred.resolve("data") + " cannot be used: permission denied")
+        assertThat(singleErrorLine(ended))
+                .contains(unreadable.resolve("data") + " cannot be used: permission denied")
                 .contains("grant read and write access to the user that runs this node");
     }
 
     @Test
-    void aMissingPropertiesFileIsNamed() {
+    void reportsMissingPropertiesFile() {
         Child.Ended ended =
                 Child.run(node.directory(), Map.of(), List.of(startScript(), "no-such.properties"));
 
-        assertThat(theOneLine(ended))
+        assertThat(singleErrorLine(ended))
                 .contains("Cannot read no-such.properties: no such file");
     }
 
     @Test
-    void anArgumentThatIsNoneIsNamed() {
-        assertThat(refusal("--overide", "num.io.threads=4"))
+    void reportsUnknownArgument() {
+        assertThat(startupError("--overide", "num.io.threads=4"))
                 .contains("Unexpected argument --overide: expected --override property=value");
     }
 
     @Test
-    void unknownSettingsAndThoseNotActedUponYetAreNamedOnceAndHinderNoStart() {
+    void startsAndWarnsOnceAboutUnknownAndUnimplementedSettings() {
         var overrides =
                 List.of(
                         "log.retention.mss=5",
@@ -286,11 +286,11 @@ class StartErrorsIT {
     }
 
     /// Starts a node that is expected to fail, and returns its single line of output.
-    private String refusal(String... arguments) {
-        return theOneLine(Child.run(node.directory(), Map.of(), start(arguments)));
+    private String startupError(String... arguments) {
+        return singleErrorLine(Child.run(node.directory(), Map.of(), start(arguments)));
     }
 
-    private static String theOneLine(Child.Ended ended) {
+    private static String singleErrorLine(Child.Ended ended) {
         assertThat(ended.status()).as(ended.toString()).isEqualTo(1);
         assertThat(ended.lines()).hasSize(1);
         return ended.lines().getFirst();

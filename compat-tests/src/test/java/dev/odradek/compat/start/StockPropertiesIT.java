@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Starts a node with `config/server.properties`, which has the same settings and values as Apache
 /// Kafka's sample file. Only the ports and the directory are changed.
 class StockPropertiesIT {
-    private static final Duration START = Duration.ofSeconds(90);
-    private static final Duration STOP = Duration.ofSeconds(30);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern COMMAND =
             Pattern.compile("\\S*bin/kafka-storage\\.sh format .*?(?= \\(dev\\.odradek)");
 
@@ -35,25 +35,25 @@ class StockPropertiesIT {
     private final int controllerPort = Ports.free();
 
     @Test
-    void anUnformattedDirectoryStopsTheStartWithTheCommandThatMendsIt() throws IOException {
+    void unformattedDirectoryFailsStartupWithWorkingFormatCommand() throws IOException {
         ScratchHome home = ScratchHome.create("stock-unformatted");
         Path file = properties(home, "bootstrap.servers");
         Path elsewhere = home.path().resolve("etc");
 
-        String atHome = refused(home, home.path(), "bin/", "etc/server.properties");
-        String outside = refused(home, elsewhere, "../bin/", "server.properties");
+        String atHome = suggestedFormatCommand(home, home.path(), "bin/", "etc/server.properties");
+        String outside = suggestedFormatCommand(home, elsewhere, "../bin/", "server.properties");
 
         assertThat(atHome).startsWith("bin/kafka-storage.sh format -c etc/server.properties ");
         assertThat(outside).startsWith(home.path() + "/bin/kafka-storage.sh format -c server.p");
         Child.Ended formatted = Child.run(elsewhere, Map.of(), List.of("bash", "-c", outside));
         assertThat(formatted.status()).as(formatted.toString()).isZero();
-        serves(home, file, "one");
+        assertServes(home, file, "one");
     }
 
     @Tag("long")
     @ParameterizedTest
     @CsvSource({"bootstrap.servers,KAFKA", "voters,KAFKA", "voters,ODRADEK"})
-    void theFileOfKafkaIsServedUnchanged(String quorum, Node.Kind formatter) throws IOException {
+    void startsWithKafkaSampleConfiguration(String quorum, Node.Kind formatter) throws IOException {
         ScratchHome home = ScratchHome.create("stock-" + quorum + "-" + formatter);
         Path file = properties(home, quorum);
 
@@ -75,25 +75,25 @@ class StockPropertiesIT {
             }
         }
 
-        serves(home, file, "one");
+        assertServes(home, file, "one");
     }
 
-    private void serves(ScratchHome home, Path file, String value) {
+    private void assertServes(ScratchHome home, Path file, String value) {
         List<String> start = home.script("kafka-server-start.sh", List.of(file.toString()));
         try (Child node = Child.start(home.path(), "node", Map.of(), start)) {
-            node.awaitOutput("ready", out -> out.contains("Kafka Server started"), START);
+            node.awaitOutput("ready", out -> out.contains("Kafka Server started"), START_TIMEOUT);
             assertThat(node.out()).contains("Transitioning from RECOVERY to RUNNING");
             RoundTrip.check("localhost:" + port, "first", List.of(value));
             assertThat(node.out()).doesNotContain("Unknown settings", " ERROR ", "Exception");
             assertThat(node.err()).isEmpty();
-            assertThat(node.terminate(STOP)).isEqualTo(143);
+            assertThat(node.terminate(STOP_TIMEOUT)).isEqualTo(143);
         }
     }
 
     /// Starts a node on an unformatted directory.
     ///
     /// @return the format command that the error suggests
-    private static String refused(ScratchHome home, Path from, String bin, String file) {
+    private static String suggestedFormatCommand(ScratchHome home, Path from, String bin, String file) {
         Child.Ended ended = Child.run(from, Map.of(), List.of(bin + "kafka-server-start.sh", file));
         assertThat(ended.status()).isEqualTo(1);
         assertThat(ended.err()).isEmpty();

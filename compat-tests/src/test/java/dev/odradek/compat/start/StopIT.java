@@ -39,7 +39,7 @@ class StopIT {
             """;
 
     @Test
-    void aDaemonLogsToLogDirAndOurScriptStopsTheNodesThatFit() {
+    void daemonLogsToLogDirAndStopScriptStopsOnlyMatchingNodes() {
         try (Node node = Node.create("stop-daemon", Map.of("node.id", "17"))) {
             node.format(Node.Kind.ODRADEK);
 
@@ -76,7 +76,7 @@ class StopIT {
     /// Covers every encoding and syntax that a node accepts. Signal 0 has no effect on the process.
     @Tag("long")
     @Test
-    void aNodeIsFoundByItsIdHoweverTheFileSaysIt() {
+    void findsNodeIdInEveryEncodingAndSyntax() {
         try (Node node = Node.create("stop-written", Map.of("node.id", "17"))) {
             node.format(Node.Kind.ODRADEK);
 
@@ -118,7 +118,7 @@ class StopIT {
 
     @Tag("long")
     @Test
-    void theScriptOfKafkaFindsAndStopsANodeByItsCommandLine() {
+    void kafkaStopScriptFindsNodeByCommandLine() {
         try (Node node = Node.create("stop-kafkas-way", Map.of())) {
             node.format(Node.Kind.ODRADEK);
 
@@ -142,7 +142,7 @@ class StopIT {
     /// BusyBox's `ps` truncates long lines and supports few of the usual options.
     @Tag("long")
     @Test
-    void withTheToolsOfBusyboxNodesStartAndStopToo() {
+    void startsAndStopsWithBusyboxTools() {
         Requirement.program("busybox", "busybox");
         try (Node node = Node.create("stop busybox", Map.of("node.id", "19"))) {
             Path tools = node.directory().resolve("tools");

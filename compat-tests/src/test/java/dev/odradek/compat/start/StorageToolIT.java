@@ -73,12 +73,12 @@ class StorageToolIT {
                 "static --add-scram SCRAM-SHA-256=[name=alice,salt=N3E=,password=alice-secret]",
                 "broker --feature metadata.version=25",
             })
-    void formatLeavesWhatKafkaLeaves(String arguments) throws IOException {
-        StockTool.Result kafka = on("kafka", arguments, StorageToolIT::kafka);
-        StockTool.Result us = on("odradek", arguments, StorageToolIT::us);
+    void formatWritesSameFilesAsKafka(String arguments) throws IOException {
+        StockTool.Result kafka = runTool("kafka", arguments, StorageToolIT::kafka);
+        StockTool.Result odradek = runTool("odradek", arguments, StorageToolIT::odradek);
 
-        assertThat(us.status()).as(us.output()).isEqualTo(kafka.status()).isZero();
-        assertThat(formatting(us, "odradek")).isEqualTo(formatting(kafka, "kafka"));
+        assertThat(odradek.status()).as(odradek.output()).isEqualTo(kafka.status()).isZero();
+        assertThat(formattingLines(odradek, "odradek")).isEqualTo(formattingLines(kafka, "kafka"));
         assertThat(directories("odradek")).isEqualTo(directories("kafka"));
     }
 
@@ -100,12 +100,12 @@ class StorageToolIT {
                 "feature-dependencies --feature nonsense",
                 "version-mapping --release-version 9.9",
             })
-    void whatKafkaRefusesWithALineIsRefusedWithThatLine(String arguments) {
-        StockTool.Result kafka = on("kafka", arguments, StorageToolIT::kafka);
-        StockTool.Result us = on("odradek", arguments, StorageToolIT::us);
+    void printsSameOneLineErrorsAsKafka(String arguments) {
+        StockTool.Result kafka = runTool("kafka", arguments, StorageToolIT::kafka);
+        StockTool.Result odradek = runTool("odradek", arguments, StorageToolIT::odradek);
 
         assertThat(kafka.status()).isEqualTo(1);
-        assertThat(us).isEqualTo(kafka);
+        assertThat(odradek).isEqualTo(kafka);
     }
 
     @Tag("long")
@@ -129,15 +129,15 @@ class StorageToolIT {
                 "format-all",
                 "",
             })
-    void whatKafkaRefusesOtherwiseIsRefusedWithoutAStackTrace(String arguments) {
-        StockTool.Result kafka = on("kafka", arguments, StorageToolIT::kafka);
-        StockTool.Result us = on("odradek", arguments, StorageToolIT::us);
+    void rejectsOtherInvalidArgumentsWithoutStackTrace(String arguments) {
+        StockTool.Result kafka = runTool("kafka", arguments, StorageToolIT::kafka);
+        StockTool.Result odradek = runTool("odradek", arguments, StorageToolIT::odradek);
 
         assertThat(kafka.status()).as(kafka.output()).isNotZero();
-        assertThat(us.status()).isEqualTo(1);
-        assertThat(us.output().lines().filter(line -> !line.startsWith("usage: ")))
+        assertThat(odradek.status()).isEqualTo(1);
+        assertThat(odradek.output().lines().filter(line -> !line.startsWith("usage: ")))
                 .hasSizeLessThanOrEqualTo(1);
-        assertThat(us.output()).isNotBlank().doesNotContain("Exception", "\tat ");
+        assertThat(odradek.output()).isNotBlank().doesNotContain("Exception", "\tat ");
     }
 
     @Tag("long")
@@ -150,46 +150,46 @@ class StorageToolIT {
                 "feature-dependencies --feature transaction.version=2",
                 "feature-dependencies -f metadata.version=20 -f eligible.leader.replicas.version=1",
             })
-    void whatKafkaPrintsIsPrinted(String arguments) {
-        StockTool.Result kafka = on("kafka", arguments, StorageToolIT::kafka);
+    void printsSameOutputAsKafka(String arguments) {
+        StockTool.Result kafka = runTool("kafka", arguments, StorageToolIT::kafka);
 
         assertThat(kafka.status()).isZero();
-        assertThat(on("odradek", arguments, StorageToolIT::us)).isEqualTo(kafka);
+        assertThat(runTool("odradek", arguments, StorageToolIT::odradek)).isEqualTo(kafka);
     }
 
     @Test
-    void infoSaysTheSameOfFormattedAndOfMissingDirectories() {
+    void infoMatchesKafkaForFormattedAndMissingDirectories() {
         Path root = root("info");
         List<String> info = List.of("info", "-c", file(root, "dynamic").toString());
-        assertThat(us(root, info)).isEqualTo(kafka(root, info));
+        assertThat(odradek(root, info)).isEqualTo(kafka(root, info));
 
         List<String> format = arguments(root, "dynamic --standalone");
-        assertThat(us(root, format).status()).isZero();
-        StockTool.Result formatted = us(root, info);
+        assertThat(odradek(root, format).status()).isZero();
+        StockTool.Result formatted = odradek(root, info);
         assertThat(formatted).isEqualTo(kafka(root, info));
         assertThat(formatted.status()).isZero();
 
-        assertThat(oneOfThem(us(root, format))).isEqualTo(oneOfThem(kafka(root, format)));
+        assertThat(maskDirectory(odradek(root, format))).isEqualTo(maskDirectory(kafka(root, format)));
         format.add("--ignore-formatted");
-        assertThat(us(root, format).output())
+        assertThat(odradek(root, format).output())
                 .isEqualTo("All of the log directories are already formatted.\n");
     }
 
     /// Masks the directory name. Kafka reports the first directory of a hash map, which depends on
     /// the paths.
-    private static StockTool.Result oneOfThem(StockTool.Result result) {
+    private static StockTool.Result maskDirectory(StockTool.Result result) {
         return new StockTool.Result(
                 result.status(), result.output().replaceAll("/[ab] is already", "/? is already"));
     }
 
     @Test
-    void aRandomIdIsAnIdThatKafkaReads() {
-        String id = us(Home.work(), List.of("random-uuid")).succeeded().strip();
+    void kafkaParsesRandomUuid() {
+        String id = odradek(Home.work(), List.of("random-uuid")).succeeded().strip();
 
         assertThat(org.apache.kafka.common.Uuid.fromString(id)).hasToString(id);
     }
 
-    private static StockTool.Result on(String name, String arguments, Tool tool) {
+    private static StockTool.Result runTool(String name, String arguments, Tool tool) {
         Path root = root(name);
         StockTool.Result result = tool.run(root, arguments(root, arguments));
         return new StockTool.Result(
@@ -208,7 +208,7 @@ class StorageToolIT {
         return arguments;
     }
 
-    private static StockTool.Result us(Path root, List<String> arguments) {
+    private static StockTool.Result odradek(Path root, List<String> arguments) {
         var command =
                 new ArrayList<>(
                         List.of(Home.checkout().resolve("bin/kafka-storage.sh").toString()));
@@ -244,7 +244,7 @@ class StorageToolIT {
         }
     }
 
-    private static List<String> formatting(StockTool.Result result, String name) {
+    private static List<String> formattingLines(StockTool.Result result, String name) {
         return result.output()
                 .replace("/" + name + "/", "/ROOT/")
                 .lines()
@@ -262,7 +262,7 @@ class StorageToolIT {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String relative = root.relativize(file).toString();
                 if (file.endsWith("meta.properties")) {
-                    contents.put(relative, settled(Files.readString(file)));
+                    contents.put(relative, normalize(Files.readString(file)));
                 } else if (relative.endsWith(".checkpoint")) {
                     String dump =
                             StockTool.run(
@@ -271,7 +271,7 @@ class StorageToolIT {
                                             "--files",
                                             file.toString())
                                     .succeeded();
-                    contents.put(relative, settled(dump.replace(root.toString(), "ROOT")));
+                    contents.put(relative, normalize(dump.replace(root.toString(), "ROOT")));
                 }
             }
         }
@@ -279,7 +279,7 @@ class StorageToolIT {
         return contents;
     }
 
-    private static String settled(String text) {
+    private static String normalize(String text) {
         return String.join(
                 "\n",
                 text.replaceAll("(?m)^#.*\n", "")

@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Test;
 
 /// `bin/` runs Apache Kafka's own tools, under the names of Kafka's scripts.
 class ToolScriptsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String ADDRESS = "--bootstrap-server 127.0.0.1:9092";
 
     /// The only tool in [StockTool] that Odradek implements itself.
     private static final String STORAGE = "storage";
 
     @Test
-    void theCommandsOfTheReadmeAndOfTheSettingsWork() throws IOException {
+    void documentedCommandsWork() throws IOException {
         try (Node node = Node.create("tool-scripts", Map.of())) {
             node.format(Node.Kind.ODRADEK).start(Node.Kind.ODRADEK);
             List<String> readme = commands(node, "README.md");
@@ -49,26 +49,26 @@ class ToolScriptsIT {
 
     @Tag("long")
     @Test
-    void eachToolHelpsAsTheClassOfKafkaDoes() {
+    void helpOutputMatchesKafkaTool() {
         kafkaTools().parallelStream()
                 .forEach(name -> assertThat(help(name)).as(name).isEqualTo(helpOfKafka(name)));
     }
 
     @Tag("long")
     @Test
-    void aWorkerOfConnectCopiesAFileThroughATopic() throws IOException {
+    void connectWorkerCopiesFileThroughTopic() throws IOException {
         Path config = Home.checkout().resolve("config");
         try (Node node = Node.create("connect", Map.of())) {
             node.format(Node.Kind.ODRADEK).start(Node.Kind.ODRADEK);
-            Path room = node.directory();
-            Files.writeString(room.resolve("test.txt"), "one\ntwo\n");
+            Path directory = node.directory();
+            Files.writeString(directory.resolve("test.txt"), "one\ntwo\n");
             String worker =
                     Files.readString(config.resolve("connect-standalone.properties"))
                             .replace("localhost:9092", node.bootstrap())
-                            .replace("/tmp/connect.offsets", room.resolve("offsets").toString())
+                            .replace("/tmp/connect.offsets", directory.resolve("offsets").toString())
                             .replace("#plugin.path=", "plugin.path=" + Home.checkout() + "/");
             Files.writeString(
-                    room.resolve("worker.properties"),
+                    directory.resolve("worker.properties"),
                     worker + "listeners=HTTP://127.0.0.1:" + Ports.free() + "\n");
 
             List<String> command =
@@ -77,12 +77,12 @@ class ToolScriptsIT {
                             "worker.properties",
                             config.resolve("connect-file-source.properties").toString(),
                             config.resolve("connect-file-sink.properties").toString());
-            Map<String, String> logs = Map.of("LOG_DIR", room.resolve("logs").toString());
-            try (Child connect = Child.start(room, "connect", logs, command)) {
-                Path sink = room.resolve("test.sink.txt");
-                connect.awaitOutput("the copy", _ -> has(sink, "one\ntwo\n"), PATIENCE);
+            Map<String, String> logs = Map.of("LOG_DIR", directory.resolve("logs").toString());
+            try (Child connect = Child.start(directory, "connect", logs, command)) {
+                Path sink = directory.resolve("test.sink.txt");
+                connect.awaitOutput("the copy", _ -> has(sink, "one\ntwo\n"), TIMEOUT);
             }
-            assertThat(room.resolve("logs/connect.log")).isNotEmptyFile();
+            assertThat(directory.resolve("logs/connect.log")).isNotEmptyFile();
         }
     }
 
@@ -111,7 +111,7 @@ class ToolScriptsIT {
 
     private static String run(Node node, String command) {
         try (Child child = start(node, "command", command)) {
-            int status = child.awaitExit(PATIENCE);
+            int status = child.awaitExit(TIMEOUT);
             assertThat(status).as(() -> command + "\n" + child.err()).isZero();
             return child.out();
         }
@@ -128,17 +128,17 @@ class ToolScriptsIT {
 
     private static StockTool.Result help(String name) {
         Path script = Home.checkout().resolve("bin/kafka-" + name + ".sh");
-        Path room = Home.work().resolve("help");
+        Path directory = Home.work().resolve("help");
         List<String> command = List.of(script.toString(), "--help");
-        try (Child child = Child.start(room, name, Map.of(), command)) {
-            int status = child.awaitExit(PATIENCE);
+        try (Child child = Child.start(directory, name, Map.of(), command)) {
+            int status = child.awaitExit(TIMEOUT);
             return result(status, child.out() + child.err());
         }
     }
 
     private static StockTool.Result helpOfKafka(String name) {
-        Path room = Home.work().resolve("help-of-kafka");
-        StockTool.Result result = StockTool.runProcess(room, name, List.of("--help"));
+        Path directory = Home.work().resolve("help-of-kafka");
+        StockTool.Result result = StockTool.runProcess(directory, name, List.of("--help"));
         return result(result.status(), result.output());
     }
 

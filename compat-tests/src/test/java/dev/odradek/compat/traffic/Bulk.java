@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param keys the number of distinct keys, or 0 for null keys
 public record Bulk(String topic, int partitions, long records, int valueBytes, int keys) {
     private static final byte[] NOISE = new byte[1 << 20];
-    private static final Duration PATIENCE = Duration.ofMinutes(30);
+    private static final Duration TIMEOUT = Duration.ofMinutes(30);
 
     static {
         new SplittableRandom(2).nextBytes(NOISE);
@@ -58,11 +58,11 @@ public record Bulk(String topic, int partitions, long records, int valueBytes, i
                         "buffer.memory",
                         64L << 20,
                         "max.block.ms",
-                        PATIENCE.toMillis(),
+                        TIMEOUT.toMillis(),
                         "request.timeout.ms",
                         120_000,
                         "delivery.timeout.ms",
-                        Math.toIntExact(PATIENCE.toMillis()));
+                        Math.toIntExact(TIMEOUT.toMillis()));
         var failure = new AtomicReference<@Nullable Exception>();
         try (var producer =
                 new KafkaProducer<byte[], byte[]>(

@@ -30,7 +30,7 @@ public final class Changes implements AutoCloseable {
     private static final String SETTING = "retention.ms";
     private static final short REPLICAS = 2;
     private static final int RETENTION_MS = 3_600_000;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final Admin admin;
     private final long everyMs;
@@ -41,7 +41,7 @@ public final class Changes implements AutoCloseable {
 
     /// An admin request.
     private interface Change {
-        KafkaFuture<Void> ask();
+        KafkaFuture<Void> send();
     }
 
     private Changes(String bootstrap, Duration every) {
@@ -61,7 +61,7 @@ public final class Changes implements AutoCloseable {
     public int finish() {
         stopping = true;
         try {
-            if (!thread.join(PATIENCE)) {
+            if (!thread.join(TIMEOUT)) {
                 throw new AssertionError("a change did not complete");
             }
             Throwable failed = failure.get();
@@ -83,12 +83,12 @@ public final class Changes implements AutoCloseable {
     }
 
     private Map<String, String> found() throws InterruptedException, ExecutionException {
-        List<ConfigResource> asked =
+        List<ConfigResource> requested =
                 admin.listTopics().names().get().stream()
                         .filter(name -> name.startsWith("made-"))
                         .map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name))
                         .toList();
-        return admin.describeConfigs(asked).all().get().entrySet().stream()
+        return admin.describeConfigs(requested).all().get().entrySet().stream()
                 .collect(
                         Collectors.toMap(
                                 one -> one.getKey().name(),
@@ -96,21 +96,21 @@ public final class Changes implements AutoCloseable {
     }
 
     private void run() {
-        List<String> made = new ArrayList<>();
+        List<String> created = new ArrayList<>();
         try {
             while (!stopping) {
-                String topic = "made-" + made.size();
+                String topic = "made-" + created.size();
                 String first = Integer.toString(RETENTION_MS);
-                var asked =
+                var requested =
                         // A broker gets no new replicas while it is shutting down.
                         new NewTopic(topic, Optional.of(1), Optional.of(REPLICAS))
                                 .configs(Map.of(SETTING, first));
-                untilDone(() -> admin.createTopics(List.of(asked)).all());
-                made.add(topic);
+                retryUntilDone(() -> admin.createTopics(List.of(requested)).all());
+                created.add(topic);
                 done(topic, first);
-                String other = made.get(made.size() / 2);
-                String next = Integer.toString(RETENTION_MS + made.size());
-                untilDone(() -> admin.incrementalAlterConfigs(setting(other, next)).all());
+                String other = created.get(created.size() / 2);
+                String next = Integer.toString(RETENTION_MS + created.size());
+                retryUntilDone(() -> admin.incrementalAlterConfigs(setting(other, next)).all());
                 done(other, next);
                 Writers.pauseMs(everyMs);
             }
@@ -135,11 +135,11 @@ public final class Changes implements AutoCloseable {
     }
 
     /// Retries the request while its outcome is unknown.
-    private static void untilDone(Change change) throws InterruptedException, ExecutionException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+    private static void retryUntilDone(Change change) throws InterruptedException, ExecutionException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {
-                change.ask().get();
+                change.send().get();
                 return;
             } catch (ExecutionException e) {
                 if (e.getCause() instanceof TopicExistsException) {

@@ -20,7 +20,7 @@ public final class CopiedOnce {
     public static final int PARTITIONS = 2;
 
     private static final int RECORDS = 30_000;
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private CopiedOnce() {}
 
@@ -48,14 +48,14 @@ public final class CopiedOnce {
             node.kill().start(kind);
             original.write(RECORDS / 3 * 2, RECORDS / 3);
             copied.checkCommitted();
-            application.terminate(PATIENCE);
+            application.terminate(TIMEOUT);
         }
         copied.checkCommitted();
     }
 
     /// Waits until more is written to the copy, committed or not.
     private static void awaitMore(Topics topics, String copy, long before, Child application) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (topics.end(copy, 0) <= before) {
             assertThat(System.nanoTime())
                     .withFailMessage(() -> "no copies are written\n" + application.printed())

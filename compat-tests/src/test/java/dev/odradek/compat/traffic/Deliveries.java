@@ -13,13 +13,13 @@ import java.util.Map;
 ///
 /// Not thread-safe.
 final class Deliveries {
-    private static final int COMPLAINTS_MAX = 30;
+    private static final int MAX_VIOLATIONS = 30;
 
     private final int limit;
     private final Map<Integer, Partition> partitions = new HashMap<>();
-    private final List<String> complaints = new ArrayList<>();
-    private int most;
-    private long again;
+    private final List<String> violations = new ArrayList<>();
+    private int maxDeliveryCount;
+    private long redeliveries;
 
     /// The state of a partition's records by offset, and the times at which records were processed.
     private static final class Partition {
@@ -51,7 +51,7 @@ final class Deliveries {
                 case "release" -> delivered(number, offset, Integer.parseInt(delivery[1]));
                 case "accepted" -> {
                     if (Boolean.TRUE.equals(partition.isAccepted.put(offset, true))) {
-                        complain("%d: offset %d was accepted twice", number, offset);
+                        addViolation("%d: offset %d was accepted twice", number, offset);
                     }
                 }
                 default -> throw new AssertionError("unexpected output from a member: " + line);
@@ -60,12 +60,12 @@ final class Deliveries {
     }
 
     private void delivered(int partition, long offset, int deliveries) {
-        most = Math.max(most, deliveries);
+        maxDeliveryCount = Math.max(maxDeliveryCount, deliveries);
         if (deliveries > 1) {
-            again++;
+            redeliveries++;
         }
         if (deliveries < 1 || deliveries > limit) {
-            complain("%d: offset %d has delivery count %d", partition, offset, deliveries);
+            addViolation("%d: offset %d has delivery count %d", partition, offset, deliveries);
         }
     }
 
@@ -78,27 +78,27 @@ final class Deliveries {
     /// Records a violation for each record that no member processed.
     ///
     /// @param end the end offset of the partition, which has no offset gaps
-    void isWhole(int partition, long end) {
+    void checkAllProcessed(int partition, long end) {
         var known = partitions.getOrDefault(partition, new Partition());
         for (long offset = 0; offset < end; offset++) {
             if (!known.isAccepted.containsKey(offset)) {
-                complain("%d: offset %d was never processed", partition, offset);
+                addViolation("%d: offset %d was never processed", partition, offset);
             }
         }
     }
 
-    List<String> complaints() {
-        return List.copyOf(complaints);
+    List<String> violations() {
+        return List.copyOf(violations);
     }
 
     /// Returns the highest delivery count that the broker reported.
-    int most() {
-        return most;
+    int maxDeliveryCount() {
+        return maxDeliveryCount;
     }
 
     /// Returns the number of redeliveries.
-    long again() {
-        return again;
+    long redeliveries() {
+        return redeliveries;
     }
 
     /// Returns the intervals in which each partition made no progress.
@@ -110,9 +110,9 @@ final class Deliveries {
                         .toList());
     }
 
-    private void complain(String format, Object... arguments) {
-        if (complaints.size() < COMPLAINTS_MAX) {
-            complaints.add("partition " + String.format(Locale.ROOT, format, arguments));
+    private void addViolation(String format, Object... arguments) {
+        if (violations.size() < MAX_VIOLATIONS) {
+            violations.add("partition " + String.format(Locale.ROOT, format, arguments));
         }
     }
 }

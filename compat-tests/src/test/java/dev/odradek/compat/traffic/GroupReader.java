@@ -30,21 +30,21 @@ import org.jspecify.annotations.Nullable;
 /// Threads: one per member; shared state is guarded by this object's lock.
 final class GroupReader implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(200);
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
-    private static final int COMPLAINTS_MAX = 30;
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final int MAX_VIOLATIONS = 30;
 
     private final String topic;
     private final Map<String, Object> settings;
     private final List<Member> members = new ArrayList<>();
     private final Map<TopicPartition, Long> read = new HashMap<>();
     private final Map<TopicPartition, Long> committed = new HashMap<>();
-    private final List<String> complaints = new ArrayList<>();
+    private final List<String> violations = new ArrayList<>();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private volatile boolean abandoned;
 
     private static final class Member {
         private final Thread thread;
-        private volatile boolean isGone;
+        private volatile boolean isReplaced;
 
         Member(String name, Consumer<Member> life) {
             thread = Thread.ofPlatform().daemon().name(name).unstarted(() -> life.accept(this));
@@ -93,22 +93,22 @@ final class GroupReader implements AutoCloseable {
     /// Stops the oldest member without letting it leave the group, and adds a new member.
     void replaceMember() {
         for (Member member : members) {
-            if (!member.isGone) {
-                member.isGone = true;
+            if (!member.isReplaced) {
+                member.isReplaced = true;
                 add();
                 return;
             }
         }
     }
 
-    synchronized List<String> complaints() {
-        return List.copyOf(complaints);
+    synchronized List<String> violations() {
+        return List.copyOf(violations);
     }
 
     /// Waits until the group has committed the topic's end offsets, and then closes it. The
     /// producers must have stopped.
     void finish() {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         Map<TopicPartition, Long> ends = ends();
         while (!hasCommitted(ends)) {
             Throwable failed = failure.get();
@@ -143,7 +143,7 @@ final class GroupReader implements AutoCloseable {
         abandoned = true;
         try {
             for (Member member : members) {
-                if (!member.thread.join(PATIENCE)) {
+                if (!member.thread.join(TIMEOUT)) {
                     throw new AssertionError(member.thread.getName() + " did not stop");
                 }
             }
@@ -174,10 +174,10 @@ final class GroupReader implements AutoCloseable {
 
                         @Override
                         public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
-                            partitions.forEach(one -> begins(one, consumer.position(one)));
+                            partitions.forEach(one -> onAssigned(one, consumer.position(one)));
                         }
                     });
-            while (!abandoned && !member.isGone) {
+            while (!abandoned && !member.isReplaced) {
                 ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
                 records.forEach(this::read);
                 commit(consumer, records);
@@ -186,7 +186,7 @@ final class GroupReader implements AutoCloseable {
             failure.compareAndSet(null, e);
         } finally {
             consumer.close(
-                    member.isGone
+                    member.isReplaced
                             ? CloseOptions.groupMembershipOperation(REMAIN_IN_GROUP)
                                     .withTimeout(Duration.ZERO)
                             : CloseOptions.timeout(Duration.ofSeconds(1)));
@@ -212,10 +212,10 @@ final class GroupReader implements AutoCloseable {
     }
 
     /// Checks the starting position of a newly assigned partition.
-    private synchronized void begins(TopicPartition partition, long position) {
+    private synchronized void onAssigned(TopicPartition partition, long position) {
         long least = committed.getOrDefault(partition, 0L);
         if (position < least) {
-            complain("%s: starts at %d, but the committed offset is %d", partition, position, least);
+            addViolation("%s: starts at %d, but the committed offset is %d", partition, position, least);
         }
     }
 
@@ -223,14 +223,14 @@ final class GroupReader implements AutoCloseable {
         var partition = new TopicPartition(record.topic(), record.partition());
         long next = read.getOrDefault(partition, 0L);
         if (record.offset() > next) {
-            complain("%s: skipped from %d to %d", partition, next, record.offset());
+            addViolation("%s: skipped from %d to %d", partition, next, record.offset());
         }
         read.put(partition, Math.max(next, record.offset() + 1));
     }
 
-    private void complain(String format, Object... arguments) {
-        if (complaints.size() < COMPLAINTS_MAX) {
-            complaints.add(String.format(Locale.ROOT, format, arguments));
+    private void addViolation(String format, Object... arguments) {
+        if (violations.size() < MAX_VIOLATIONS) {
+            violations.add(String.format(Locale.ROOT, format, arguments));
         }
     }
 }

@@ -20,21 +20,21 @@ import org.apache.kafka.common.TopicPartition;
 ///
 /// Threads: confined to its reader's thread until the pass has ended.
 public final class History {
-    private static final int COMPLAINTS_MAX = 30;
+    private static final int MAX_VIOLATIONS = 30;
 
-    private final Map<TopicPartition, Passed> partitions = new HashMap<>();
-    private final List<String> complaints = new ArrayList<>();
-    private final boolean besideCleaning;
+    private final Map<TopicPartition, PartitionState> partitions = new HashMap<>();
+    private final List<String> violations = new ArrayList<>();
+    private final boolean concurrentWithCleaning;
     private long records;
     private long lostAtEnd;
     private long oldestLostNanos = Long.MAX_VALUE;
 
     /// The read state of one partition.
-    private static final class Passed {
-        final Map<Integer, Seen> writers = new LinkedHashMap<>();
+    private static final class PartitionState {
+        final Map<Integer, StrandState> writers = new LinkedHashMap<>();
         final Readings readings = new Readings();
         long lastOffset = -1;
-        long excusedBelow;
+        long deletedBelow;
 
         Keeping keeping() {
             return writers.values().iterator().next().strand.keeping();
@@ -42,25 +42,25 @@ public final class History {
     }
 
     /// The read state of one strand.
-    private static final class Seen {
+    private static final class StrandState {
         final Strand strand;
         int last = -1;
         long lastOffset = -1;
         final int[] lastOfKey = new int[Numbered.KEYS];
 
-        Seen(Strand strand) {
+        StrandState(Strand strand) {
             this.strand = strand;
             Arrays.fill(lastOfKey, -1);
         }
     }
 
-    private History(Collection<Strand> strands, boolean besideCleaning) {
-        this.besideCleaning = besideCleaning;
+    private History(Collection<Strand> strands, boolean concurrentWithCleaning) {
+        this.concurrentWithCleaning = concurrentWithCleaning;
         for (Strand strand : strands) {
             partitions
-                    .computeIfAbsent(strand.partition(), _ -> new Passed())
+                    .computeIfAbsent(strand.partition(), _ -> new PartitionState())
                     .writers
-                    .put(strand.writer(), new Seen(strand));
+                    .put(strand.writer(), new StrandState(strand));
         }
     }
 
@@ -82,13 +82,13 @@ public final class History {
     /// Checks the next record of a partition.
     void read(ConsumerRecord<byte[], byte[]> record) {
         records++;
-        Passed passed = passed(new TopicPartition(record.topic(), record.partition()));
+        PartitionState passed = passed(new TopicPartition(record.topic(), record.partition()));
         long before = passed.lastOffset;
         passed.lastOffset = record.offset();
         Numbered.Name name = Numbered.Name.of(record);
-        Seen seen = passed.writers.get(name.writer());
+        StrandState seen = passed.writers.get(name.writer());
         if (seen == null) {
-            complain("%s holds a record of an unknown writer: %s", record, name);
+            addViolation("%s holds a record of an unknown writer: %s", record, name);
             return;
         }
         Strand strand = seen.strand;
@@ -96,15 +96,15 @@ public final class History {
             passed.readings.add(record.offset(), name);
         }
         if (record.offset() <= before) {
-            complain("%s: offset %d follows %d", strand, record.offset(), before);
+            addViolation("%s: offset %d follows %d", strand, record.offset(), before);
         }
         boolean dense = strand.keeping() != Keeping.LAST_OF_KEY;
-        if (dense && record.offset() != Math.max(before + 1, passed.excusedBelow)) {
-            complain("%s: offset %d follows %d", strand, record.offset(), before);
+        if (dense && record.offset() != Math.max(before + 1, passed.deletedBelow)) {
+            addViolation("%s: offset %d follows %d", strand, record.offset(), before);
         }
         place(seen, name.number(), record.offset());
         if (dense) {
-            missing(seen, seen.last + 1, name.number(), passed.excusedBelow);
+            missing(seen, seen.last + 1, name.number(), passed.deletedBelow);
         }
         seen.last = name.number();
         seen.lastOffset = record.offset();
@@ -113,43 +113,43 @@ public final class History {
 
     /// Notes the log start offset. Unread records below `start` have been deleted.
     void startsAt(TopicPartition partition, long start) {
-        Passed passed = passed(partition);
+        PartitionState passed = passed(partition);
         if (passed.keeping() == Keeping.ALL && start != 0) {
-            complain("%s starts at %d", partition, start);
+            addViolation("%s starts at %d", partition, start);
         }
-        passed.excusedBelow = Math.max(passed.excusedBelow, start);
+        passed.deletedBelow = Math.max(passed.deletedBelow, start);
     }
 
     /// Records a violation: the log ends at `end`, before the reader's position.
     void endsBefore(TopicPartition partition, long position, long end) {
-        complain("%s ends at %d, was read up to %d", partition, end, position);
+        addViolation("%s ends at %d, was read up to %d", partition, end, position);
     }
 
     /// Records a violation if an earlier pass read a record that this pass did not find at the same
     /// offset, which means that a reader saw an uncommitted record. Applies only to partitions that
     /// keep all records.
-    public void holdsWhatWasReadBy(History earlier) {
+    public void checkContainsReadsOf(History earlier) {
         earlier.partitions.forEach((partition, passed) ->
                 passed.readings
                         .firstDifference(passed(partition).readings)
                         .ifPresent(difference ->
-                                complain("%s: aborted read: %s", partition, difference)));
+                                addViolation("%s: aborted read: %s", partition, difference)));
     }
 
-    private void place(Seen seen, int number, long offset) {
+    private void place(StrandState seen, int number, long offset) {
         Strand strand = seen.strand;
         if (number <= seen.last) {
-            complain(
+            addViolation(
                     "%s: record %d at offset %d, after record %d at %d: twice, or out of order",
                     strand, number, offset, seen.last, seen.lastOffset);
         }
         if (number >= strand.sent()) {
-            complain("%s: record %d at offset %d was never sent", strand, number, offset);
+            addViolation("%s: record %d at offset %d was never sent", strand, number, offset);
             return;
         }
         long acknowledged = strand.offset(number);
         if (acknowledged != Strand.NEVER && acknowledged != offset) {
-            complain(
+            addViolation(
                     "%s: record %d acknowledged at offset %d is at %d",
                     strand, number, acknowledged, offset);
         }
@@ -157,22 +157,22 @@ public final class History {
 
     /// Checks the records `from` (inclusive) to `to` (exclusive), which were not found in a
     /// partition without compaction. None of them may have been acknowledged at or above
-    /// `excusedBelow`.
-    private void missing(Seen seen, int from, int to, long excusedBelow) {
+    /// `deletedBelow`.
+    private void missing(StrandState seen, int from, int to, long deletedBelow) {
         for (int number = from; number < to; number++) {
             long offset = seen.strand.offset(number);
-            if (offset != Strand.NEVER && offset >= excusedBelow) {
-                complain("%s: record %d, acknowledged at %d, is lost", seen.strand, number, offset);
+            if (offset != Strand.NEVER && offset >= deletedBelow) {
+                addViolation("%s: record %d, acknowledged at %d, is lost", seen.strand, number, offset);
             }
         }
     }
 
     /// Counts the acknowledged records from `from` on as lost at the end. Neither they nor any
     /// later record of their strand was found.
-    private void lostAtEnd(Seen seen, int from, long excusedBelow) {
+    private void lostAtEnd(StrandState seen, int from, long deletedBelow) {
         Strand strand = seen.strand;
         for (int number = from; number < strand.sent(); number++) {
-            if (strand.offset(number) != Strand.NEVER && strand.offset(number) >= excusedBelow) {
+            if (strand.offset(number) != Strand.NEVER && strand.offset(number) >= deletedBelow) {
                 lostAtEnd++;
                 oldestLostNanos = Math.min(oldestLostNanos, strand.acknowledgedNanos(number));
             }
@@ -182,17 +182,17 @@ public final class History {
     /// Ends the pass, after every log has been read from its start to its end.
     void end() {
         partitions.forEach((partition, passed) -> {
-            acknowledgedOffsetsAreDistinctAndRise(partition, passed.writers.values());
-            for (Seen seen : passed.writers.values()) {
+            checkAcknowledgedOffsets(partition, passed.writers.values());
+            for (StrandState seen : passed.writers.values()) {
                 switch (seen.strand.keeping()) {
-                    case ALL, NEWEST -> lostAtEnd(seen, seen.last + 1, passed.excusedBelow);
-                    case LAST_OF_KEY -> lastOfKeysAreThere(seen);
+                    case ALL, NEWEST -> lostAtEnd(seen, seen.last + 1, passed.deletedBelow);
+                    case LAST_OF_KEY -> checkLastRecordOfEachKey(seen);
                 }
             }
         });
     }
 
-    private void lastOfKeysAreThere(Seen seen) {
+    private void checkLastRecordOfEachKey(StrandState seen) {
         Strand strand = seen.strand;
         var done = new boolean[Numbered.KEYS];
         for (int number = strand.sent() - 1; number >= 0; number--) {
@@ -202,10 +202,10 @@ public final class History {
             }
             done[key] = true;
             int found = seen.lastOfKey[key];
-            boolean goneAsItMay =
-                    Numbered.isTombstone(strand, number) && (found < 0 || besideCleaning);
-            if (found < number && !goneAsItMay) {
-                complain(
+            boolean deletedByTombstone =
+                    Numbered.isTombstone(strand, number) && (found < 0 || concurrentWithCleaning);
+            if (found < number && !deletedByTombstone) {
+                addViolation(
                         "%s: record %d, the last of key %d, acknowledged at offset %d, is lost:"
                                 + " the last one there is %d",
                         strand, number, key, strand.offset(number), found);
@@ -213,12 +213,12 @@ public final class History {
         }
     }
 
-    private void acknowledgedOffsetsAreDistinctAndRise(
-            TopicPartition partition, Collection<Seen> writers) {
+    private void checkAcknowledgedOffsets(
+            TopicPartition partition, Collection<StrandState> writers) {
         int sent = writers.stream().mapToInt(seen -> seen.strand.sent()).sum();
         long[] offsets = new long[sent];
         int count = 0;
-        for (Seen seen : writers) {
+        for (StrandState seen : writers) {
             long before = -1;
             for (int number = 0; number < seen.strand.sent(); number++) {
                 long offset = seen.strand.offset(number);
@@ -226,7 +226,7 @@ public final class History {
                     continue;
                 }
                 if (offset <= before) {
-                    complain(
+                    addViolation(
                             "%s: record %d acknowledged at offset %d, the one before at %d",
                             seen.strand, number, offset, before);
                 }
@@ -237,7 +237,7 @@ public final class History {
         Arrays.sort(offsets, 0, count);
         for (int i = 1; i < count; i++) {
             if (offsets[i] == offsets[i - 1]) {
-                complain("%s: two records acknowledged at offset %d", partition, offsets[i]);
+                addViolation("%s: two records acknowledged at offset %d", partition, offsets[i]);
             }
         }
     }
@@ -246,19 +246,19 @@ public final class History {
         return partitions.keySet();
     }
 
-    private Passed passed(TopicPartition partition) {
+    private PartitionState passed(TopicPartition partition) {
         return Objects.requireNonNull(partitions.get(partition), partition::toString);
     }
 
-    private void complain(String format, Object... arguments) {
-        if (complaints.size() < COMPLAINTS_MAX) {
-            complaints.add(String.format(Locale.ROOT, format, arguments));
+    private void addViolation(String format, Object... arguments) {
+        if (violations.size() < MAX_VIOLATIONS) {
+            violations.add(String.format(Locale.ROOT, format, arguments));
         }
     }
 
     /// Returns the first violations that were found.
-    public List<String> complaints() {
-        return List.copyOf(complaints);
+    public List<String> violations() {
+        return List.copyOf(violations);
     }
 
     /// Returns the number of records read.

@@ -13,7 +13,7 @@ import java.util.Random;
 /// Kills random nodes of a cluster under traffic with `kill -9`, alternating between the
 /// implementations in the cluster.
 public final class Kills {
-    private static final int MORE_MS_MAX = 1_000;
+    private static final int MAX_EXTRA_PAUSE_MS = 1_000;
 
     private final Cluster cluster;
     private final Traffic traffic;
@@ -27,29 +27,29 @@ public final class Kills {
     }
 
     /// Kills nodes until each kind has been killed `ofEachKind` times and `atLeast` has elapsed.
-    public void go(int ofEachKind, Duration atLeast) {
+    public void run(int ofEachKind, Duration atLeast) {
         long end = System.nanoTime() + atLeast.toNanos();
         for (int round = 0; round < ofEachKind || System.nanoTime() < end; round++) {
             for (Kind kind : Kind.values()) {
-                once(kind);
+                killOne(kind);
             }
         }
     }
 
     /// Kills one node of the kind, if there is any. Returns when it is back and all replicas are in
     /// sync.
-    private void once(Kind kind) {
-        List<Member> those = new ArrayList<>(cluster.members());
-        those.removeIf(member -> member.kind() != kind);
-        if (those.isEmpty()) {
+    private void killOne(Kind kind) {
+        List<Member> candidates = new ArrayList<>(cluster.members());
+        candidates.removeIf(member -> member.kind() != kind);
+        if (candidates.isEmpty()) {
             return;
         }
-        Member member = those.get(random.nextInt(those.size()));
-        traffic.pause(random.nextInt(MORE_MS_MAX));
-        Harm.KILLED.inflict(member, traffic);
+        Member member = candidates.get(random.nextInt(candidates.size()));
+        traffic.pause(random.nextInt(MAX_EXTRA_PAUSE_MS));
+        NodeFault.KILLED.inject(member, traffic);
         done.merge(kind, 1, Integer::sum);
         traffic.awaitInSync();
-        traffic.leadByPreference();
+        traffic.electPreferredLeaders();
         traffic.check("after a kill of " + member);
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// them through broker failures until [#finish] is called.
 public final class Reader implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(200);
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final String bootstrap;
     private final History history;
@@ -47,7 +47,7 @@ public final class Reader implements AutoCloseable {
     public void finish() {
         finishing = true;
         try {
-            if (!thread.join(PATIENCE)) {
+            if (!thread.join(TIMEOUT)) {
                 throw new AssertionError("the reader did not reach the end offsets");
             }
         } catch (InterruptedException e) {
@@ -76,7 +76,7 @@ public final class Reader implements AutoCloseable {
                         "retry.backoff.ms", 20,
                         "retry.backoff.max.ms", 100,
                         "request.timeout.ms", 10_000,
-                        "default.api.timeout.ms", Math.toIntExact(PATIENCE.toMillis()));
+                        "default.api.timeout.ms", Math.toIntExact(TIMEOUT.toMillis()));
         try (var consumer =
                 new KafkaConsumer<byte[], byte[]>(
                         settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {

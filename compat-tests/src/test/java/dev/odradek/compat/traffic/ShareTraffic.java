@@ -36,8 +36,8 @@ public final class ShareTraffic implements AutoCloseable {
     private static final int WRITERS = 2;
     private static final int MEMBERS = 3;
     private static final Writer.Load LOAD = new Writer.Load(300, 400);
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
-    private static final Map<String, Object> IMPATIENT = Map.of("request.timeout.ms", 3_000);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final Map<String, Object> SHORT_REQUEST_TIMEOUT = Map.of("request.timeout.ms", 3_000);
 
     private final Cluster cluster;
     private final Topics topics;
@@ -64,12 +64,12 @@ public final class ShareTraffic implements AutoCloseable {
             try (var channel = Files.newByteChannel(out)) {
                 byte[] bytes = new byte[Math.toIntExact(channel.size() - readBytes)];
                 try (var input = Channels.newInputStream(channel.position(readBytes))) {
-                    int there = input.readNBytes(bytes, 0, bytes.length);
-                    while (there > 0 && bytes[there - 1] != '\n') {
-                        there--;
+                    int length = input.readNBytes(bytes, 0, bytes.length);
+                    while (length > 0 && bytes[length - 1] != '\n') {
+                        length--;
                     }
-                    readBytes += there;
-                    return new String(bytes, 0, there, StandardCharsets.US_ASCII).lines().toList();
+                    readBytes += length;
+                    return new String(bytes, 0, length, StandardCharsets.US_ASCII).lines().toList();
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -88,7 +88,7 @@ public final class ShareTraffic implements AutoCloseable {
         Map<TopicPartition, Keeping> partitions =
                 partitions().stream().collect(Collectors.toMap(one -> one, _ -> Keeping.ALL));
         for (int id = 0; id < WRITERS; id++) {
-            writers.add(Writer.start(id, cluster.bootstrap(), partitions, LOAD, seed, IMPATIENT));
+            writers.add(Writer.start(id, cluster.bootstrap(), partitions, LOAD, seed, SHORT_REQUEST_TIMEOUT));
         }
         for (int member = 0; member < MEMBERS; member++) {
             workers.add(launch());
@@ -149,7 +149,7 @@ public final class ShareTraffic implements AutoCloseable {
     /// call.
     public void awaitFlow() {
         Map<Integer, Long> ends = new HashMap<>();
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         for (int partition = 0; partition < PARTITIONS; partition++) {
             ends.put(partition, topics.end(topic, partition));
         }
@@ -157,27 +157,27 @@ public final class ShareTraffic implements AutoCloseable {
                 .allMatch(end -> deliveries.reached(end.getKey(), end.getValue()))) {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError(
-                        "the group received no new records within " + PATIENCE + ": " + this);
+                        "the group received no new records within " + TIMEOUT + ": " + this);
             }
             Writers.pauseMs(20);
-            listen();
+            collectOutput();
         }
     }
 
     /// Waits until all replicas are in sync.
     public void awaitInSync() {
-        topics.awaitInSync(topic, PATIENCE);
+        topics.awaitInSync(topic, TIMEOUT);
     }
 
     /// Fails if a client has observed a violation.
     ///
     /// @param when the test phase, for the failure message
     public void check(String when) {
-        listen();
-        assertThat(deliveries.complaints()).as("delivered, %s", when).isEmpty();
+        collectOutput();
+        assertThat(deliveries.violations()).as("delivered, %s", when).isEmpty();
     }
 
-    private void listen() {
+    private void collectOutput() {
         writers.forEach(Writer::check);
         for (Worker worker : workers) {
             worker.lines().forEach(deliveries::read);
@@ -212,13 +212,13 @@ public final class ShareTraffic implements AutoCloseable {
                                 Collectors.toMap(
                                         one -> one, one -> topics.end(topic, one.partition())));
         awaitNoLag();
-        listen();
-        ends.forEach((partition, end) -> deliveries.isWhole(partition.partition(), end));
+        collectOutput();
+        ends.forEach((partition, end) -> deliveries.checkAllProcessed(partition.partition(), end));
         check("at the end");
         return new Outcome(
                 ends.values().stream().mapToLong(Long::longValue).sum(),
-                deliveries.most(),
-                deliveries.again(),
+                deliveries.maxDeliveryCount(),
+                deliveries.redeliveries(),
                 Silences.of(writers.stream().flatMap(one -> one.strands().stream()).toList()),
                 deliveries.silences());
     }
@@ -226,8 +226,8 @@ public final class ShareTraffic implements AutoCloseable {
     /// Waits on the lag, because the group's start offset may stay before the last records: brokers
     /// write it before they know that all those records are complete.
     private void awaitNoLag() {
-        var asked = Map.of(GROUP, new ListShareGroupOffsetsSpec().topicPartitions(partitions()));
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        var specs = Map.of(GROUP, new ListShareGroupOffsetsSpec().topicPartitions(partitions()));
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         try (Admin admin = admin()) {
             Map<TopicPartition, SharePartitionOffsetInfo> offsets;
             do {
@@ -235,8 +235,8 @@ public final class ShareTraffic implements AutoCloseable {
                     throw new AssertionError("the group did not reach the end offsets: " + this);
                 }
                 Writers.pauseMs(100);
-                listen();
-                offsets = answer(admin.listShareGroupOffsets(asked).partitionsToOffsetInfo(GROUP));
+                collectOutput();
+                offsets = resultOf(admin.listShareGroupOffsets(specs).partitionsToOffsetInfo(GROUP));
             } while (!offsets.values().stream()
                     .allMatch(one -> one != null && one.lag().equals(Optional.of(0L))));
         }
@@ -246,9 +246,9 @@ public final class ShareTraffic implements AutoCloseable {
         return Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()));
     }
 
-    private static <T> T answer(KafkaFuture<T> future) {
+    private static <T> T resultOf(KafkaFuture<T> future) {
         try {
-            return future.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError(e);
@@ -266,7 +266,7 @@ public final class ShareTraffic implements AutoCloseable {
 
     @Override
     public void close() {
-        writers.forEach(Writer::abandonLater);
+        writers.forEach(Writer::abandonAsync);
         workers.forEach(worker -> worker.process.close());
         writers.forEach(Writer::close);
     }

@@ -30,31 +30,31 @@ import org.apache.kafka.common.errors.RetriableException;
 /// @param bootstrap the brokers' addresses
 public record Topics(String bootstrap) {
     private static final int NODE = 1;
-    private static final Duration WAIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /// A call of the admin client.
-    private interface Question<T> {
-        Future<T> ask(Admin admin);
+    private interface AdminCall<T> {
+        Future<T> invoke(Admin admin);
     }
 
     /// Creates a topic and waits until all its partitions have a leader. A producer that starts
     /// earlier can lose ordering, because the first batch that the leader accepts need not be the
     /// first one sent.
     public void create(String topic, int partitions, Map<String, String> configs) {
-        var made = new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(configs);
-        answer(admin -> admin.createTopics(List.of(made)).all());
-        long deadline = System.nanoTime() + WAIT.toNanos();
+        var newTopic = new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(configs);
+        execute(admin -> admin.createTopics(List.of(newTopic)).all());
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         for (int partition = 0; partition < partitions; partition++) {
-            while (!isLed(topic, partition)) {
+            while (!hasLeader(topic, partition)) {
                 if (System.nanoTime() > deadline) {
-                    throw new AssertionError(topic + " has a partition without a leader after " + WAIT);
+                    throw new AssertionError(topic + " has a partition without a leader after " + TIMEOUT);
                 }
             }
         }
     }
 
     /// Returns false while the broker has not yet learned of the new topic.
-    private boolean isLed(String topic, int partition) {
+    private boolean hasLeader(String topic, int partition) {
         try {
             return end(topic, partition) >= 0;
         } catch (AssertionError e) {
@@ -67,13 +67,13 @@ public record Topics(String bootstrap) {
     }
 
     public void delete(String topic) {
-        answer(admin -> admin.deleteTopics(List.of(topic)).all());
+        execute(admin -> admin.deleteTopics(List.of(topic)).all());
     }
 
     /// Returns the names of all topics, including internal ones.
     public Set<String> names() {
         var options = new ListTopicsOptions().listInternal(true);
-        return answer(admin -> admin.listTopics(options).names());
+        return execute(admin -> admin.listTopics(options).names());
     }
 
     /// Sets one topic config.
@@ -89,7 +89,7 @@ public record Topics(String bootstrap) {
 
     private void set(ConfigResource resource, String name, String value) {
         var operation = new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
-        answer(admin -> admin.incrementalAlterConfigs(Map.of(resource, List.of(operation))).all());
+        execute(admin -> admin.incrementalAlterConfigs(Map.of(resource, List.of(operation))).all());
     }
 
     /// Waits until all replicas of the topic are in sync.
@@ -108,13 +108,13 @@ public record Topics(String bootstrap) {
     }
 
     /// Elects the preferred leader of each partition of the topic.
-    public void leadByPreference(String topic) {
+    public void electPreferredLeaders(String topic) {
         var partitions =
                 partitions(topic).stream()
                         .map(one -> new TopicPartition(topic, one.partition()))
                         .collect(Collectors.toSet());
         // A partition that already has its preferred leader returns an error, which is ignored.
-        answer(admin -> admin.electLeaders(ElectionType.PREFERRED, partitions).partitions());
+        execute(admin -> admin.electLeaders(ElectionType.PREFERRED, partitions).partitions());
     }
 
     /// Returns the IDs of the brokers that lead a partition of the topic.
@@ -123,25 +123,25 @@ public record Topics(String bootstrap) {
     }
 
     private List<TopicPartitionInfo> partitions(String topic) {
-        var described = answer(admin -> admin.describeTopics(List.of(topic)).allTopicNames());
+        var described = execute(admin -> admin.describeTopics(List.of(topic)).allTopicNames());
         return Objects.requireNonNull(described.get(topic), topic).partitions();
     }
 
     /// Returns the ID of the active controller.
     public int activeController() {
-        return answer(admin -> admin.describeMetadataQuorum().quorumInfo()).leaderId();
+        return execute(admin -> admin.describeMetadataQuorum().quorumInfo()).leaderId();
     }
 
     /// Returns the IDs of the voters.
     public Set<Integer> voters() {
-        return answer(admin -> admin.describeMetadataQuorum().quorumInfo()).voters().stream()
+        return execute(admin -> admin.describeMetadataQuorum().quorumInfo()).voters().stream()
                 .map(QuorumInfo.ReplicaState::replicaId)
                 .collect(Collectors.toSet());
     }
 
     /// Whether a node is an observer of the metadata quorum and has caught up.
     public boolean isObserver(int nodeId) {
-        return answer(admin -> admin.describeMetadataQuorum().quorumInfo()).observers().stream()
+        return execute(admin -> admin.describeMetadataQuorum().quorumInfo()).observers().stream()
                 .anyMatch(observer ->
                         observer.replicaId() == nodeId
                                 && observer.lastCaughtUpTimestamp().isPresent());
@@ -149,7 +149,7 @@ public record Topics(String bootstrap) {
 
     /// Returns the total size of the topic's logs on node 1.
     public long sizeBytes(String topic) {
-        return answer(admin -> admin.describeLogDirs(List.of(NODE)).allDescriptions())
+        return execute(admin -> admin.describeLogDirs(List.of(NODE)).allDescriptions())
                 .values()
                 .stream()
                 .flatMap(directories -> directories.values().stream())
@@ -171,14 +171,14 @@ public record Topics(String bootstrap) {
     }
 
     private long offset(String topic, int partition, OffsetSpec spec) {
-        var asked = new TopicPartition(topic, partition);
-        return answer(admin -> admin.listOffsets(Map.of(asked, spec)).partitionResult(asked))
+        var topicPartition = new TopicPartition(topic, partition);
+        return execute(admin -> admin.listOffsets(Map.of(topicPartition, spec)).partitionResult(topicPartition))
                 .offset();
     }
 
-    private <T> T answer(Question<T> question) {
+    private <T> T execute(AdminCall<T> call) {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
-            return question.ask(admin).get(WAIT.toSeconds(), TimeUnit.SECONDS);
+            return call.invoke(admin).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError(e);

@@ -20,16 +20,16 @@ public final class Traffic implements AutoCloseable {
     /// The minimum number of acknowledgments per second for a run to be meaningful.
     private static final double RATE_MIN = 200;
 
-    private static final Duration RECOVERY = Duration.ofSeconds(120);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(120);
     private static final int GROUP_MEMBERS = 2;
     // A paused broker does not respond, so requests must time out to be retried on another broker.
-    private static final Map<String, Object> IMPATIENT = Map.of("request.timeout.ms", 3_000);
+    private static final Map<String, Object> SHORT_REQUEST_TIMEOUT = Map.of("request.timeout.ms", 3_000);
 
     private final Cluster cluster;
     private final Topics topics;
     private final String topic;
     private final List<Writer> writers = new ArrayList<>();
-    private final History along;
+    private final History concurrent;
     private final Reader reader;
     private final Map<String, GroupReader> groups = new TreeMap<>();
     private final long beginning = System.nanoTime();
@@ -67,10 +67,10 @@ public final class Traffic implements AutoCloseable {
         for (int id = 0; id < plan.writers(); id++) {
             writers.add(
                     Writer.start(
-                            id, cluster.bootstrap(), partitions, plan.load(), seed, IMPATIENT));
+                            id, cluster.bootstrap(), partitions, plan.load(), seed, SHORT_REQUEST_TIMEOUT));
         }
-        this.along = History.alongside(strands());
-        this.reader = Reader.follow(cluster.bootstrap(), along);
+        this.concurrent = History.alongside(strands());
+        this.reader = Reader.follow(cluster.bootstrap(), concurrent);
         for (String protocol : groupProtocols) {
             groups.put(
                     protocol,
@@ -96,13 +96,13 @@ public final class Traffic implements AutoCloseable {
     public void awaitFlow() {
         Map<Strand, Integer> next = new HashMap<>();
         strands().forEach(strand -> next.put(strand, strand.sent()));
-        long deadline = System.nanoTime() + RECOVERY.toNanos();
+        long deadline = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
         while (!next.entrySet().stream()
                 .allMatch(one -> one.getKey().isAcknowledged(one.getValue()))) {
             writers.forEach(Writer::check);
             if (System.nanoTime() > deadline) {
                 throw new AssertionError(
-                        "not acknowledged within " + RECOVERY + "\n" + cluster.printed());
+                        "not acknowledged within " + RECOVERY_TIMEOUT + "\n" + cluster.printed());
             }
             Writers.pauseMs(5);
         }
@@ -110,12 +110,12 @@ public final class Traffic implements AutoCloseable {
 
     /// Waits until all replicas are in sync.
     public void awaitInSync() {
-        topics.awaitInSync(topic, RECOVERY);
+        topics.awaitInSync(topic, RECOVERY_TIMEOUT);
     }
 
     /// Elects the preferred leaders and waits until traffic resumes.
-    public void leadByPreference() {
-        topics.leadByPreference(topic);
+    public void electPreferredLeaders() {
+        topics.electPreferredLeaders(topic);
         awaitFlow();
     }
 
@@ -134,9 +134,9 @@ public final class Traffic implements AutoCloseable {
     /// @param when the test phase, for the failure message
     public void check(String when) {
         writers.forEach(Writer::check);
-        assertThat(along.complaints()).as("violations seen by the concurrent reader, %s", when).isEmpty();
+        assertThat(concurrent.violations()).as("violations seen by the concurrent reader, %s", when).isEmpty();
         groups.forEach((protocol, group) ->
-                assertThat(group.complaints())
+                assertThat(group.violations())
                         .as("violations seen by the %s group, %s", protocol, when)
                         .isEmpty());
     }
@@ -149,7 +149,7 @@ public final class Traffic implements AutoCloseable {
     /// @param silences the intervals without acknowledgments
     public record Outcome(long acknowledged, double perSecond, long read, Silences silences) {
         /// Fails if the acknowledgment rate was below `required`, which makes the run meaningless.
-        public void atLeast(double required) {
+        public void assertRateAtLeast(double required) {
             assertThat(perSecond)
                     .as("acknowledgments per second; a slower run is not meaningful")
                     .isGreaterThanOrEqualTo(required);
@@ -175,10 +175,10 @@ public final class Traffic implements AutoCloseable {
         groups.values().forEach(GroupReader::finish);
         var afterwards = History.afterwards(strands());
         Reader.readAll(cluster.bootstrap(), afterwards);
-        afterwards.holdsWhatWasReadBy(along);
+        afterwards.checkContainsReadsOf(concurrent);
         check("at the end");
-        assertThat(along.lostAtEnd()).as("records lost, concurrent reader").isZero();
-        assertThat(afterwards.complaints()).as("violations seen by the final read").isEmpty();
+        assertThat(concurrent.lostAtEnd()).as("records lost, concurrent reader").isZero();
+        assertThat(afterwards.violations()).as("violations seen by the final read").isEmpty();
         assertThat(afterwards.lostAtEnd()).as("records lost, final read").isZero();
         long acknowledged = Writers.acknowledged(writers);
         var outcome =
@@ -187,13 +187,13 @@ public final class Traffic implements AutoCloseable {
                         acknowledged / seconds,
                         afterwards.records(),
                         Silences.of(strands()));
-        outcome.atLeast(RATE_MIN);
+        outcome.assertRateAtLeast(RATE_MIN);
         return outcome;
     }
 
     /// Stops the producers without waiting for the records in flight.
     public void abandon() {
-        writers.forEach(Writer::abandonLater);
+        writers.forEach(Writer::abandonAsync);
     }
 
     /// Returns the number of records acknowledged so far.
@@ -217,7 +217,7 @@ public final class Traffic implements AutoCloseable {
 
     @Override
     public void close() {
-        writers.forEach(Writer::abandonLater);
+        writers.forEach(Writer::abandonAsync);
         reader.close();
         groups.values().forEach(GroupReader::close);
         writers.forEach(Writer::close);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// steady rate, and keeps running through broker failures. It never sends a record twice itself, so
 /// a duplicate means that the broker did not recognize a producer retry.
 public final class Writer implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(30);
+    private static final Duration TIMEOUT = Duration.ofMinutes(30);
     // Bounds the backlog on a machine that is too slow for the rate, so that records do not wait
     // long.
     private static final int OUTSTANDING_MAX = 3_000;
@@ -53,8 +53,8 @@ public final class Writer implements AutoCloseable {
         settings.put("client.id", "writer-" + id);
         settings.put("acks", "all");
         settings.put("enable.idempotence", "true");
-        settings.put("delivery.timeout.ms", Math.toIntExact(PATIENCE.toMillis()));
-        settings.put("max.block.ms", PATIENCE.toMillis());
+        settings.put("delivery.timeout.ms", Math.toIntExact(TIMEOUT.toMillis()));
+        settings.put("max.block.ms", TIMEOUT.toMillis());
         settings.put("request.timeout.ms", 10_000);
         settings.put("reconnect.backoff.ms", 20);
         settings.put("reconnect.backoff.max.ms", 100);
@@ -108,12 +108,12 @@ public final class Writer implements AutoCloseable {
 
     /// Stops the writer immediately, without waiting for the records in flight.
     public void abandon() {
-        abandonLater();
+        abandonAsync();
         awaitEnd();
     }
 
     /// Signals the writer to stop and returns immediately. Later send failures are ignored.
-    public void abandonLater() {
+    public void abandonAsync() {
         abandoned = true;
         stopping = true;
         thread.interrupt();
@@ -128,7 +128,7 @@ public final class Writer implements AutoCloseable {
 
     private void awaitEnd() {
         try {
-            if (!thread.join(PATIENCE)) {
+            if (!thread.join(TIMEOUT)) {
                 throw new AssertionError(thread.getName() + " did not stop");
             }
         } catch (InterruptedException e) {
@@ -172,7 +172,7 @@ public final class Writer implements AutoCloseable {
             var unused =
                     producer.send(
                             Numbered.record(strand, number, load.valueBytesMax()),
-                            (metadata, error) -> onEnd(strand, number, metadata, error));
+                            (metadata, error) -> onCompletion(strand, number, metadata, error));
             if (load.recordsPerSecond() > 0) {
                 next += Duration.ofSeconds(1).toNanos() / load.recordsPerSecond();
                 awaitUntil(next);
@@ -187,7 +187,7 @@ public final class Writer implements AutoCloseable {
         return strand.sent() > 0 && strand.acknowledged() == 0;
     }
 
-    private void onEnd(
+    private void onCompletion(
             Strand strand,
             int number,
             @Nullable RecordMetadata metadata,

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /// Operations on all writers of a test.
 public final class Writers {
-    private static final Duration PROGRESS = Duration.ofSeconds(90);
+    private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(90);
 
     private Writers() {}
 
@@ -32,7 +32,7 @@ public final class Writers {
     /// @param printed supplies the output to show on failure
     static long awaitMore(List<Writer> writers, int more, Supplier<String> printed) {
         long before = acknowledged(writers);
-        long deadline = System.nanoTime() + PROGRESS.toNanos();
+        long deadline = System.nanoTime() + PROGRESS_TIMEOUT.toNanos();
         while (acknowledged(writers) < before + more) {
             writers.forEach(Writer::check);
             assertThat(System.nanoTime())

@@ -31,46 +31,46 @@ class AssignorsAgreeWithKafkaTest {
     private static final int STEPS = 4;
 
     @Test
-    void uniform() {
+    void uniformAssignorMatchesKafka() {
         compare(
                 new UniformAssignor(),
                 new org.apache.kafka.coordinator.group.assignor.UniformAssignor());
     }
 
     @Test
-    void range() {
+    void rangeAssignorMatchesKafka() {
         compare(
                 new RangeAssignor(),
                 new org.apache.kafka.coordinator.group.assignor.RangeAssignor());
     }
 
     @Test
-    void simple() {
-        var kafkas = new org.apache.kafka.coordinator.group.assignor.SimpleAssignor();
+    void simpleAssignorMatchesKafka() {
+        var kafkaAssignor = new org.apache.kafka.coordinator.group.assignor.SimpleAssignor();
         compare(
                 SimpleAssignor.NAME,
                 group -> SimpleAssignor.assign(group.ourSpec(), group.assignable),
-                group -> kafkas.assign(group.shareSpec(), group.partitionCounts()));
+                group -> kafkaAssignor.assign(group.shareSpec(), group.partitionCounts()));
     }
 
-    private void compare(Assignor ours, ConsumerGroupPartitionAssignor kafkas) {
+    private void compare(Assignor ours, ConsumerGroupPartitionAssignor kafkaAssignor) {
         compare(
                 ours.name(),
                 group -> ours.assign(group.ourSpec()),
-                group -> kafkas.assign(group.spec(), group.partitionCounts()));
+                group -> kafkaAssignor.assign(group.spec(), group.partitionCounts()));
     }
 
     private void compare(
             String name,
             Function<RandomGroup, Map<String, Map<Uuid, Set<Integer>>>> ours,
-            Function<RandomGroup, GroupAssignment> kafkas) {
+            Function<RandomGroup, GroupAssignment> kafkaAssignor) {
         Seeds.forEach(
                 400,
                 seed -> {
                     var group = new RandomGroup(new Random(seed));
                     for (int step = 0; step < STEPS; step++) {
                         group.change();
-                        var expected = kafkas.apply(group);
+                        var expected = kafkaAssignor.apply(group);
                         var assigned = ours.apply(group);
                         for (String memberId : group.members.keySet()) {
                             var member = expected.members().get(memberId);
@@ -79,24 +79,24 @@ class AssignorsAgreeWithKafkaTest {
                                     .isEqualTo(
                                             member == null
                                                     ? Map.of()
-                                                    : modern(member.partitions()));
+                                                    : fromKafka(member.partitions()));
                         }
                         group.assigned(assigned);
                     }
                 });
     }
 
-    private static Map<Uuid, Set<Integer>> modern(
+    private static Map<Uuid, Set<Integer>> fromKafka(
             Map<org.apache.kafka.common.Uuid, Set<Integer>> partitions) {
-        var modern = new HashMap<Uuid, Set<Integer>>();
+        var converted = new HashMap<Uuid, Set<Integer>>();
         partitions.forEach((id, set) ->
-                modern.put(
+                converted.put(
                         new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits()),
                         new HashSet<>(set)));
-        return modern;
+        return converted;
     }
 
-    private static org.apache.kafka.common.Uuid kafkas(Uuid id) {
+    private static org.apache.kafka.common.Uuid toKafka(Uuid id) {
         return new org.apache.kafka.common.Uuid(
                 id.mostSignificantBits(), id.leastSignificantBits());
     }
@@ -114,7 +114,7 @@ class AssignorsAgreeWithKafkaTest {
         private final Map<Uuid, Set<Integer>> assignable = new HashMap<>();
         private Map<String, Map<Uuid, Set<Integer>>> assigned = Map.of();
         private Set<Uuid> common = Set.of();
-        private int made;
+        private int instanceCount;
 
         RandomGroup(Random random) {
             this.random = random;
@@ -136,7 +136,7 @@ class AssignorsAgreeWithKafkaTest {
                 members.put(
                         Long.toHexString(random.nextLong()),
                         new Member(
-                                random.nextInt(3) == 0 ? "instance-" + made++ : null,
+                                random.nextInt(3) == 0 ? "instance-" + instanceCount++ : null,
                                 random.nextInt(3) == 0 ? null : "rack-" + random.nextInt(3),
                                 someTopics()));
             }
@@ -188,7 +188,7 @@ class AssignorsAgreeWithKafkaTest {
 
         GroupSpecImpl shareSpec() {
             var partitions = new HashMap<org.apache.kafka.common.Uuid, Set<Integer>>();
-            assignable.forEach((topicId, all) -> partitions.put(kafkas(topicId), all));
+            assignable.forEach((topicId, all) -> partitions.put(toKafka(topicId), all));
             return spec(Optional.of(partitions));
         }
 
@@ -202,13 +202,13 @@ class AssignorsAgreeWithKafkaTest {
             var inverted = new HashMap<org.apache.kafka.common.Uuid, Map<Integer, String>>();
             members.forEach((id, member) -> {
                 var topicIds = new HashSet<org.apache.kafka.common.Uuid>();
-                member.topicIds().forEach(topicId -> topicIds.add(kafkas(topicId)));
+                member.topicIds().forEach(topicId -> topicIds.add(toKafka(topicId)));
                 var partitions = new HashMap<org.apache.kafka.common.Uuid, Set<Integer>>();
                 assigned.getOrDefault(id, Map.of())
                         .forEach((topicId, set) -> {
-                            partitions.put(kafkas(topicId), set);
+                            partitions.put(toKafka(topicId), set);
                             set.forEach(partition ->
-                                    inverted.computeIfAbsent(kafkas(topicId), _ -> new HashMap<>())
+                                    inverted.computeIfAbsent(toKafka(topicId), _ -> new HashMap<>())
                                             .put(partition, id));
                         });
                 specs.put(

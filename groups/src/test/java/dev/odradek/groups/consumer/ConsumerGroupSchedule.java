@@ -1,7 +1,7 @@
 package dev.odradek.groups.consumer;
 
 import dev.odradek.groups.GroupScenario;
-import dev.odradek.groups.GroupScenario.Reply;
+import dev.odradek.groups.GroupScenario.CapturedResponse;
 import dev.odradek.groups.ScenarioTopics;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Each member acts on the last response it received, however stale.
 final class ConsumerGroupSchedule {
     /// The invariants that must hold under any schedule.
-    enum Law {
+    enum GroupInvariant {
         /// No two members consider themselves the owner of a partition, among the members that
         /// cannot have timed out.
         ONE_OWNER,
@@ -60,52 +60,52 @@ final class ConsumerGroupSchedule {
         @Nullable Set<TopicPartitionId> assigned;
 
         /// The last assignment received, kept until the next one arrives.
-        Set<TopicPartitionId> wanted = Set.of();
+        Set<TopicPartitionId> target = Set.of();
 
-        @Nullable Reply<ConsumerGroupHeartbeatResponse> heartbeat;
+        @Nullable CapturedResponse<ConsumerGroupHeartbeatResponse> heartbeat;
 
         /// The owned partitions when [#heartbeat] was sent.
-        Set<TopicPartitionId> told = Set.of();
+        Set<TopicPartitionId> reported = Set.of();
 
         /// Whether a response was lost, so that the next heartbeat must be a full one.
-        boolean missedAnswer;
+        boolean needsFullHeartbeat;
 
         /// Whether the member has yet to acknowledge its assignment. It reports its owned
         /// partitions in every heartbeat until then, and omits them afterwards.
-        boolean owesNews;
+        boolean needsAck;
 
         /// The send time of the first heartbeat since the last response. Timeouts count from this
         /// time, however late the next response arrives.
-        long askedAtMs = Long.MAX_VALUE;
+        long sentAtMs = Long.MAX_VALUE;
 
-        /// The value of [#askedAtMs] for the last response.
-        long heardAtMs;
+        /// The value of [#sentAtMs] for the last response.
+        long lastAckedSentAtMs;
 
         /// The time since which the member has had partitions to revoke.
-        long revokesSinceMs = Long.MAX_VALUE;
+        long revokingSinceMs = Long.MAX_VALUE;
 
         Member(int number, @Nullable String instanceId) {
             this.number = number;
             this.instanceId = instanceId;
         }
 
-        void startOver() {
+        void reset() {
             epoch = 0;
             owned.clear();
             assigned = null;
-            wanted = Set.of();
+            target = Set.of();
             heartbeat = null;
-            revokesSinceMs = Long.MAX_VALUE;
-            askedAtMs = Long.MAX_VALUE;
+            revokingSinceMs = Long.MAX_VALUE;
+            sentAtMs = Long.MAX_VALUE;
         }
     }
 
     private final Random random;
     private GroupScenario scenario = new GroupScenario();
     private final List<Member> members = new ArrayList<>();
-    private final List<Reply<?>> replies = new ArrayList<>();
+    private final List<CapturedResponse<?>> responses = new ArrayList<>();
     private final Map<TopicPartitionId, Long> committed = new HashMap<>();
-    private int idsMade;
+    private int memberIdCount;
 
     ConsumerGroupSchedule(long seed) {
         random = new Random(seed);
@@ -119,13 +119,13 @@ final class ConsumerGroupSchedule {
     void run() {
         for (int i = 0; i < 400; i++) {
             step();
-            members.forEach(this::hear);
+            members.forEach(this::handleResponse);
             check();
         }
         settle();
         scenario.shard().unload(scenario.nowMs());
-        for (Reply<?> reply : replies) {
-            demand(Law.ANSWERED_ONCE, reply.count() == 1, "request completed " + reply.count() + " times");
+        for (CapturedResponse<?> pending : responses) {
+            require(GroupInvariant.ANSWERED_ONCE, pending.count() == 1, "request completed " + pending.count() + " times");
         }
     }
 
@@ -139,8 +139,8 @@ final class ConsumerGroupSchedule {
             case 0 -> scenario.advance(random.nextInt(60_000));
             case 1, 2, 3, 4, 5, 6 -> scenario.advance(random.nextInt(HEARTBEAT_MS));
             case 7 -> leave(member);
-            case 8 -> member.startOver();
-            case 9 -> scenario.commits(random.nextInt(3) != 0);
+            case 8 -> member.reset();
+            case 9 -> scenario.setAutoCommit(random.nextInt(3) != 0);
             case 10 ->
                     scenario.failAppends(
                             random.nextInt(4) == 0 ? ErrorCode.NOT_ENOUGH_REPLICAS : null);
@@ -160,13 +160,13 @@ final class ConsumerGroupSchedule {
                     }
                 }
             }
-            case 14, 15, 16, 17, 18, 19, 20 -> act(member);
+            case 14, 15, 16, 17, 18, 19, 20 -> applyAssignment(member);
             case 21, 22, 23, 24, 25 -> commit(member);
-            default -> report(member);
+            default -> sendHeartbeat(member);
         }
     }
 
-    private void report(Member member) {
+    private void sendHeartbeat(Member member) {
         if (member.heartbeat != null) {
             return;
         }
@@ -175,14 +175,14 @@ final class ConsumerGroupSchedule {
                         .groupId("g")
                         .instanceId(member.instanceId)
                         .memberEpoch(member.epoch);
-        if (member.epoch == 0 || member.missedAnswer) {
+        if (member.epoch == 0 || member.needsFullHeartbeat) {
             request.rebalanceTimeoutMs(REBALANCE_MS).subscribedTopicNames(List.of("a", "b"));
         }
         if (member.epoch == 0) {
-            member.memberId = "member-" + member.number + "-" + idsMade++;
+            member.memberId = "member-" + member.number + "-" + memberIdCount++;
             request.topicPartitions(List.of());
-        } else if (member.missedAnswer || member.owesNews) {
-            member.owesNews = member.assigned != null;
+        } else if (member.needsFullHeartbeat || member.needsAck) {
+            member.needsAck = member.assigned != null;
             var owned = new HashMap<String, ConsumerGroupHeartbeatRequest.TopicPartitions>();
             for (TopicPartitionId partition : member.owned.keySet()) {
                 owned.computeIfAbsent(
@@ -195,31 +195,31 @@ final class ConsumerGroupSchedule {
             }
             request.topicPartitions(new ArrayList<>(owned.values()));
         }
-        member.told = Set.copyOf(member.owned.keySet());
-        member.askedAtMs = Math.min(member.askedAtMs, nowMs());
+        member.reported = Set.copyOf(member.owned.keySet());
+        member.sentAtMs = Math.min(member.sentAtMs, nowMs());
         member.heartbeat =
-                scenario.ask(Apis.CONSUMER_GROUP_HEARTBEAT, 1, request.memberId(member.memberId));
-        replies.add(member.heartbeat);
+                scenario.send(Apis.CONSUMER_GROUP_HEARTBEAT, 1, request.memberId(member.memberId));
+        responses.add(member.heartbeat);
     }
 
-    private void hear(Member member) {
-        Reply<ConsumerGroupHeartbeatResponse> reply = member.heartbeat;
-        if (reply == null || !reply.isGiven()) {
+    private void handleResponse(Member member) {
+        CapturedResponse<ConsumerGroupHeartbeatResponse> pending = member.heartbeat;
+        if (pending == null || !pending.isDone()) {
             return;
         }
         member.heartbeat = null;
-        member.missedAnswer = reply.isRefused();
-        if (reply.isRefused()) {
+        member.needsFullHeartbeat = pending.isFailed();
+        if (pending.isFailed()) {
             return;
         }
-        ConsumerGroupHeartbeatResponse response = reply.get();
+        ConsumerGroupHeartbeatResponse response = pending.get();
         if (response.errorCode() != 0) {
-            member.startOver();
+            member.reset();
             return;
         }
         member.epoch = response.memberEpoch();
-        member.heardAtMs = member.askedAtMs;
-        member.askedAtMs = Long.MAX_VALUE;
+        member.lastAckedSentAtMs = member.sentAtMs;
+        member.sentAtMs = Long.MAX_VALUE;
         if (response.assignment() != null) {
             var assigned = new HashSet<TopicPartitionId>();
             response.assignment()
@@ -230,17 +230,17 @@ final class ConsumerGroupSchedule {
                                             assigned.add(
                                                     new TopicPartitionId(topic.topicId(), p))));
             member.assigned = assigned;
-            member.wanted = assigned;
-            member.owesNews = true;
+            member.target = assigned;
+            member.needsAck = true;
         }
-        member.revokesSinceMs =
-                member.wanted.containsAll(member.told)
+        member.revokingSinceMs =
+                member.target.containsAll(member.reported)
                         ? Long.MAX_VALUE
-                        : Math.min(member.revokesSinceMs, member.heardAtMs);
+                        : Math.min(member.revokingSinceMs, member.lastAckedSentAtMs);
     }
 
     /// Applies the last assignment: first revokes partitions, then acquires new ones.
-    private void act(Member member) {
+    private void applyAssignment(Member member) {
         Set<TopicPartitionId> assigned = member.assigned;
         if (assigned == null || member.epoch == 0) {
             return;
@@ -278,16 +278,16 @@ final class ConsumerGroupSchedule {
                                                         .name(topic == null ? "" : topic)
                                                         .partitionIndexes(
                                                                 List.of(partition.partition())))));
-        Reply<OffsetFetchResponse> reply =
-                scenario.ask(Apis.OFFSET_FETCH, 9, new OffsetFetchRequest().groups(List.of(group)));
-        replies.add(reply);
-        if (!reply.isGiven() || reply.isRefused()) {
+        CapturedResponse<OffsetFetchResponse> pending =
+                scenario.send(Apis.OFFSET_FETCH, 9, new OffsetFetchRequest().groups(List.of(group)));
+        responses.add(pending);
+        if (!pending.isDone() || pending.isFailed()) {
             return -1;
         }
-        var answer = reply.get().groups().getFirst();
-        return answer.errorCode() != 0
+        var fetched = pending.get().groups().getFirst();
+        return fetched.errorCode() != 0
                 ? -1
-                : Math.max(0, answer.topics().getFirst().partitions().getFirst().committedOffset());
+                : Math.max(0, fetched.topics().getFirst().partitions().getFirst().committedOffset());
     }
 
     private void commit(Member member) {
@@ -314,14 +314,14 @@ final class ConsumerGroupSchedule {
                         .groupInstanceId(member.instanceId)
                         .generationIdOrMemberEpoch(member.epoch);
         request.topics().add(topic);
-        Reply<OffsetCommitResponse> reply = scenario.ask(Apis.OFFSET_COMMIT, 9, request);
-        replies.add(reply);
+        CapturedResponse<OffsetCommitResponse> pending = scenario.send(Apis.OFFSET_COMMIT, 9, request);
+        responses.add(pending);
     }
 
     private void leave(Member member) {
         if (member.epoch > 0 && member.heartbeat == null) {
-            replies.add(
-                    scenario.ask(
+            responses.add(
+                    scenario.send(
                             Apis.CONSUMER_GROUP_HEARTBEAT,
                             1,
                             new ConsumerGroupHeartbeatRequest()
@@ -330,14 +330,14 @@ final class ConsumerGroupSchedule {
                                     .instanceId(member.instanceId)
                                     .memberEpoch(member.instanceId == null ? -1 : -2)));
         }
-        member.startOver();
+        member.reset();
     }
 
     private void failover() {
         scenario.shard().unload(scenario.nowMs());
         scenario = scenario.failover();
         for (Member member : members) {
-            member.missedAnswer |= member.heartbeat != null;
+            member.needsFullHeartbeat |= member.heartbeat != null;
             member.heartbeat = null;
         }
     }
@@ -347,11 +347,11 @@ final class ConsumerGroupSchedule {
     private void check() {
         var owners = new HashMap<TopicPartitionId, Member>();
         for (Member member : members) {
-            if (isHeardInTime(member)) {
+            if (isWithinTimeouts(member)) {
                 for (TopicPartitionId partition : member.owned.keySet()) {
                     Member other = owners.put(partition, member);
-                    demand(
-                            Law.ONE_OWNER,
+                    require(
+                            GroupInvariant.ONE_OWNER,
                             other == null,
                             partition + " is owned by " + member.memberId + " and another member");
                 }
@@ -365,8 +365,8 @@ final class ConsumerGroupSchedule {
                 all.addAll(member.current().revoking().keySet());
                 for (TopicPartitionId partition : all) {
                     String other = assigned.put(partition, member.memberId());
-                    demand(
-                            Law.REVOKED_BEFORE_ASSIGNED,
+                    require(
+                            GroupInvariant.REVOKED_BEFORE_ASSIGNED,
                             other == null,
                             partition + " is assigned to " + member.memberId() + " and " + other);
                 }
@@ -377,27 +377,27 @@ final class ConsumerGroupSchedule {
 
     /// Whether neither the session timeout nor the rebalance timeout of the member can have
     /// expired.
-    private boolean isHeardInTime(Member member) {
+    private boolean isWithinTimeouts(Member member) {
         // A response that has not arrived may have requested a revocation.
-        long revokesSinceMs = Math.min(member.revokesSinceMs, member.askedAtMs);
-        return nowMs() - member.heardAtMs < SESSION_MS
-                && (revokesSinceMs == Long.MAX_VALUE || nowMs() - revokesSinceMs < REBALANCE_MS);
+        long revokingSinceMs = Math.min(member.revokingSinceMs, member.sentAtMs);
+        return nowMs() - member.lastAckedSentAtMs < SESSION_MS
+                && (revokingSinceMs == Long.MAX_VALUE || nowMs() - revokingSinceMs < REBALANCE_MS);
     }
 
     private void checkOffsets() {
-        Reply<OffsetFetchResponse> reply = scenario.askForOffsets(null, false);
-        replies.add(reply);
-        if (!reply.isGiven() || reply.isRefused()) {
+        CapturedResponse<OffsetFetchResponse> pending = scenario.sendOffsetFetch(null, false);
+        responses.add(pending);
+        if (!pending.isDone() || pending.isFailed()) {
             return;
         }
-        for (var topic : reply.get().groups().getFirst().topics()) {
+        for (var topic : pending.get().groups().getFirst().topics()) {
             for (var partition : topic.partitions()) {
                 var id =
                         new TopicPartitionId(
                                 ScenarioTopics.id(topic.name()), partition.partitionIndex());
                 Long before = committed.put(id, partition.committedOffset());
-                demand(
-                        Law.OFFSETS_GO_ON,
+                require(
+                        GroupInvariant.OFFSETS_GO_ON,
                         before == null || before <= partition.committedOffset(),
                         "offset of " + topic.name() + " decreased from " + before + " to " + partition);
             }
@@ -406,14 +406,14 @@ final class ConsumerGroupSchedule {
 
     private void settle() {
         scenario.failAppends(null);
-        scenario.commits(true);
+        scenario.setAutoCommit(true);
         for (int ms = 0; ms < SETTLE_MS; ms += HEARTBEAT_MS / 5) {
             scenario.advance(HEARTBEAT_MS / 5);
             for (Member member : members) {
-                hear(member);
-                act(member);
-                report(member);
-                hear(member);
+                handleResponse(member);
+                applyAssignment(member);
+                sendHeartbeat(member);
+                handleResponse(member);
             }
             check();
         }
@@ -425,13 +425,13 @@ final class ConsumerGroupSchedule {
             partitions += view.partitionCount(view.idOf(topic));
         }
         String state = scenario.list(List.of(), List.of("consumer")).getFirst().groupState();
-        demand(
-                Law.SETTLES,
+        require(
+                GroupInvariant.SETTLES,
                 state.equals("Stable") && owned.size() == partitions,
                 state + ", " + owned.size() + " of " + partitions + " partitions are consumed");
     }
 
-    private static void demand(Law law, boolean holds, String how) {
-        ViolationException.check(holds, law.name(), "%s", how);
+    private static void require(GroupInvariant invariant, boolean holds, String details) {
+        ViolationException.check(holds, invariant.name(), "%s", details);
     }
 }

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 /// Checks the invariants of [ConsumerGroupSchedule]. [Seeds] describes the options.
 class ConsumerGroupScheduleTest {
     @Test
-    void lawsHoldWhateverMembersDo() {
+    void invariantsHoldUnderRandomSchedules() {
         Seeds.forEach(25, seed -> new ConsumerGroupSchedule(seed).run());
     }
 

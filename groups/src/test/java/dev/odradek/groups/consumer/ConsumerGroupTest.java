@@ -3,7 +3,7 @@ package dev.odradek.groups.consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.GroupScenario;
-import dev.odradek.groups.GroupScenario.Reply;
+import dev.odradek.groups.GroupScenario.CapturedResponse;
 import dev.odradek.groups.ScenarioTopics;
 import dev.odradek.groups.shard.CoordinatorRecord;
 import dev.odradek.wire.ErrorCode;
@@ -40,7 +40,7 @@ class ConsumerGroupTest {
         scenario.topics().put("t", 4);
     }
 
-    private static ConsumerGroupHeartbeatRequest joining(String memberId) {
+    private static ConsumerGroupHeartbeatRequest joinRequest(String memberId) {
         return new ConsumerGroupHeartbeatRequest()
                 .groupId("g")
                 .memberId(memberId)
@@ -50,8 +50,8 @@ class ConsumerGroupTest {
                 .topicPartitions(List.of());
     }
 
-    private Reply<ConsumerGroupHeartbeatResponse> ask(ConsumerGroupHeartbeatRequest request) {
-        return scenario.ask(Apis.CONSUMER_GROUP_HEARTBEAT, 1, request);
+    private CapturedResponse<ConsumerGroupHeartbeatResponse> send(ConsumerGroupHeartbeatRequest request) {
+        return scenario.send(Apis.CONSUMER_GROUP_HEARTBEAT, 1, request);
     }
 
     private static int partitions(ConsumerGroupHeartbeatResponse response) {
@@ -66,18 +66,18 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void aJoinThatTheLogRefusedIsNoMember() {
+    void revertsJoinWhenAppendFails() {
         scenario.failAppends(ErrorCode.NOT_ENOUGH_REPLICAS);
-        assertThat(ask(joining("m")).refusal()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        assertThat(send(joinRequest("m")).failure()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         scenario.failAppends(null);
 
         assertThat(scenario.list(List.of(), List.of())).isEmpty();
-        assertThat(partitions(ask(joining("m")).get())).isEqualTo(4);
+        assertThat(partitions(send(joinRequest("m")).get())).isEqualTo(4);
     }
 
     @Test
-    void aMemberWhoseRemovalTheLogRefusedIsMissedOnceMore() {
-        ask(joining("m")).get();
+    void retriesMemberRemovalAfterFailedAppend() {
+        send(joinRequest("m")).get();
         scenario.failAppends(ErrorCode.NOT_ENOUGH_REPLICAS);
         scenario.advance(GroupScenario.CONSUMER_TIMES.sessionTimeoutMs());
         assertThat(state()).isEqualTo("Stable");
@@ -86,27 +86,27 @@ class ConsumerGroupTest {
         scenario.advance(GroupScenario.CONSUMER_TIMES.sessionTimeoutMs());
 
         assertThat(state()).isEqualTo("Empty");
-        assertThat(scenario.news().getLast())
+        assertThat(scenario.logMessages().getLast())
                 .isEqualTo(
                         "Member m in group g has failed and was removed (host /127.0.0.1): no" + " heartbeat within the session timeout");
     }
 
     @Test
-    void whoHasNotHeardOfItsNewestEpochMayCommitForWhatItHad() {
-        int epoch = ask(joining("m")).get().memberEpoch();
+    void acceptsCommitWithPreviousEpochForPartitionsOwnedThen() {
+        int epoch = send(joinRequest("m")).get().memberEpoch();
         scenario.topics().put("t", 5);
         var heartbeat =
                 new ConsumerGroupHeartbeatRequest().groupId("g").memberId("m").memberEpoch(epoch);
-        assertThat(ask(heartbeat).get().memberEpoch()).isEqualTo(epoch + 1);
+        assertThat(send(heartbeat).get().memberEpoch()).isEqualTo(epoch + 1);
 
         assertThat(commit(epoch, 0).get().topics().getFirst().partitions().getFirst().errorCode())
                 .isZero();
-        assertThat(commit(epoch, 4).refusal()).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
-        assertThat(commit(epoch - 1, 0).refusal()).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
-        assertThat(commit(epoch + 2, 0).refusal()).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+        assertThat(commit(epoch, 4).failure()).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+        assertThat(commit(epoch - 1, 0).failure()).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
+        assertThat(commit(epoch + 2, 0).failure()).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
     }
 
-    private Reply<OffsetCommitResponse> commit(int epoch, int partition) {
+    private CapturedResponse<OffsetCommitResponse> commit(int epoch, int partition) {
         var topic =
                 new OffsetCommitRequest.OffsetCommitRequestTopic()
                         .name("t")
@@ -126,49 +126,49 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void topicsThatTheMemberMayNotDescribeAreNotMatched() {
+    void regexSkipsTopicsWithoutDescribePermission() {
         scenario.topics().put("tea", 2);
         scenario.topics().put("secret-t", 2);
         scenario.topics().put("toast", 1);
-        scenario.topics().hide("tea");
+        scenario.topics().denyDescribe("tea");
 
-        var joined = ask(joining("m").subscribedTopicNames(null).subscribedTopicRegex("t.*")).get();
+        var joined = send(joinRequest("m").subscribedTopicNames(null).subscribedTopicRegex("t.*")).get();
         assertThat(partitions(joined)).isZero();
-        scenario.topics().answerLookups();
+        scenario.topics().completeLookups();
 
         var heartbeat =
                 new ConsumerGroupHeartbeatRequest()
                         .groupId("g")
                         .memberId("m")
                         .memberEpoch(joined.memberEpoch());
-        assertThat(partitions(ask(heartbeat).get())).isEqualTo(5);
+        assertThat(partitions(send(heartbeat).get())).isEqualTo(5);
     }
 
     @Test
-    void aSearchThatCameToNothingIsNotRepeatedAtOnce() {
-        scenario.topics().answers(false);
+    void retriesFailedRegexLookupAfterBackoff() {
+        scenario.topics().lookupsSucceed(false);
         int epoch =
-                ask(joining("m").subscribedTopicNames(null).subscribedTopicRegex("t.*"))
+                send(joinRequest("m").subscribedTopicNames(null).subscribedTopicRegex("t.*"))
                         .get()
                         .memberEpoch();
-        scenario.topics().answerLookups();
-        scenario.topics().answers(true);
+        scenario.topics().completeLookups();
+        scenario.topics().lookupsSucceed(true);
         var heartbeat =
                 new ConsumerGroupHeartbeatRequest().groupId("g").memberId("m").memberEpoch(epoch);
 
-        ask(heartbeat).get();
-        scenario.topics().answerLookups();
-        assertThat(ask(heartbeat).get().memberEpoch()).isEqualTo(epoch);
+        send(heartbeat).get();
+        scenario.topics().completeLookups();
+        assertThat(send(heartbeat).get().memberEpoch()).isEqualTo(epoch);
 
         scenario.advance(10_000);
-        ask(heartbeat).get();
-        scenario.topics().answerLookups();
-        assertThat(partitions(ask(heartbeat).get())).isEqualTo(4);
+        send(heartbeat).get();
+        scenario.topics().completeLookups();
+        assertThat(partitions(send(heartbeat).get())).isEqualTo(4);
     }
 
     /// Apache Kafka cannot load a log in which a partition has two owners.
     @Test
-    void aClassicGroupWhoseMembersSharePartitionsStaysOne() {
+    void doesNotUpgradeClassicGroupWithSharedPartitions() {
         var value =
                 new GroupMetadataValue()
                         .protocolType("consumer")
@@ -202,18 +202,18 @@ class ConsumerGroupTest {
                 new GroupScenario(
                         100, MigrationPolicy.BIDIRECTIONAL, List.of(record), new ScenarioTopics());
 
-        var answer = classic.ask(Apis.CONSUMER_GROUP_HEARTBEAT, 1, joining("c"));
+        var response = classic.send(Apis.CONSUMER_GROUP_HEARTBEAT, 1, joinRequest("c"));
 
-        assertThat(ErrorCode.of(answer.get().errorCode())).isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
-        assertThat(answer.get().errorMessage()).endsWith("gives a partition to several members.");
+        assertThat(ErrorCode.of(response.get().errorCode())).isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
+        assertThat(response.get().errorMessage()).endsWith("gives a partition to several members.");
         assertThat(classic.list(List.of(), List.of("classic"))).hasSize(1);
     }
 
     @Test
-    void anEmptyGroupBecomesAClassicOneAndKeepsItsOffsets() {
-        int epoch = ask(joining("m")).get().memberEpoch();
+    void emptyGroupBecomesClassicAndKeepsOffsets() {
+        int epoch = send(joinRequest("m")).get().memberEpoch();
         commit(epoch, 0).get();
-        ask(new ConsumerGroupHeartbeatRequest().groupId("g").memberId("m").memberEpoch(-1)).get();
+        send(new ConsumerGroupHeartbeatRequest().groupId("g").memberId("m").memberEpoch(-1)).get();
 
         var joined = scenario.joinNew();
         scenario.advance(GroupScenario.INITIAL_DELAY_MS);
@@ -225,8 +225,8 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void aNewClassicMemberIsGivenAnIdFirst() {
-        ask(joining("m")).get();
+    void newClassicMemberGetsMemberIdRequired() {
+        send(joinRequest("m")).get();
 
         var first = scenario.join(classic("", null), 9).get();
         assertThat(ErrorCode.of(first.errorCode())).isEqualTo(ErrorCode.MEMBER_ID_REQUIRED);
@@ -237,8 +237,8 @@ class ConsumerGroupTest {
     }
 
     @Test
-    void theLastMemberOfTheNewProtocolIsReplacedByAClassicOne() {
-        ask(joining("m").instanceId("one")).get();
+    void downgradesWhenClassicMemberReplacesLastConsumerMember() {
+        send(joinRequest("m").instanceId("one")).get();
 
         var joined = scenario.join(classic("", "one"), 9).get();
 
@@ -255,70 +255,70 @@ class ConsumerGroupTest {
     /// The remaining member must get the partitions of the member that left, even if the
     /// coordinator changes.
     @Test
-    void whoStaysInAClassicGroupJoinsAgainUnderTheNextCoordinatorToo() {
-        ask(joining("m")).get();
+    void rebalanceAfterDowngradeSurvivesFailover() {
+        send(joinRequest("m")).get();
         String memberId = scenario.join(classic("", null), 9).get().memberId();
         int generation = scenario.join(classic(memberId, null), 9).get().generationId();
-        ask(joining("m").memberEpoch(-1)).get();
+        send(joinRequest("m").memberEpoch(-1)).get();
         assertThat(scenario.list(List.of(), List.of("classic"))).hasSize(1);
 
-        ErrorCode answer = scenario.failover().heartbeat(memberId, null, generation);
+        ErrorCode response = scenario.failover().heartbeat(memberId, null, generation);
 
-        assertThat(answer).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
+        assertThat(response).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
     }
 
     @Test
-    void withoutMigrationsEachProtocolKeepsToItself() {
-        var apart =
+    void rejectsClassicMemberWhenMigrationIsDisabled() {
+        var withoutMigration =
                 new GroupScenario(100, MigrationPolicy.DISABLED, List.of(), new ScenarioTopics());
-        apart.ask(Apis.CONSUMER_GROUP_HEARTBEAT, 1, joining("m")).get();
+        withoutMigration.send(Apis.CONSUMER_GROUP_HEARTBEAT, 1, joinRequest("m")).get();
 
-        assertThat(ErrorCode.of(apart.join(classic("", null), 9).get().errorCode()))
+        assertThat(ErrorCode.of(withoutMigration.join(classic("", null), 9).get().errorCode()))
                 .isEqualTo(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void reassignsPartitionsOfAMemberWhosePatternMatchesNothing(boolean searchSucceeds) {
-        ask(joining("a").subscribedTopicNames(null).subscribedTopicRegex("t")).get();
-        ask(joining("b").subscribedTopicNames(null).subscribedTopicRegex("t")).get();
-        scenario.topics().answerLookups();
-        assertThat(partitions(ask(joining("a").subscribedTopicNames(List.of())).get()))
+    void reassignsPartitionsOfAMemberWhosePatternMatchesNothing(boolean lookupSucceeds) {
+        send(joinRequest("a").subscribedTopicNames(null).subscribedTopicRegex("t")).get();
+        send(joinRequest("b").subscribedTopicNames(null).subscribedTopicRegex("t")).get();
+        scenario.topics().completeLookups();
+        assertThat(partitions(send(joinRequest("a").subscribedTopicNames(List.of())).get()))
                 .isEqualTo(2);
         scenario.advance(10_001);
-        scenario.topics().answers(searchSucceeds);
+        scenario.topics().lookupsSucceed(lookupSucceeds);
 
-        ask(joining("b").subscribedTopicNames(null).subscribedTopicRegex("nothing")).get();
-        scenario.topics().answerLookups();
+        send(joinRequest("b").subscribedTopicNames(null).subscribedTopicRegex("nothing")).get();
+        scenario.topics().completeLookups();
 
-        assertThat(partitions(ask(joining("a").subscribedTopicNames(List.of())).get()))
+        assertThat(partitions(send(joinRequest("a").subscribedTopicNames(List.of())).get()))
                 .isEqualTo(4);
     }
 
     @Test
     void raisesEpochOnlyWhenThePreferredAssignorChanges() {
-        int epoch = ask(joining("m")).get().memberEpoch();
+        int epoch = send(joinRequest("m")).get().memberEpoch();
 
-        assertThat(ask(joining("m").serverAssignor("uniform")).get().memberEpoch())
+        assertThat(send(joinRequest("m").serverAssignor("uniform")).get().memberEpoch())
                 .isEqualTo(epoch);
-        assertThat(ask(joining("m").serverAssignor("range")).get().memberEpoch())
+        assertThat(send(joinRequest("m").serverAssignor("range")).get().memberEpoch())
                 .isEqualTo(epoch + 1);
     }
 
     @Test
     void staticMemberReturnsToAFullGroupWithEitherProtocol() {
-        ask(joining("m").instanceId("one")).get();
+        send(joinRequest("m").instanceId("one")).get();
         GroupScenario full = scenario.failover(1, MigrationPolicy.UPGRADE);
         Function<ConsumerGroupHeartbeatRequest, ErrorCode> heartbeat =
-                q -> ErrorCode.of(full.ask(Apis.CONSUMER_GROUP_HEARTBEAT, 1, q).get().errorCode());
+                q -> ErrorCode.of(full.send(Apis.CONSUMER_GROUP_HEARTBEAT, 1, q).get().errorCode());
 
-        assertThat(heartbeat.apply(joining("n").instanceId("one")))
+        assertThat(heartbeat.apply(joinRequest("n").instanceId("one")))
                 .isEqualTo(ErrorCode.UNRELEASED_INSTANCE_ID);
-        assertThat(heartbeat.apply(joining("m").instanceId("one").memberEpoch(-2)))
+        assertThat(heartbeat.apply(joinRequest("m").instanceId("one").memberEpoch(-2)))
                 .isEqualTo(ErrorCode.NONE);
-        assertThat(heartbeat.apply(joining("n").instanceId("two")))
+        assertThat(heartbeat.apply(joinRequest("n").instanceId("two")))
                 .isEqualTo(ErrorCode.GROUP_MAX_SIZE_REACHED);
-        assertThat(heartbeat.apply(joining("n").instanceId("one"))).isEqualTo(ErrorCode.NONE);
+        assertThat(heartbeat.apply(joinRequest("n").instanceId("one"))).isEqualTo(ErrorCode.NONE);
         assertThat(ErrorCode.of(full.join(classic("", "two"), 9).get().errorCode()))
                 .isEqualTo(ErrorCode.GROUP_MAX_SIZE_REACHED);
         assertThat(full.join(classic("", "one"), 9).get().errorCode()).isZero();
@@ -330,8 +330,8 @@ class ConsumerGroupTest {
         full.join(classic("", "one"), 9);
         full.advance(GroupScenario.INITIAL_DELAY_MS);
 
-        var other = full.ask(Apis.CONSUMER_GROUP_HEARTBEAT, 1, joining("m").instanceId("two"));
-        var same = full.ask(Apis.CONSUMER_GROUP_HEARTBEAT, 1, joining("m").instanceId("one"));
+        var other = full.send(Apis.CONSUMER_GROUP_HEARTBEAT, 1, joinRequest("m").instanceId("two"));
+        var same = full.send(Apis.CONSUMER_GROUP_HEARTBEAT, 1, joinRequest("m").instanceId("one"));
 
         assertThat(ErrorCode.of(other.get().errorCode()))
                 .isEqualTo(ErrorCode.GROUP_MAX_SIZE_REACHED);
@@ -340,7 +340,7 @@ class ConsumerGroupTest {
 
     @Test
     void readsClassicSubscriptionOnlyAfterTheMemberHasItsId() {
-        ask(joining("m")).get();
+        send(joinRequest("m")).get();
         JoinGroupRequest unreadable = classic("", null);
         unreadable.protocols().getFirst().metadata(new byte[0]);
 
@@ -355,7 +355,7 @@ class ConsumerGroupTest {
 
     @Test
     void downgradeRebalancesWhileAMemberWaitsForPartitions() {
-        ask(joining("m").instanceId("one")).get();
+        send(joinRequest("m").instanceId("one")).get();
         var waiting = scenario.join(classic("", "two"), 9).get();
 
         scenario.join(classic("", "one"), 9).get();

@@ -29,7 +29,7 @@ class ConsumerGroupsAgreeWithKafkaTest {
     private static final String[] REGEXES = {"", "a|b", "[b-d]", "nothing", "("};
 
     @Test
-    void membersOfTheNewProtocol() {
+    void consumerProtocolMatchesKafka() {
         Seeds.forEach(
                 6,
                 seed -> {
@@ -62,7 +62,7 @@ class ConsumerGroupsAgreeWithKafkaTest {
         private final ReplayedGroup ours = new ReplayedGroup();
         private final ReplayedGroup theirs = new ReplayedGroup();
         private final List<Client> clients = new ArrayList<>();
-        private final List<String> story = new ArrayList<>();
+        private final List<String> history = new ArrayList<>();
 
         /// All members use the same assignor, because Kafka breaks ties by hash table order.
         private final String assignor;
@@ -79,7 +79,7 @@ class ConsumerGroupsAgreeWithKafkaTest {
 
         void step() {
             scenario.advance(1 + (random.nextInt(30) == 0 ? random.nextInt(60_000) : 0));
-            kafka.follow();
+            kafka.catchUp();
             if (random.nextInt(40) == 0) {
                 String topic = TOPICS[random.nextInt(TOPICS.length)];
                 Uuid id = scenario.topics().view().idOf(topic);
@@ -90,23 +90,23 @@ class ConsumerGroupsAgreeWithKafkaTest {
                     scenario.topics().put(topic, before + 1 + random.nextInt(3));
                 }
             }
-            kafka.follow();
+            kafka.catchUp();
             if (random.nextInt(4) == 0) {
                 kafka.runTasks();
-                scenario.topics().answerLookups();
+                scenario.topics().completeLookups();
             }
             if (clients.isEmpty() || (clients.size() < 8 && random.nextInt(12) == 0)) {
                 clients.add(newClient());
             }
             Client client = clients.get(random.nextInt(clients.size()));
             ConsumerGroupHeartbeatRequest request = request(client);
-            story.add(scenario.nowMs() + " " + request);
-            var answer = ask(request);
-            learn(client, request, answer);
+            history.add(scenario.nowMs() + " " + request);
+            var response = sendToBoth(request);
+            handleResponse(client, request, response);
         }
 
-        private String told() {
-            return String.join("\n", story.subList(Math.max(0, story.size() - 12), story.size()));
+        private String recentHistory() {
+            return String.join("\n", history.subList(Math.max(0, history.size() - 12), history.size()));
         }
 
         private Client newClient() {
@@ -127,12 +127,12 @@ class ConsumerGroupsAgreeWithKafkaTest {
                             .instanceId(client.instanceId)
                             .memberEpoch(client.epoch);
             if (client.epoch > 0) {
-                int whim = random.nextInt(60);
-                if (whim == 0) {
+                int roll = random.nextInt(60);
+                if (roll == 0) {
                     return request.memberEpoch(-1);
-                } else if (whim == 1 && client.instanceId != null) {
+                } else if (roll == 1 && client.instanceId != null) {
                     return request.memberEpoch(-2);
-                } else if (whim == 2) {
+                } else if (roll == 2) {
                     request.memberEpoch(client.epoch + random.nextInt(3) - 1);
                 }
             }
@@ -172,67 +172,67 @@ class ConsumerGroupsAgreeWithKafkaTest {
             return request;
         }
 
-        private ConsumerGroupHeartbeatResponse ask(ConsumerGroupHeartbeatRequest request) {
+        private ConsumerGroupHeartbeatResponse sendToBoth(ConsumerGroupHeartbeatRequest request) {
             var expected =
-                    kafka.ask(() ->
+                    kafka.execute(() ->
                             kafka.shard()
                                     .consumerGroupHeartbeat(
                                             kafka.context(
                                                     ApiKeys.CONSUMER_GROUP_HEARTBEAT, VERSION),
-                                            KafkaShard.kafkas(
+                                            KafkaShard.toKafka(
                                                     request,
                                                     VERSION,
                                                     r ->
                                                             new ConsumerGroupHeartbeatRequestData(
                                                                     r, (short) VERSION))));
-            var answer = scenario.ask(Apis.CONSUMER_GROUP_HEARTBEAT, VERSION, request).get();
+            var response = scenario.send(Apis.CONSUMER_GROUP_HEARTBEAT, VERSION, request).get();
             ReplayedGroup.assertSame(
-                    ours.state(scenario.log()), theirs.state(kafka.log()), this::told);
-            assertThat(answer.errorCode()).as(() -> told()).isEqualTo(expected.error().code());
-            assertThat(answer.errorMessage()).as(() -> told()).isEqualTo(expected.message());
+                    ours.state(scenario.log()), theirs.state(kafka.log()), this::recentHistory);
+            assertThat(response.errorCode()).as(() -> recentHistory()).isEqualTo(expected.error().code());
+            assertThat(response.errorMessage()).as(() -> recentHistory()).isEqualTo(expected.message());
             if (expected.response() != null) {
-                var expectedAnswer =
-                        KafkaShard.ours(
+                var expectedResponse =
+                        KafkaShard.fromKafka(
                                 expected.response(),
                                 VERSION,
                                 r -> ConsumerGroupHeartbeatResponse.read(r, (short) VERSION));
-                assertThat(answer.memberEpoch())
-                        .as(() -> told())
-                        .isEqualTo(expectedAnswer.memberEpoch());
-                assertThat(answer.heartbeatIntervalMs())
-                        .isEqualTo(expectedAnswer.heartbeatIntervalMs());
-                assertThat(assigned(answer)).as(() -> told()).isEqualTo(assigned(expectedAnswer));
+                assertThat(response.memberEpoch())
+                        .as(() -> recentHistory())
+                        .isEqualTo(expectedResponse.memberEpoch());
+                assertThat(response.heartbeatIntervalMs())
+                        .isEqualTo(expectedResponse.heartbeatIntervalMs());
+                assertThat(assigned(response)).as(() -> recentHistory()).isEqualTo(assigned(expectedResponse));
             }
-            return answer;
+            return response;
         }
 
         private static @Nullable Map<Uuid, Set<Integer>> assigned(
-                ConsumerGroupHeartbeatResponse answer) {
-            if (answer.assignment() == null) {
+                ConsumerGroupHeartbeatResponse response) {
+            if (response.assignment() == null) {
                 return null;
             }
             var assigned = new HashMap<Uuid, Set<Integer>>();
-            answer.assignment()
+            response.assignment()
                     .topicPartitions()
                     .forEach(t -> assigned.put(t.topicId(), new HashSet<>(t.partitions())));
             return assigned;
         }
 
-        private void learn(
+        private void handleResponse(
                 Client client,
                 ConsumerGroupHeartbeatRequest request,
-                ConsumerGroupHeartbeatResponse answer) {
+                ConsumerGroupHeartbeatResponse response) {
             if (request.memberEpoch() < 0) {
                 clients.remove(client);
-            } else if (answer.errorCode() != 0) {
+            } else if (response.errorCode() != 0) {
                 client.epoch = 0;
                 client.owned = Map.of();
                 if (random.nextInt(4) == 0) {
                     clients.remove(client);
                 }
             } else if (random.nextInt(15) > 0) {
-                client.epoch = answer.memberEpoch();
-                Map<Uuid, Set<Integer>> assigned = assigned(answer);
+                client.epoch = response.memberEpoch();
+                Map<Uuid, Set<Integer>> assigned = assigned(response);
                 client.owned = assigned == null ? client.owned : assigned;
             }
         }

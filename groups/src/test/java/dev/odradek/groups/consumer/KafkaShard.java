@@ -74,7 +74,7 @@ public final class KafkaShard implements AutoCloseable {
     /// The result of a call to Kafka's coordinator.
     ///
     /// @param error NONE if there is a response
-    public record Answer<R>(@Nullable R response, Errors error, @Nullable String message) {}
+    public record Outcome<R>(@Nullable R response, Errors error, @Nullable String message) {}
 
     private record Timeout(
             long atMs,
@@ -90,7 +90,7 @@ public final class KafkaShard implements AutoCloseable {
     private final Map<String, Timeout> timeouts = new LinkedHashMap<>();
     private final Map<String, Runnable> tasks = new LinkedHashMap<>();
     private final List<CoordinatorRecord> log = new ArrayList<>();
-    private TopicsView known;
+    private TopicsView currentTopics;
     private long nowMs;
 
     public KafkaShard(GroupScenario scenario, Map<String, String> settings) {
@@ -122,12 +122,12 @@ public final class KafkaShard implements AutoCloseable {
                         .withCoordinatorMetrics(metrics)
                         .withTopicPartition(PARTITION)
                         .build();
-        known = scenario.topics().view();
+        currentTopics = scenario.topics().view();
         for (CoordinatorRecord record : initialLog) {
-            shard.replay(log.size(), -1, (short) -1, kafkas(record));
+            shard.replay(log.size(), -1, (short) -1, toKafka(record));
             log.add(record);
         }
-        shard.onLoaded(new Image(known));
+        shard.onLoaded(new Image(currentTopics));
     }
 
     public List<CoordinatorRecord> log() {
@@ -146,11 +146,11 @@ public final class KafkaShard implements AutoCloseable {
     }
 
     /// Catches up with the scenario's clock and topics.
-    public void follow() {
+    public void catchUp() {
         TopicsView view = scenario.topics().view();
-        if (view.version() != known.version()) {
-            shard.onMetadataUpdate(new Delta(known, view), new Image(view));
-            known = view;
+        if (view.version() != currentTopics.version()) {
+            shard.onMetadataUpdate(new Delta(currentTopics, view), new Image(view));
+            currentTopics = view;
         }
         Map.Entry<String, Timeout> next = nextTimeout();
         while (next != null && next.getValue().atMs() <= scenario.nowMs()) {
@@ -174,7 +174,7 @@ public final class KafkaShard implements AutoCloseable {
     }
 
     /// @param decision an operation on the shard, which reports client errors as exceptions
-    public <R> Answer<R> ask(
+    public <R> Outcome<R> execute(
             Supplier<
                             CoordinatorResult<
                                     R,
@@ -183,9 +183,9 @@ public final class KafkaShard implements AutoCloseable {
         try {
             var result = decision.get();
             apply(result);
-            return new Answer<>(result.response(), Errors.NONE, null);
+            return new Outcome<>(result.response(), Errors.NONE, null);
         } catch (ApiException e) {
-            return new Answer<>(null, Errors.forException(e), e.getMessage());
+            return new Outcome<>(null, Errors.forException(e), e.getMessage());
         }
     }
 
@@ -207,14 +207,14 @@ public final class KafkaShard implements AutoCloseable {
     }
 
     /// Converts an Odradek message to Kafka's class.
-    public static <M> M kafkas(Message message, int version, Function<Readable, M> read) {
+    public static <M> M toKafka(Message message, int version, Function<Readable, M> read) {
         var writer = new MessageWriter(Unpooled.buffer());
         message.write(writer, (short) version);
         return read.apply(new ByteBufferAccessor(writer.buffer().nioBuffer()));
     }
 
     /// Converts a Kafka message to Odradek's class.
-    public static <M> M ours(
+    public static <M> M fromKafka(
             org.apache.kafka.common.protocol.Message message,
             int version,
             Function<MessageReader, M> read) {
@@ -223,7 +223,7 @@ public final class KafkaShard implements AutoCloseable {
         return read.apply(new MessageReader(Unpooled.wrappedBuffer(bytes)));
     }
 
-    private org.apache.kafka.coordinator.common.runtime.CoordinatorRecord kafkas(
+    private org.apache.kafka.coordinator.common.runtime.CoordinatorRecord toKafka(
             CoordinatorRecord record) {
         var encoded = GroupRecordCodec.INSTANCE.encode(record);
         byte[] value = encoded.value();
@@ -361,12 +361,12 @@ public final class KafkaShard implements AutoCloseable {
         }
     }
 
-    public static org.apache.kafka.common.Uuid kafkas(Uuid id) {
+    public static org.apache.kafka.common.Uuid toKafka(Uuid id) {
         return new org.apache.kafka.common.Uuid(
                 id.mostSignificantBits(), id.leastSignificantBits());
     }
 
-    public static Uuid ours(org.apache.kafka.common.Uuid id) {
+    public static Uuid fromKafka(org.apache.kafka.common.Uuid id) {
         return new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits());
     }
 
@@ -374,7 +374,7 @@ public final class KafkaShard implements AutoCloseable {
             implements CoordinatorMetadataImage.TopicMetadata {
         @Override
         public org.apache.kafka.common.Uuid id() {
-            return kafkas(view.idOf(name));
+            return toKafka(view.idOf(name));
         }
 
         @Override
@@ -392,7 +392,7 @@ public final class KafkaShard implements AutoCloseable {
         @Override
         public Set<org.apache.kafka.common.Uuid> topicIds() {
             var ids = new HashSet<org.apache.kafka.common.Uuid>();
-            view.names().forEach(name -> ids.add(kafkas(view.idOf(name))));
+            view.names().forEach(name -> ids.add(toKafka(view.idOf(name))));
             return ids;
         }
 
@@ -408,7 +408,7 @@ public final class KafkaShard implements AutoCloseable {
 
         @Override
         public Optional<TopicMetadata> topicMetadata(org.apache.kafka.common.Uuid id) {
-            return Optional.ofNullable(view.nameOf(ours(id))).map(name -> new Topic(name, view));
+            return Optional.ofNullable(view.nameOf(fromKafka(id))).map(name -> new Topic(name, view));
         }
 
         @Override

@@ -12,12 +12,12 @@ public final class MemberIds {
     private MemberIds() {}
 
     private static List<String> all() {
-        var byPlace = new TreeMap<Integer, String>();
-        for (int i = 0; byPlace.size() < 12; i++) {
+        var byBucket = new TreeMap<Integer, String>();
+        for (int i = 0; byBucket.size() < 12; i++) {
             String memberId = "member-" + i;
             int hash = memberId.hashCode();
-            byPlace.putIfAbsent((hash ^ (hash >>> 16)) & 15, memberId);
+            byBucket.putIfAbsent((hash ^ (hash >>> 16)) & 15, memberId);
         }
-        return List.copyOf(byPlace.values());
+        return List.copyOf(byBucket.values());
     }
 }

@@ -53,16 +53,16 @@ class MixedGroupsAgreeWithKafkaTest {
     private static final List<String> TOPICS = List.of("a", "b", "c");
 
     @Test
-    void membersOfBothProtocols() {
+    void mixedProtocolGroupMatchesKafka() {
         var downgrades = new AtomicInteger();
         Seeds.forEach(
                 12,
                 seed -> {
                     try (var run = new Run(new Random(seed))) {
-                        for (int step = 0; step < STEPS && !run.isClassicAgain(); step++) {
+                        for (int step = 0; step < STEPS && !run.isDowngraded(); step++) {
                             run.step();
                         }
-                        if (run.isClassicAgain()) {
+                        if (run.isDowngraded()) {
                             downgrades.incrementAndGet();
                         }
                     }
@@ -75,7 +75,7 @@ class MixedGroupsAgreeWithKafkaTest {
         private final String memberId;
         private final boolean isClassic;
         private int epoch;
-        private boolean hasToSync;
+        private boolean needsSync;
         private Map<String, Set<Integer>> owned = new TreeMap<>();
 
         Client(String memberId, boolean isClassic) {
@@ -91,7 +91,7 @@ class MixedGroupsAgreeWithKafkaTest {
         private final ReplayedGroup ours = new ReplayedGroup();
         private final ReplayedGroup theirs = new ReplayedGroup();
         private final List<Client> clients = new ArrayList<>();
-        private final List<String> story = new ArrayList<>();
+        private final List<String> history = new ArrayList<>();
         private boolean wasConsumer;
 
         Run(Random random) {
@@ -177,13 +177,13 @@ class MixedGroupsAgreeWithKafkaTest {
             return ByteBufUtil.getBytes(writer.buffer());
         }
 
-        boolean isClassicAgain() {
+        boolean isDowngraded() {
             return wasConsumer && !scenario.list(List.of(), List.of("classic")).isEmpty();
         }
 
         void step() {
             scenario.advance(1 + (random.nextInt(20) == 0 ? random.nextInt(9_000) : 0));
-            kafka.follow();
+            kafka.catchUp();
             if (clients.size() < 7 && random.nextInt(10) == 0) {
                 clients.add(newClient(wasConsumer && random.nextBoolean()));
             }
@@ -191,30 +191,30 @@ class MixedGroupsAgreeWithKafkaTest {
                 clients.add(newClient(false));
             }
             Client client = clients.get(random.nextInt(clients.size()));
-            story.add(
+            history.add(
                     scenario.nowMs()
                             + " "
                             + client.memberId
                             + (client.isClassic ? " classic " : " ")
                             + client.epoch
-                            + (client.hasToSync ? " syncs " : " ")
+                            + (client.needsSync ? " syncs " : " ")
                             + client.owned);
             if (random.nextInt(40) == 0 && client.epoch > 0) {
                 leave(client);
             } else if (!client.isClassic) {
-                report(client, client.epoch);
+                consumerHeartbeat(client, client.epoch);
             } else if (client.epoch == 0) {
                 join(client);
-            } else if (client.hasToSync) {
+            } else if (client.needsSync) {
                 sync(client);
             } else {
                 heartbeat(client);
             }
             wasConsumer |= !scenario.list(List.of(), List.of("consumer")).isEmpty();
             ReplayedGroup.assertSame(
-                    ours.state(scenario.log()), theirs.state(kafka.log()), this::told);
+                    ours.state(scenario.log()), theirs.state(kafka.log()), this::recentHistory);
             assertThat(classicGroup(scenario.log()))
-                    .as(this::told)
+                    .as(this::recentHistory)
                     .isEqualTo(classicGroup(kafka.log()));
         }
 
@@ -247,11 +247,11 @@ class MixedGroupsAgreeWithKafkaTest {
             return null;
         }
 
-        private String told() {
-            return String.join("\n", story.subList(Math.max(0, story.size() - 15), story.size()));
+        private String recentHistory() {
+            return String.join("\n", history.subList(Math.max(0, history.size() - 15), history.size()));
         }
 
-        private void report(Client client, int epoch) {
+        private void consumerHeartbeat(Client client, int epoch) {
             var request =
                     new ConsumerGroupHeartbeatRequest()
                             .groupId("g")
@@ -271,25 +271,25 @@ class MixedGroupsAgreeWithKafkaTest {
                 request.topicPartitions(owned);
             }
             var expected =
-                    kafka.ask(() ->
+                    kafka.execute(() ->
                             kafka.shard()
                                     .consumerGroupHeartbeat(
                                             kafka.context(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1),
-                                            KafkaShard.kafkas(
+                                            KafkaShard.toKafka(
                                                     request,
                                                     1,
                                                     r ->
                                                             new ConsumerGroupHeartbeatRequestData(
                                                                     r, (short) 1))));
-            var answer = scenario.ask(Apis.CONSUMER_GROUP_HEARTBEAT, 1, request).get();
-            assertThat(answer.errorCode()).as(this::told).isEqualTo(expected.error().code());
-            assertThat(answer.errorMessage()).as(this::told).isEqualTo(expected.message());
-            client.epoch = answer.errorCode() == 0 ? answer.memberEpoch() : 0;
-            if (answer.errorCode() != 0) {
+            var response = scenario.send(Apis.CONSUMER_GROUP_HEARTBEAT, 1, request).get();
+            assertThat(response.errorCode()).as(this::recentHistory).isEqualTo(expected.error().code());
+            assertThat(response.errorMessage()).as(this::recentHistory).isEqualTo(expected.message());
+            client.epoch = response.errorCode() == 0 ? response.memberEpoch() : 0;
+            if (response.errorCode() != 0) {
                 client.owned = new TreeMap<>();
-            } else if (answer.assignment() != null) {
+            } else if (response.assignment() != null) {
                 client.owned = new TreeMap<>();
-                answer.assignment()
+                response.assignment()
                         .topicPartitions()
                         .forEach(topic ->
                                 client.owned.put(
@@ -323,36 +323,36 @@ class MixedGroupsAgreeWithKafkaTest {
                                         .metadata(subscription(client, topics)));
             }
             var expected = new CompletableFuture<JoinGroupResponseData>();
-            var refusal =
-                    kafka.ask(() ->
+            var outcome =
+                    kafka.execute(() ->
                             kafka.shard()
                                     .classicGroupJoin(
                                             kafka.context(ApiKeys.JOIN_GROUP, JOIN_VERSION),
-                                            KafkaShard.kafkas(
+                                            KafkaShard.toKafka(
                                                     request,
                                                     JOIN_VERSION,
                                                     r ->
                                                             new JoinGroupRequestData(
                                                                     r, (short) JOIN_VERSION)),
                                             expected));
-            var reply = scenario.join(request, JOIN_VERSION);
+            var pending = scenario.join(request, JOIN_VERSION);
             if (!wasConsumer) {
                 return;
             }
             short error =
-                    refusal.error().code() != 0
-                            ? refusal.error().code()
+                    outcome.error().code() != 0
+                            ? outcome.error().code()
                             : expected.getNow(new JoinGroupResponseData()).errorCode();
-            assertThat(reply.get().errorCode()).as(this::told).isEqualTo(error);
+            assertThat(pending.get().errorCode()).as(this::recentHistory).isEqualTo(error);
             if (error == 0) {
                 var response = expected.join();
-                assertThat(reply.get().generationId())
-                        .as(this::told)
+                assertThat(pending.get().generationId())
+                        .as(this::recentHistory)
                         .isEqualTo(response.generationId());
-                assertThat(reply.get().protocolName()).isEqualTo(response.protocolName());
-                assertThat(reply.get().leader()).isEqualTo(response.leader());
+                assertThat(pending.get().protocolName()).isEqualTo(response.protocolName());
+                assertThat(pending.get().leader()).isEqualTo(response.leader());
                 client.epoch = response.generationId();
-                client.hasToSync = true;
+                client.needsSync = true;
             }
         }
 
@@ -365,27 +365,27 @@ class MixedGroupsAgreeWithKafkaTest {
                             .protocolType("consumer")
                             .protocolName("range");
             var expected = new CompletableFuture<SyncGroupResponseData>();
-            var refusal =
-                    kafka.ask(() ->
+            var outcome =
+                    kafka.execute(() ->
                             kafka.shard()
                                     .classicGroupSync(
                                             kafka.context(ApiKeys.SYNC_GROUP, SYNC_VERSION),
-                                            KafkaShard.kafkas(
+                                            KafkaShard.toKafka(
                                                     request,
                                                     SYNC_VERSION,
                                                     r ->
                                                             new SyncGroupRequestData(
                                                                     r, (short) SYNC_VERSION)),
                                             expected));
-            var answer = scenario.ask(Apis.SYNC_GROUP, SYNC_VERSION, request).get();
-            assertThat(answer.errorCode()).as(this::told).isEqualTo(refusal.error().code());
-            client.hasToSync = false;
-            if (answer.errorCode() != 0) {
+            var response = scenario.send(Apis.SYNC_GROUP, SYNC_VERSION, request).get();
+            assertThat(response.errorCode()).as(this::recentHistory).isEqualTo(outcome.error().code());
+            client.needsSync = false;
+            if (response.errorCode() != 0) {
                 client.epoch = 0;
                 return;
             }
-            client.owned = owned(answer.assignment());
-            assertThat(client.owned).as(this::told).isEqualTo(owned(expected.join().assignment()));
+            client.owned = owned(response.assignment());
+            assertThat(client.owned).as(this::recentHistory).isEqualTo(owned(expected.join().assignment()));
         }
 
         private static Map<String, Set<Integer>> owned(byte[] assignment) {
@@ -403,23 +403,23 @@ class MixedGroupsAgreeWithKafkaTest {
                             .memberId(client.memberId)
                             .generationId(client.epoch);
             var expected =
-                    kafka.ask(() ->
+                    kafka.execute(() ->
                             kafka.shard()
                                     .classicGroupHeartbeat(
                                             kafka.context(ApiKeys.HEARTBEAT, HEARTBEAT_VERSION),
-                                            KafkaShard.kafkas(
+                                            KafkaShard.toKafka(
                                                     request,
                                                     HEARTBEAT_VERSION,
                                                     r ->
                                                             new HeartbeatRequestData(
                                                                     r,
                                                                     (short) HEARTBEAT_VERSION))));
-            var answer = scenario.ask(Apis.HEARTBEAT, HEARTBEAT_VERSION, request).get();
+            var response = scenario.send(Apis.HEARTBEAT, HEARTBEAT_VERSION, request).get();
             short error =
                     expected.response() == null
                             ? expected.error().code()
                             : expected.response().errorCode();
-            assertThat(answer.errorCode()).as(this::told).isEqualTo(error);
+            assertThat(response.errorCode()).as(this::recentHistory).isEqualTo(error);
             if (error != 0) {
                 client.epoch = 0;
             }
@@ -428,24 +428,24 @@ class MixedGroupsAgreeWithKafkaTest {
         private void leave(Client client) {
             clients.remove(client);
             if (!client.isClassic) {
-                report(client, -1);
+                consumerHeartbeat(client, -1);
                 return;
             }
             var request = GroupScenario.leaveRequest(client.memberId, null);
             var expected =
-                    kafka.ask(() ->
+                    kafka.execute(() ->
                             kafka.shard()
                                     .classicGroupLeave(
                                             kafka.context(ApiKeys.LEAVE_GROUP, LEAVE_VERSION),
-                                            KafkaShard.kafkas(
+                                            KafkaShard.toKafka(
                                                     request,
                                                     LEAVE_VERSION,
                                                     r ->
                                                             new LeaveGroupRequestData(
                                                                     r, (short) LEAVE_VERSION))));
-            var answer = scenario.ask(Apis.LEAVE_GROUP, LEAVE_VERSION, request).get();
-            assertThat(answer.members().getFirst().errorCode())
-                    .as(this::told)
+            var response = scenario.send(Apis.LEAVE_GROUP, LEAVE_VERSION, request).get();
+            assertThat(response.members().getFirst().errorCode())
+                    .as(this::recentHistory)
                     .isEqualTo(
                             Objects.requireNonNull(expected.response())
                                     .members()

@@ -6,7 +6,7 @@ import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
 import static dev.odradek.sim.planted.PlantedBug.Tier.LONG;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
-import dev.odradek.groups.consumer.ConsumerGroupSchedule.Law;
+import dev.odradek.groups.consumer.ConsumerGroupSchedule.GroupInvariant;
 import dev.odradek.sim.planted.PlantedBug;
 import java.util.List;
 
@@ -21,7 +21,7 @@ final class PlantedConsumerGroupBugs {
                             .plantedBy(
                                     dropCall(
                                             "groups.consumer.Reconciliation", "advance", "isOwned"))
-                            .foundBy(Law.REVOKED_BEFORE_ASSIGNED.name(), 1, BUILD),
+                            .foundBy(GroupInvariant.REVOKED_BEFORE_ASSIGNED.name(), 1, BUILD),
                     bug(36, "SESSIONS_FORGOTTEN_BY_A_NEW_COORDINATOR")
                             .describedAs(
                                     "KAFKA-12890: a new coordinator never expires dead members")
@@ -30,7 +30,7 @@ final class PlantedConsumerGroupBugs {
                                             "groups.consumer.ConsumerGroups",
                                             "onLoaded",
                                             "startTimers"))
-                            .foundBy(Law.SETTLES.name(), 1, BUILD),
+                            .foundBy(GroupInvariant.SETTLES.name(), 1, BUILD),
                     bug(38, "AT_REST_FOR_EVER")
                             .describedAs("an idle member is never woken for a new assignment")
                             .plantedBy(
@@ -38,12 +38,12 @@ final class PlantedConsumerGroupBugs {
                                             "groups.consumer.HeartbeatFastPath",
                                             "invalidate",
                                             "byGroup"))
-                            .foundBy(Law.SETTLES.name(), 1, BUILD),
+                            .foundBy(GroupInvariant.SETTLES.name(), 1, BUILD),
                     bug(38, "NO_REBALANCE_WHEN_A_MEMBER_GOES")
                             .describedAs("the partitions of a removed member are not reassigned")
                             .plantedBy(
                                     dropCall("groups.consumer.Members", "remove", "maybeBumpEpoch"))
-                            .foundBy(Law.SETTLES.name(), 2, BUILD));
+                            .foundBy(GroupInvariant.SETTLES.name(), 2, BUILD));
 
     /// For [SubscriptionSchedule].
     static final List<PlantedBug> IN_SUBSCRIPTIONS =
@@ -56,7 +56,7 @@ final class PlantedConsumerGroupBugs {
                                             "groups.consumer.RegexSubscriptions",
                                             "onResolved",
                                             "hasUnsubscribedTargets"))
-                            .foundBy(Law.SETTLES.name(), 95, LONG),
+                            .foundBy(GroupInvariant.SETTLES.name(), 95, LONG),
                     bug(38, "NO_ASSIGNMENT_AMONG_CLASSIC_MEMBERS")
                             .describedAs(
                                     "a group with only classic members computes no new assignment")
@@ -65,7 +65,7 @@ final class PlantedConsumerGroupBugs {
                                             "groups.consumer.Members",
                                             "assignForClassicMembers",
                                             "assign"))
-                            .foundBy(Law.SETTLES.name(), 3, BUILD),
+                            .foundBy(GroupInvariant.SETTLES.name(), 3, BUILD),
                     bug(38, "TOPICS_UNWATCHED_AMONG_CLASSIC_MEMBERS")
                             .describedAs("a group with only classic members ignores topic changes")
                             .plantedBy(
@@ -73,7 +73,7 @@ final class PlantedConsumerGroupBugs {
                                             "groups.consumer.Members",
                                             "assignForClassicMembers",
                                             "maybeBumpEpoch"))
-                            .foundBy(Law.SETTLES.name(), 3, BUILD));
+                            .foundBy(GroupInvariant.SETTLES.name(), 3, BUILD));
 
     private PlantedConsumerGroupBugs() {}
 }

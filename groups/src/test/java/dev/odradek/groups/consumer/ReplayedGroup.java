@@ -55,11 +55,11 @@ public final class ReplayedGroup {
 
     /// Asserts that the states are equal, and reports only the entries that differ.
     public static void assertSame(
-            Map<String, Object> ours, Map<String, Object> theirs, Supplier<String> story) {
+            Map<String, Object> ours, Map<String, Object> theirs, Supplier<String> history) {
         var same = new HashSet<>(ours.keySet());
         same.removeIf(key -> !Objects.equals(ours.get(key), theirs.get(key)));
         ours.keySet().removeAll(same);
         theirs.keySet().removeAll(same);
-        assertThat(ours).as(story).isEqualTo(theirs);
+        assertThat(ours).as(history).isEqualTo(theirs);
     }
 }

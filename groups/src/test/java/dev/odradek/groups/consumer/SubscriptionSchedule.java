@@ -1,7 +1,7 @@
 package dev.odradek.groups.consumer;
 
 import dev.odradek.groups.GroupScenario;
-import dev.odradek.groups.consumer.ConsumerGroupSchedule.Law;
+import dev.odradek.groups.consumer.ConsumerGroupSchedule.GroupInvariant;
 import dev.odradek.groups.heartbeat.TopicsView;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Members of both protocols join, leave, crash and change their topics or patterns in a full group
 /// that is never downgraded, while topics are created, extended and deleted. After each burst of
-/// such events the group must satisfy [Law#SETTLES]: every subscribed partition has one owner.
+/// such events the group must satisfy [GroupInvariant#SETTLES]: every subscribed partition has one owner.
 final class SubscriptionSchedule {
     private static final int SIZE = 4;
     private static final int BURSTS = 25;
@@ -45,7 +45,7 @@ final class SubscriptionSchedule {
             this.instanceId = instanceId;
         }
 
-        boolean reads(String topic) {
+        boolean subscribesTo(String topic) {
             return isRunning && (topics.contains(topic) || topic.matches(pattern));
         }
     }
@@ -67,19 +67,19 @@ final class SubscriptionSchedule {
     void run() {
         for (int burst = 0; burst < BURSTS; burst++) {
             for (int events = 1 + random.nextInt(3); events > 0; events--) {
-                disturb();
+                applyRandomEvent();
                 poll(members.get(random.nextInt(SIZE)));
             }
             for (int ms = 0; ms < SETTLE_MS; ms += HEARTBEAT_MS) {
                 members.forEach(this::poll);
-                scenario.topics().answerLookups();
+                scenario.topics().completeLookups();
                 scenario.advance(HEARTBEAT_MS);
             }
             checkOwners();
         }
     }
 
-    private void disturb() {
+    private void applyRandomEvent() {
         Member member = members.get(random.nextInt(SIZE));
         switch (random.nextInt(10)) {
             case 0 -> scenario = scenario.failover(SIZE, MigrationPolicy.UPGRADE);
@@ -90,7 +90,7 @@ final class SubscriptionSchedule {
                 if (!member.isRunning) {
                     member.isRunning = true;
                     member.isClassic = random.nextBoolean();
-                    startOver(member);
+                    reset(member);
                 }
                 member.topics = TOPICS.stream().filter(_ -> random.nextInt(3) == 0).toList();
                 member.pattern =
@@ -112,7 +112,7 @@ final class SubscriptionSchedule {
         }
     }
 
-    private void startOver(Member member) {
+    private void reset(Member member) {
         member.memberId = member.isClassic ? "" : "member-" + nextId++;
         member.epoch = 0;
         member.owned = List.of();
@@ -123,7 +123,7 @@ final class SubscriptionSchedule {
             scenario.leave(member.memberId, member.instanceId);
         } else if (member.isRunning) {
             var request = heartbeat(member).memberEpoch(member.instanceId == null ? -1 : -2);
-            scenario.ask(Apis.CONSUMER_GROUP_HEARTBEAT, 1, request).get();
+            scenario.send(Apis.CONSUMER_GROUP_HEARTBEAT, 1, request).get();
         }
         member.isRunning = false;
     }
@@ -133,7 +133,7 @@ final class SubscriptionSchedule {
             return;
         }
         if (!member.isClassic) {
-            report(member);
+            sendHeartbeat(member);
         } else if (member.epoch == 0
                 || scenario.heartbeat(member.memberId, member.instanceId, member.epoch)
                         != ErrorCode.NONE) {
@@ -160,10 +160,10 @@ final class SubscriptionSchedule {
                 .topicPartitions(owned);
     }
 
-    private void report(Member member) {
-        var response = scenario.ask(Apis.CONSUMER_GROUP_HEARTBEAT, 1, heartbeat(member)).get();
+    private void sendHeartbeat(Member member) {
+        var response = scenario.send(Apis.CONSUMER_GROUP_HEARTBEAT, 1, heartbeat(member)).get();
         if (response.errorCode() != 0) {
-            startOver(member);
+            reset(member);
             return;
         }
         member.epoch = response.memberEpoch();
@@ -209,7 +209,7 @@ final class SubscriptionSchedule {
         TopicsView view = scenario.topics().view();
         var subscribed = new TreeSet<TopicPartitionId>();
         for (String topic : view.names()) {
-            if (members.stream().anyMatch(member -> member.reads(topic))) {
+            if (members.stream().anyMatch(member -> member.subscribesTo(topic))) {
                 Uuid id = view.idOf(topic);
                 for (int p = 0; p < view.partitionCount(id); p++) {
                     subscribed.add(new TopicPartitionId(id, p));
@@ -224,7 +224,7 @@ final class SubscriptionSchedule {
                         .toList();
         if (!owned.equals(List.copyOf(subscribed))) {
             throw new ViolationException(
-                    Law.SETTLES.name(), "owned partitions %s differ from subscribed partitions %s", owned, subscribed);
+                    GroupInvariant.SETTLES.name(), "owned partitions %s differ from subscribed partitions %s", owned, subscribed);
         }
     }
 }

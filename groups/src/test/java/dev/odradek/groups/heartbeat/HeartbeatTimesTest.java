@@ -17,9 +17,9 @@ class HeartbeatTimesTest {
                     after the interval,   1000,  1100, true
                     clock moved back,     1000,   999, true
                     """)
-    void anAssignmentFollowsAnother(String when, long assignedAtMs, long nowMs, boolean isTime) {
+    void allowsAssignmentOncePerInterval(String description, long assignedAtMs, long nowMs, boolean expected) {
         assertThat(HeartbeatTimes.mayAssign(assignedAtMs, INTERVAL_MS, nowMs))
-                .as(when)
-                .isEqualTo(isTime);
+                .as(description)
+                .isEqualTo(expected);
     }
 }

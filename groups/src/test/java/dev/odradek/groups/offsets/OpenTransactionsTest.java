@@ -15,7 +15,7 @@ class OpenTransactionsTest {
     private final OpenTransactions transactions = new OpenTransactions(new UndoLog());
 
     @Test
-    void aGroupIsOpenAsLongAsOneOfItsProducersIs() {
+    void groupHasOpenTransactionUntilAllProducersEnd() {
         transactions.put(1, "copiers", FIRST, TEN);
         transactions.put(2, "copiers", SECOND, TEN);
         transactions.put(2, "others", FIRST, TEN);
@@ -30,7 +30,7 @@ class OpenTransactionsTest {
     }
 
     @Test
-    void aGroupIsNotOpenWhenItsLastPartitionIsForgotten() {
+    void groupHasNoOpenTransactionAfterLastPartitionIsRemoved() {
         transactions.put(1, "copiers", FIRST, TEN);
         transactions.put(1, "copiers", SECOND, TEN);
 

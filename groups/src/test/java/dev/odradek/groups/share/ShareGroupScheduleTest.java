@@ -3,7 +3,7 @@ package dev.odradek.groups.share;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.GroupScenario;
-import dev.odradek.groups.GroupScenario.Reply;
+import dev.odradek.groups.GroupScenario.CapturedResponse;
 import dev.odradek.groups.ScenarioShareStates;
 import dev.odradek.groups.heartbeat.MemberEpochs;
 import dev.odradek.sim.Seeds;
@@ -35,7 +35,7 @@ class ShareGroupScheduleTest {
     private static final int SETTLE_MS = 2 * SESSION_MS;
 
     @Test
-    void membersReadWhateverHappens() {
+    void invariantsHoldUnderRandomSchedules() {
         Seeds.forEach(50, seed -> new Schedule(new Random(seed)).run());
     }
 
@@ -44,16 +44,16 @@ class ShareGroupScheduleTest {
         int epoch;
 
         /// Whether a response was lost, so that the next heartbeat must be a full one.
-        boolean missedAnswer;
+        boolean needsFullHeartbeat;
 
         Set<String> assigned = Set.of();
-        @Nullable Reply<ShareGroupHeartbeatResponse> heartbeat;
+        @Nullable CapturedResponse<ShareGroupHeartbeatResponse> heartbeat;
 
         Member(String memberId) {
             this.memberId = memberId;
         }
 
-        void startOver() {
+        void reset() {
             epoch = 0;
             assigned = Set.of();
             heartbeat = null;
@@ -64,10 +64,10 @@ class ShareGroupScheduleTest {
         private final Random random;
         private GroupScenario scenario = new GroupScenario();
         private final List<Member> members = new ArrayList<>();
-        private final List<Reply<?>> replies = new ArrayList<>();
+        private final List<CapturedResponse<?>> responses = new ArrayList<>();
 
         /// The partitions whose state the share coordinators have initialized, by topic.
-        private final Map<String, Set<Integer>> kept = new HashMap<>();
+        private final Map<String, Set<Integer>> initialized = new HashMap<>();
 
         Schedule(Random random) {
             this.random = random;
@@ -81,11 +81,11 @@ class ShareGroupScheduleTest {
         void run() {
             for (int i = 0; i < 300; i++) {
                 step();
-                members.forEach(this::hear);
+                members.forEach(this::handleResponse);
             }
             settle();
             scenario.shard().unload(scenario.nowMs());
-            assertThat(replies).allMatch(reply -> reply.count() == 1, "completed exactly once");
+            assertThat(responses).allMatch(pending -> pending.count() == 1, "completed exactly once");
         }
 
         private void step() {
@@ -94,8 +94,8 @@ class ShareGroupScheduleTest {
                 case 0 -> scenario.advance(random.nextInt(60_000));
                 case 1, 2, 3, 4 -> scenario.advance(random.nextInt(HEARTBEAT_MS));
                 case 5 -> leave(member);
-                case 6 -> member.startOver();
-                case 7 -> scenario.commits(random.nextInt(3) != 0);
+                case 6 -> member.reset();
+                case 7 -> scenario.setAutoCommit(random.nextInt(3) != 0);
                 case 8 ->
                         scenario.failAppends(
                                 random.nextInt(4) == 0 ? ErrorCode.NOT_ENOUGH_REPLICAS : null);
@@ -110,8 +110,8 @@ class ShareGroupScheduleTest {
                         grow(random.nextBoolean() ? "a" : "b");
                     }
                 }
-                case 12, 13, 14, 15, 16 -> answerOne();
-                default -> report(member);
+                case 12, 13, 14, 15, 16 -> handleOneStateRequest();
+                default -> sendHeartbeat(member);
             }
         }
 
@@ -121,33 +121,33 @@ class ShareGroupScheduleTest {
         }
 
         /// Applies or rejects a random pending share state request. The response may be lost.
-        private void answerOne() {
-            List<ScenarioShareStates.Question> questions = scenario.shareStates().questions();
-            if (questions.isEmpty()) {
+        private void handleOneStateRequest() {
+            List<ScenarioShareStates.PendingStateRequest> stateRequests = scenario.shareStates().pendingRequests();
+            if (stateRequests.isEmpty()) {
                 return;
             }
-            var question = questions.remove(random.nextInt(questions.size()));
-            boolean isRefused = random.nextInt(4) == 0;
-            if (!isRefused) {
-                keep(question);
+            var stateRequest = stateRequests.remove(random.nextInt(stateRequests.size()));
+            boolean isRejected = random.nextInt(4) == 0;
+            if (!isRejected) {
+                initialize(stateRequest);
             }
             if (random.nextInt(6) > 0) {
-                question.answer(isRefused ? ErrorCode.COORDINATOR_NOT_AVAILABLE : ErrorCode.NONE);
+                stateRequest.respond(isRejected ? ErrorCode.COORDINATOR_NOT_AVAILABLE : ErrorCode.NONE);
             }
         }
 
-        private void keep(ScenarioShareStates.Question question) {
-            question.partitions()
+        private void initialize(ScenarioShareStates.PendingStateRequest stateRequest) {
+            stateRequest.partitions()
                     .forEach((topic, offsets) ->
-                            kept.computeIfAbsent(topic, _ -> new HashSet<>())
+                            initialized.computeIfAbsent(topic, _ -> new HashSet<>())
                                     .addAll(offsets.keySet()));
         }
 
-        private void report(Member member) {
+        private void sendHeartbeat(Member member) {
             if (member.heartbeat == null) {
-                boolean isFull = member.epoch == 0 || member.missedAnswer;
+                boolean isFull = member.epoch == 0 || member.needsFullHeartbeat;
                 member.heartbeat =
-                        ask(
+                        send(
                                 new ShareGroupHeartbeatRequest()
                                         .memberId(member.memberId)
                                         .memberEpoch(member.epoch)
@@ -155,25 +155,25 @@ class ShareGroupScheduleTest {
             }
         }
 
-        private Reply<ShareGroupHeartbeatResponse> ask(ShareGroupHeartbeatRequest request) {
-            var reply = scenario.ask(Apis.SHARE_GROUP_HEARTBEAT, 1, request.groupId("g"));
-            replies.add(reply);
-            return reply;
+        private CapturedResponse<ShareGroupHeartbeatResponse> send(ShareGroupHeartbeatRequest request) {
+            var pending = scenario.send(Apis.SHARE_GROUP_HEARTBEAT, 1, request.groupId("g"));
+            responses.add(pending);
+            return pending;
         }
 
-        private void hear(Member member) {
-            Reply<ShareGroupHeartbeatResponse> reply = member.heartbeat;
-            if (reply == null || !reply.isGiven()) {
+        private void handleResponse(Member member) {
+            CapturedResponse<ShareGroupHeartbeatResponse> pending = member.heartbeat;
+            if (pending == null || !pending.isDone()) {
                 return;
             }
             member.heartbeat = null;
-            member.missedAnswer = reply.isRefused();
-            if (reply.isRefused()) {
+            member.needsFullHeartbeat = pending.isFailed();
+            if (pending.isFailed()) {
                 return;
             }
-            ShareGroupHeartbeatResponse response = reply.get();
+            ShareGroupHeartbeatResponse response = pending.get();
             if (response.errorCode() != 0) {
-                member.startOver();
+                member.reset();
                 return;
             }
             member.epoch = response.memberEpoch();
@@ -182,7 +182,7 @@ class ShareGroupScheduleTest {
                 eachPartition(
                         response.assignment(),
                         (topic, partition) -> {
-                            assertThat(kept.getOrDefault(topic, Set.of())).contains(partition);
+                            assertThat(initialized.getOrDefault(topic, Set.of())).contains(partition);
                             assigned.add(topic + "-" + partition);
                         });
                 member.assigned = assigned;
@@ -200,41 +200,41 @@ class ShareGroupScheduleTest {
 
         private void leave(Member member) {
             if (member.epoch > 0 && member.heartbeat == null) {
-                ask(
+                send(
                         new ShareGroupHeartbeatRequest()
                                 .memberId(member.memberId)
                                 .memberEpoch(MemberEpochs.LEAVING));
             }
-            member.startOver();
+            member.reset();
         }
 
         /// Moves the shard. Pending requests of the old coordinator may still be applied.
         private void failover() {
             scenario.shard().unload(scenario.nowMs());
-            for (var question : scenario.shareStates().questions()) {
+            for (var stateRequest : scenario.shareStates().pendingRequests()) {
                 if (random.nextBoolean()) {
-                    keep(question);
+                    initialize(stateRequest);
                 }
             }
             scenario = scenario.failover();
             for (Member member : members) {
-                member.missedAnswer |= member.heartbeat != null;
+                member.needsFullHeartbeat |= member.heartbeat != null;
                 member.heartbeat = null;
             }
         }
 
         private void settle() {
             scenario.failAppends(null);
-            scenario.commits(true);
+            scenario.setAutoCommit(true);
             for (int ms = 0; ms < SETTLE_MS; ms += HEARTBEAT_MS) {
                 scenario.advance(HEARTBEAT_MS);
                 for (Member member : members) {
-                    hear(member);
-                    report(member);
-                    hear(member);
+                    handleResponse(member);
+                    sendHeartbeat(member);
+                    handleResponse(member);
                 }
-                scenario.shareStates().questions().forEach(this::keep);
-                scenario.shareStates().answerAll(ErrorCode.NONE);
+                scenario.shareStates().pendingRequests().forEach(this::initialize);
+                scenario.shareStates().respondToAll(ErrorCode.NONE);
             }
             var read = new HashSet<String>();
             members.forEach(member -> read.addAll(member.assigned));

@@ -44,31 +44,31 @@ class ShareGroupTest {
                 .subscribedTopicNames(topic == null ? null : List.of(topic));
     }
 
-    private ShareGroupHeartbeatResponse beat(GroupScenario shard, ShareGroupHeartbeatRequest q) {
-        return shard.ask(Apis.SHARE_GROUP_HEARTBEAT, 1, q).get();
+    private ShareGroupHeartbeatResponse heartbeat(GroupScenario shard, ShareGroupHeartbeatRequest q) {
+        return shard.send(Apis.SHARE_GROUP_HEARTBEAT, 1, q).get();
     }
 
     private ShareGroupHeartbeatResponse join(String memberId) {
-        return beat(scenario, request(memberId, 0, "t"));
+        return heartbeat(scenario, request(memberId, 0, "t"));
     }
 
     /// Joins a single member, waits until it has all partitions, and returns its epoch.
     private int joinAlone(String memberId) {
         int epoch = join(memberId).memberEpoch();
-        scenario.shareStates().answerAll(ErrorCode.NONE);
-        ShareGroupHeartbeatResponse answer = beat(scenario, request(memberId, epoch, null));
-        assertThat(partitions(answer)).containsExactly(0, 1, 2, 3);
-        return answer.memberEpoch();
+        scenario.shareStates().respondToAll(ErrorCode.NONE);
+        ShareGroupHeartbeatResponse response = heartbeat(scenario, request(memberId, epoch, null));
+        assertThat(partitions(response)).containsExactly(0, 1, 2, 3);
+        return response.memberEpoch();
     }
 
     private void leave(String memberId) {
-        assertThat(beat(scenario, request(memberId, -1, null)).errorCode()).isZero();
+        assertThat(heartbeat(scenario, request(memberId, -1, null)).errorCode()).isZero();
     }
 
-    private static List<Integer> partitions(ShareGroupHeartbeatResponse answer) {
+    private static List<Integer> partitions(ShareGroupHeartbeatResponse response) {
         var partitions = new ArrayList<Integer>();
-        if (answer.assignment() != null) {
-            answer.assignment()
+        if (response.assignment() != null) {
+            response.assignment()
                     .topicPartitions()
                     .forEach(topic -> partitions.addAll(topic.partitions()));
         }
@@ -78,75 +78,75 @@ class ShareGroupTest {
     // Membership.
 
     @Test
-    void membersGetPartitionsOnceShareCoordinatorsKeepState() {
+    void assignsPartitionsAfterShareStateIsInitialized() {
         ShareGroupHeartbeatResponse first = join("a");
 
         assertThat(partitions(first)).isEmpty();
-        assertThat(scenario.shareStates().questions()).hasSize(1);
-        scenario.shareStates().answerAll(ErrorCode.NONE);
-        assertThat(partitions(beat(scenario, request("a", first.memberEpoch(), null))))
+        assertThat(scenario.shareStates().pendingRequests()).hasSize(1);
+        scenario.shareStates().respondToAll(ErrorCode.NONE);
+        assertThat(partitions(heartbeat(scenario, request("a", first.memberEpoch(), null))))
                 .containsExactly(0, 1, 2, 3);
         assertThat(scenario.counts()).containsEntry(GroupEvent.SHARE_REBALANCE, 2);
     }
 
     @Test
-    void moreMembersThanPartitionsShareThem() {
+    void membersShareSinglePartition() {
         scenario.topics().put("one", 1);
         for (String member : List.of("a", "b")) {
-            beat(scenario, request(member, 0, "one"));
+            heartbeat(scenario, request(member, 0, "one"));
         }
-        scenario.shareStates().answerAll(ErrorCode.NONE);
+        scenario.shareStates().respondToAll(ErrorCode.NONE);
 
         for (String member : List.of("a", "b")) {
-            assertThat(partitions(beat(scenario, request(member, 0, "one")))).containsExactly(0);
+            assertThat(partitions(heartbeat(scenario, request(member, 0, "one")))).containsExactly(0);
         }
     }
 
     @Test
-    void aRefusalIsAskedAgainWithTheNextHeartbeat() {
+    void retriesFailedInitializationOnNextHeartbeat() {
         int epoch = join("a").memberEpoch();
-        scenario.shareStates().answerAll(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        scenario.shareStates().respondToAll(ErrorCode.COORDINATOR_NOT_AVAILABLE);
 
-        beat(scenario, request("a", epoch, null));
+        heartbeat(scenario, request("a", epoch, null));
 
-        assertThat(scenario.shareStates().questions()).hasSize(1);
+        assertThat(scenario.shareStates().pendingRequests()).hasSize(1);
     }
 
     @Test
-    void whatIsNotAnsweredIsAskedAgainAfterAWhile() {
+    void retriesPendingInitializationAfterRetryInterval() {
         int epoch = join("a").memberEpoch();
 
-        beat(scenario, request("a", epoch, null));
-        assertThat(scenario.shareStates().questions()).hasSize(1);
+        heartbeat(scenario, request("a", epoch, null));
+        assertThat(scenario.shareStates().pendingRequests()).hasSize(1);
         scenario.advance(GroupScenario.SHARE_RETRY_MS);
-        beat(scenario, request("a", epoch, null));
+        heartbeat(scenario, request("a", epoch, null));
 
-        assertThat(scenario.shareStates().questions()).hasSize(2);
+        assertThat(scenario.shareStates().pendingRequests()).hasSize(2);
     }
 
     @Test
-    void aNewCoordinatorAsksAtOnceWhatTheOldOneAsked() {
+    void newCoordinatorRetriesInitializationImmediately() {
         int epoch = join("a").memberEpoch();
 
         GroupScenario next = scenario.failover();
-        beat(next, request("a", epoch, null));
+        heartbeat(next, request("a", epoch, null));
 
-        assertThat(next.shareStates().questions()).hasSize(1);
+        assertThat(next.shareStates().pendingRequests()).hasSize(1);
     }
 
     @Test
-    void aSilentMemberIsLost() {
+    void removesMemberAfterSessionTimeout() {
         joinAlone("a");
 
         scenario.advance(SESSION_MS);
 
-        assertThat(scenario.news()).singleElement().asString().contains("Member a in group g has failed and was removed");
-        assertThat(beat(scenario, request("a", 2, null)).errorCode())
+        assertThat(scenario.logMessages()).singleElement().asString().contains("Member a in group g has failed and was removed");
+        assertThat(heartbeat(scenario, request("a", 2, null)).errorCode())
                 .isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID.code());
     }
 
     @Test
-    void aMemberStaysAwaitedWhenItsEndDoesNotReachTheLog() {
+    void retriesMemberRemovalAfterFailedAppend() {
         joinAlone("a");
 
         scenario.failAppends(ErrorCode.NOT_ENOUGH_REPLICAS);
@@ -159,119 +159,119 @@ class ShareGroupTest {
     }
 
     @Test
-    void afterAFailoverMembersHaveTheirSessionTimeoutAgain() {
+    void failoverRestartsSessionTimers() {
         int epoch = joinAlone("a");
 
         GroupScenario next = scenario.failover();
-        assertThat(beat(next, request("a", epoch, null)).errorCode()).isZero();
+        assertThat(heartbeat(next, request("a", epoch, null)).errorCode()).isZero();
         next.advance(SESSION_MS);
 
         assertThat(next.list(List.of("Empty"), List.of("share"))).hasSize(1);
     }
 
     @Test
-    void aTopicMadeAnewWhileThereWasNoCoordinatorIsAssignedOnce() {
+    void assignsTopicRecreatedDuringFailoverOnce() {
         int epoch = joinAlone("a");
         scenario.topics().delete("t");
         scenario.topics().put("t", 1);
 
         GroupScenario next = scenario.failover();
-        epoch = beat(next, request("a", epoch, null)).memberEpoch();
-        next.shareStates().answerAll(ErrorCode.NONE);
-        ShareGroupHeartbeatResponse assigned = beat(next, request("a", epoch, null));
+        epoch = heartbeat(next, request("a", epoch, null)).memberEpoch();
+        next.shareStates().respondToAll(ErrorCode.NONE);
+        ShareGroupHeartbeatResponse assigned = heartbeat(next, request("a", epoch, null));
 
         assertThat(partitions(assigned)).containsExactly(0);
-        assertThat(beat(next, request("a", assigned.memberEpoch(), null)).memberEpoch())
+        assertThat(heartbeat(next, request("a", assigned.memberEpoch(), null)).memberEpoch())
                 .isEqualTo(assigned.memberEpoch());
     }
 
     @Test
-    void whatIsWrongWithAnyRequest() {
-        assertThat(fault(request("", 0, "t"))).isEqualTo("Invalid member id in the request.");
-        assertThat(fault(request("x".repeat(37), 0, "t")))
+    void rejectsInvalidHeartbeatRequests() {
+        assertThat(validationError(request("", 0, "t"))).isEqualTo("Invalid member id in the request.");
+        assertThat(validationError(request("x".repeat(37), 0, "t")))
                 .isEqualTo("Invalid member id in the request.");
-        assertThat(fault(request(" ", 0, "t"))).isEqualTo("MemberId can't be empty.");
-        assertThat(fault(request("a", 0, "t").groupId(""))).isEqualTo("GroupId can't be empty.");
-        assertThat(fault(request("a", 0, "t").rackId(""))).isEqualTo("RackId can't be empty.");
-        assertThat(fault(request("a", 0, null)))
+        assertThat(validationError(request(" ", 0, "t"))).isEqualTo("MemberId can't be empty.");
+        assertThat(validationError(request("a", 0, "t").groupId(""))).isEqualTo("GroupId can't be empty.");
+        assertThat(validationError(request("a", 0, "t").rackId(""))).isEqualTo("RackId can't be empty.");
+        assertThat(validationError(request("a", 0, null)))
                 .isEqualTo("SubscribedTopicNames must be set in first request.");
-        assertThat(fault(request("a", -2, null))).isEqualTo("MemberEpoch is invalid.");
+        assertThat(validationError(request("a", -2, null))).isEqualTo("MemberEpoch is invalid.");
         assertThat(ShareGroupHeartbeat.checkRequest(request("a", 0, "t"))).isNull();
     }
 
-    private static @Nullable String fault(ShareGroupHeartbeatRequest request) {
-        ShareGroupHeartbeatResponse refusal = ShareGroupHeartbeat.checkRequest(request);
-        return refusal == null ? null : refusal.errorMessage();
+    private static @Nullable String validationError(ShareGroupHeartbeatRequest request) {
+        ShareGroupHeartbeatResponse rejection = ShareGroupHeartbeat.checkRequest(request);
+        return rejection == null ? null : rejection.errorMessage();
     }
 
     // Admin operations.
 
-    private GroupScenario.Reply<DeleteGroupsResponse> deleteGroup() {
-        return scenario.ask(
+    private GroupScenario.CapturedResponse<DeleteGroupsResponse> deleteGroup() {
+        return scenario.send(
                 Apis.DELETE_GROUPS, 2, new DeleteGroupsRequest().groupsNames(List.of("g")));
     }
 
-    private static short error(GroupScenario.Reply<DeleteGroupsResponse> reply) {
-        return reply.get().results().getFirst().errorCode();
+    private static short error(GroupScenario.CapturedResponse<DeleteGroupsResponse> pending) {
+        return pending.get().results().getFirst().errorCode();
     }
 
     @Test
-    void aGroupIsDeletedAfterItsState() {
+    void deletesShareStateBeforeGroup() {
         joinAlone("a");
         assertThat(error(deleteGroup())).isEqualTo(ErrorCode.NON_EMPTY_GROUP.code());
         leave("a");
 
-        var reply = deleteGroup();
+        var pending = deleteGroup();
 
-        assertThat(reply.isGiven()).isFalse();
-        assertThat(scenario.shareStates().questions())
+        assertThat(pending.isDone()).isFalse();
+        assertThat(scenario.shareStates().pendingRequests())
                 .singleElement()
-                .matches(question -> question.deletes());
-        scenario.shareStates().answerAll(ErrorCode.NONE);
-        assertThat(error(reply)).isZero();
+                .matches(stateRequest -> stateRequest.isDelete());
+        scenario.shareStates().respondToAll(ErrorCode.NONE);
+        assertThat(error(pending)).isZero();
         assertThat(scenario.list(List.of(), List.of())).isEmpty();
         assertThat(scenario.failover().list(List.of(), List.of())).isEmpty();
     }
 
     @Test
-    void aGroupStaysWhoseStateIsNotDeleted() {
+    void keepsGroupIfStateDeletionFails() {
         joinAlone("a");
         leave("a");
 
-        var refused = deleteGroup();
-        scenario.shareStates().answerAll(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        var failed = deleteGroup();
+        scenario.shareStates().respondToAll(ErrorCode.COORDINATOR_NOT_AVAILABLE);
 
-        assertThat(error(refused)).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE.code());
+        assertThat(error(failed)).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE.code());
         var again = deleteGroup();
-        assertThat(scenario.shareStates().questions()).hasSize(1);
-        scenario.shareStates().answerAll(ErrorCode.NONE);
+        assertThat(scenario.shareStates().pendingRequests()).hasSize(1);
+        scenario.shareStates().respondToAll(ErrorCode.NONE);
         assertThat(error(again)).isZero();
     }
 
     @Test
-    void whoWaitsForShareCoordinatorsIsToldOfANewCoordinator() {
+    void unloadFailsPendingDeletionWithNotCoordinator() {
         joinAlone("a");
         leave("a");
-        var reply = deleteGroup();
+        var pending = deleteGroup();
 
         scenario.shard().unload(scenario.nowMs());
 
-        assertThat(reply.refusal()).isEqualTo(ErrorCode.NOT_COORDINATOR);
+        assertThat(pending.failure()).isEqualTo(ErrorCode.NOT_COORDINATOR);
     }
 
     @Test
-    void aDeletionThatIsNotWrittenIsNotAskedFor() {
+    void doesNotDeleteStateWhenAppendFails() {
         joinAlone("a");
         leave("a");
         scenario.failAppends(ErrorCode.NOT_ENOUGH_REPLICAS);
 
-        var reply = deleteGroup();
+        var pending = deleteGroup();
 
-        assertThat(reply.isRefused()).isTrue();
-        assertThat(scenario.shareStates().questions()).isEmpty();
+        assertThat(pending.isFailed()).isTrue();
+        assertThat(scenario.shareStates().pendingRequests()).isEmpty();
     }
 
-    private GroupScenario.Reply<AlterShareGroupOffsetsResponse> alter(int... partitions) {
+    private GroupScenario.CapturedResponse<AlterShareGroupOffsetsResponse> alter(int... partitions) {
         var topic = new AlterShareGroupOffsetsRequestTopic().topicName("t");
         for (int partition : partitions) {
             topic.partitions()
@@ -282,14 +282,14 @@ class ShareGroupTest {
         }
         var request = new AlterShareGroupOffsetsRequest().groupId("g");
         request.topics().add(topic);
-        return scenario.ask(Apis.ALTER_SHARE_GROUP_OFFSETS, 0, request);
+        return scenario.send(Apis.ALTER_SHARE_GROUP_OFFSETS, 0, request);
     }
 
     private List<Integer> initialized() {
         var request = new DescribeShareGroupOffsetsRequest();
         request.groups().add(new DescribeShareGroupOffsetsRequestGroup().groupId("g").topics(null));
         var partitions = new ArrayList<Integer>();
-        scenario.ask(Apis.DESCRIBE_SHARE_GROUP_OFFSETS, 1, request)
+        scenario.send(Apis.DESCRIBE_SHARE_GROUP_OFFSETS, 1, request)
                 .get()
                 .groups()
                 .getFirst()
@@ -299,17 +299,17 @@ class ShareGroupTest {
     }
 
     @Test
-    void offsetsMakeAGroup() {
-        var reply = alter(1, 4, -1);
-        assertThat(scenario.shareStates().questions().getFirst().partitions().values())
+    void alterOffsetsCreatesGroup() {
+        var pending = alter(1, 4, -1);
+        assertThat(scenario.shareStates().pendingRequests().getFirst().partitions().values())
                 .singleElement()
                 .hasToString("{1=7}");
-        assertThat(reply.isGiven()).isFalse();
-        scenario.shareStates().answerAll(ErrorCode.NONE);
+        assertThat(pending.isDone()).isFalse();
+        scenario.shareStates().respondToAll(ErrorCode.NONE);
 
-        var answered = reply.get().responses().getFirst();
-        assertThat(answered.topicId()).isEqualTo(ScenarioTopics.id("t"));
-        assertThat(answered.partitions())
+        var result = pending.get().responses().getFirst();
+        assertThat(result.topicId()).isEqualTo(ScenarioTopics.id("t"));
+        assertThat(result.partitions())
                 .extracting(p -> ErrorCode.of(p.errorCode()))
                 .containsExactly(
                         ErrorCode.NONE,
@@ -320,17 +320,17 @@ class ShareGroupTest {
     }
 
     @Test
-    void offsetsThatShareCoordinatorsRefuseAreErrors() {
-        var reply = alter(0);
-        scenario.shareStates().answerAll(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    void alterOffsetsReturnsShareCoordinatorError() {
+        var pending = alter(0);
+        scenario.shareStates().respondToAll(ErrorCode.COORDINATOR_NOT_AVAILABLE);
 
-        assertThat(reply.get().responses().getFirst().partitions().getFirst().errorCode())
+        assertThat(pending.get().responses().getFirst().partitions().getFirst().errorCode())
                 .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE.code());
         assertThat(initialized()).isEmpty();
     }
 
     @Test
-    void offsetsOfAGroupWithMembersStay() {
+    void rejectsOffsetChangesForNonEmptyGroup() {
         joinAlone("a");
 
         assertThat(alter(0).get().errorCode()).isEqualTo(ErrorCode.NON_EMPTY_GROUP.code());
@@ -338,26 +338,26 @@ class ShareGroupTest {
                 .isEqualTo(ErrorCode.NON_EMPTY_GROUP.code());
     }
 
-    private GroupScenario.Reply<DeleteShareGroupOffsetsResponse> deleteOffsets(String... topics) {
+    private GroupScenario.CapturedResponse<DeleteShareGroupOffsetsResponse> deleteOffsets(String... topics) {
         var request = new DeleteShareGroupOffsetsRequest().groupId("g");
         for (String topic : topics) {
             request.topics().add(new DeleteShareGroupOffsetsRequestTopic().topicName(topic));
         }
-        return scenario.ask(Apis.DELETE_SHARE_GROUP_OFFSETS, 0, request);
+        return scenario.send(Apis.DELETE_SHARE_GROUP_OFFSETS, 0, request);
     }
 
     @Test
-    void offsetsAreDeletedByTopic() {
+    void deletesOffsetsByTopic() {
         assertThat(deleteOffsets("t").get().errorMessage()).isEqualTo("Group g not found.");
         joinAlone("a");
         leave("a");
         scenario.topics().put("unread", 1);
 
-        var reply = deleteOffsets("t", "unread", "nowhere");
+        var pending = deleteOffsets("t", "unread", "nowhere");
         assertThat(initialized()).isEmpty();
-        scenario.shareStates().answerAll(ErrorCode.NONE);
+        scenario.shareStates().respondToAll(ErrorCode.NONE);
 
-        assertThat(reply.get().responses())
+        assertThat(pending.get().responses())
                 .extracting(t -> t.topicName() + " " + t.errorMessage())
                 .containsExactly(
                         "t null",
@@ -366,16 +366,16 @@ class ShareGroupTest {
     }
 
     @Test
-    void aDeletionOfOffsetsThatFailsCanBeRepeated() {
+    void failedOffsetDeletionCanBeRetried() {
         joinAlone("a");
         leave("a");
 
-        var refused = deleteOffsets("t");
-        scenario.shareStates().answerAll(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-        assertThat(refused.get().responses().getFirst().errorCode())
+        var failed = deleteOffsets("t");
+        scenario.shareStates().respondToAll(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        assertThat(failed.get().responses().getFirst().errorCode())
                 .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE.code());
         var again = deleteOffsets("t");
-        scenario.shareStates().answerAll(ErrorCode.NONE);
+        scenario.shareStates().respondToAll(ErrorCode.NONE);
 
         assertThat(again.get().responses().getFirst().errorCode()).isZero();
     }

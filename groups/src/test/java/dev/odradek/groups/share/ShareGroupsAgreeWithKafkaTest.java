@@ -54,7 +54,7 @@ class ShareGroupsAgreeWithKafkaTest {
     private static final String[] TOPICS = {"a", "b", "c", "d"};
 
     @Test
-    void membersAndOperators() {
+    void heartbeatsAndAdminRequestsMatchKafka() {
         Seeds.forEach(
                 5,
                 seed -> {
@@ -89,9 +89,9 @@ class ShareGroupsAgreeWithKafkaTest {
         private KafkaShard kafka = new KafkaShard(scenario, SETTINGS, List.of());
         private ReplayedShareGroup ours = new ReplayedShareGroup();
         private ReplayedShareGroup theirs = new ReplayedShareGroup();
-        private final List<InitializeShareGroupStateParameters> asked = new ArrayList<>();
+        private final List<InitializeShareGroupStateParameters> kafkaInitializations = new ArrayList<>();
         private final List<Client> clients = new ArrayList<>();
-        private final List<String> story = new ArrayList<>();
+        private final List<String> history = new ArrayList<>();
 
         Run(Random random) {
             this.random = random;
@@ -104,24 +104,24 @@ class ShareGroupsAgreeWithKafkaTest {
 
         void step() {
             scenario.advance(1 + (random.nextInt(30) == 0 ? random.nextInt(60_000) : 0));
-            kafka.follow();
+            kafka.catchUp();
             if (random.nextInt(40) == 0) {
                 changeTopics();
             }
             if (random.nextInt(4) == 0) {
-                answer(random.nextInt(4) == 0);
+                completeInitializations(random.nextInt(4) == 0);
             }
             if (random.nextInt(100) == 0) {
-                changePlaces();
+                swapLogs();
             }
             if (random.nextInt(80) == 0) {
                 for (Client client : List.copyOf(clients)) {
                     var leave = request(client).memberEpoch(-1);
-                    learn(client, leave, ask(leave));
+                    handleResponse(client, leave, sendToBoth(leave));
                 }
             }
             if (clients.isEmpty() && random.nextInt(4) > 0) {
-                operate(random.nextInt(5));
+                runAdminOperation(random.nextInt(5));
                 return;
             }
             if (clients.isEmpty() || (clients.size() < 8 && random.nextInt(12) == 0)) {
@@ -129,14 +129,14 @@ class ShareGroupsAgreeWithKafkaTest {
             }
             Client client = clients.get(random.nextInt(clients.size()));
             ShareGroupHeartbeatRequest request = request(client);
-            story.add(scenario.nowMs() + " " + request);
-            learn(client, request, ask(request));
+            history.add(scenario.nowMs() + " " + request);
+            handleResponse(client, request, sendToBoth(request));
             describe();
         }
 
         /// Reloads each coordinator from the other's log.
-        private void changePlaces() {
-            answer(false);
+        private void swapLogs() {
+            completeInitializations(false);
             List<CoordinatorRecord> ourLog = scenario.log();
             scenario =
                     new GroupScenario(
@@ -148,12 +148,12 @@ class ShareGroupsAgreeWithKafkaTest {
             kafka = new KafkaShard(scenario, SETTINGS, ourLog);
             ours = new ReplayedShareGroup();
             theirs = new ReplayedShareGroup();
-            story.add("swapped logs");
+            history.add("swapped logs");
             compareLogs();
         }
 
-        private String told() {
-            return String.join("\n", story.subList(Math.max(0, story.size() - 12), story.size()));
+        private String recentHistory() {
+            return String.join("\n", history.subList(Math.max(0, history.size() - 12), history.size()));
         }
 
         /// Completes pending initializations before deleting a topic, because Kafka mishandles that
@@ -162,45 +162,45 @@ class ShareGroupsAgreeWithKafkaTest {
             String topic = TOPICS[random.nextInt(TOPICS.length)];
             Uuid id = scenario.topics().view().idOf(topic);
             if (!id.isZero() && random.nextInt(3) == 0) {
-                answer(false);
+                completeInitializations(false);
                 scenario.topics().delete(topic);
                 scenario.decide(
                         (shard, result) -> shard.onTopicsDeleted(Map.of(topic, id), result));
-                kafka.follow();
-                kafka.ask(() ->
-                        kafka.shard().maybeCleanupShareGroupState(Set.of(KafkaShard.kafkas(id))));
-                story.add("deleted " + topic);
+                kafka.catchUp();
+                kafka.execute(() ->
+                        kafka.shard().maybeCleanupShareGroupState(Set.of(KafkaShard.toKafka(id))));
+                history.add("deleted " + topic);
             } else {
                 int before = id.isZero() ? 0 : scenario.topics().view().partitionCount(id);
                 scenario.topics().put(topic, before + 1 + random.nextInt(3));
-                kafka.follow();
-                story.add("created partitions of " + topic);
+                kafka.catchUp();
+                history.add("created partitions of " + topic);
             }
             compareLogs();
         }
 
         /// Completes the pending initialize requests of both coordinators.
-        private void answer(boolean isRefused) {
-            List<ScenarioShareStates.Question> questions = scenario.shareStates().questions();
-            assertThat(questions).as(() -> told()).hasSameSizeAs(asked);
-            for (int i = 0; i < asked.size(); i++) {
-                compareOffsets(questions.get(i).partitions(), partitions(asked.get(i)));
+        private void completeInitializations(boolean isRejected) {
+            List<ScenarioShareStates.PendingStateRequest> stateRequests = scenario.shareStates().pendingRequests();
+            assertThat(stateRequests).as(() -> recentHistory()).hasSameSizeAs(kafkaInitializations);
+            for (int i = 0; i < kafkaInitializations.size(); i++) {
+                compareOffsets(stateRequests.get(i).partitions(), partitions(kafkaInitializations.get(i)));
             }
-            story.add((isRefused ? "rejected " : "initialized ") + questions);
-            scenario.shareStates().answerAll(error(isRefused));
-            for (InitializeShareGroupStateParameters each : asked) {
+            history.add((isRejected ? "rejected " : "initialized ") + stateRequests);
+            scenario.shareStates().respondToAll(error(isRejected));
+            for (InitializeShareGroupStateParameters each : kafkaInitializations) {
                 var topics = new HashMap<org.apache.kafka.common.Uuid, Set<Integer>>();
                 for (var topic : each.groupTopicPartitionData().topicsData()) {
                     var partitions = new HashSet<Integer>();
                     topic.partitions().forEach(p -> partitions.add(p.partition()));
                     topics.put(topic.topicId(), partitions);
                 }
-                kafka.ask(() ->
-                        isRefused
+                kafka.execute(() ->
+                        isRejected
                                 ? kafka.shard().uninitializeShareGroupState("g", topics)
                                 : kafka.shard().initializeShareGroupState("g", topics));
             }
-            asked.clear();
+            kafkaInitializations.clear();
             compareLogs();
         }
 
@@ -210,22 +210,22 @@ class ShareGroupsAgreeWithKafkaTest {
                 Map<String, Map<Integer, Long>> actual, Map<String, Map<Integer, Long>> expected) {
             var comparable = new TreeMap<String, Map<Integer, Long>>();
             actual.forEach((topic, offsets) -> {
-                Map<Integer, Long> kafkas = expected.getOrDefault(topic, Map.of());
+                Map<Integer, Long> kafkaOffsets = expected.getOrDefault(topic, Map.of());
                 var copy = new TreeMap<>(offsets);
-                copy.replaceAll((p, offset) -> kafkas.getOrDefault(p, 0L) == -1 ? -1L : offset);
+                copy.replaceAll((p, offset) -> kafkaOffsets.getOrDefault(p, 0L) == -1 ? -1L : offset);
                 comparable.put(topic, copy);
             });
-            assertThat(comparable).as(() -> told()).isEqualTo(expected);
+            assertThat(comparable).as(() -> recentHistory()).isEqualTo(expected);
         }
 
         /// Kafka gives consecutive resets the same state epoch.
-        private void raiseKafkasEpoch() {
+        private void bumpKafkaEpoch() {
             var epochs =
                     (GroupEpochs) Objects.requireNonNull(theirs.state(kafka.log()).get("epochs"));
             var record =
                     GroupCoordinatorRecordHelpers.newShareGroupEpochRecord(
                             "g", epochs.group() + 1, epochs.metadataHash());
-            kafka.ask(() -> new CoordinatorResult<>(List.of(record), true));
+            kafka.execute(() -> new CoordinatorResult<>(List.of(record), true));
         }
 
         private static Map<String, Map<Integer, Long>> partitions(
@@ -236,7 +236,7 @@ class ShareGroupsAgreeWithKafkaTest {
                 var offsets = new TreeMap<Integer, Long>();
                 topic.partitions().forEach(p -> offsets.put(p.partition(), p.startOffset()));
                 partitions.put(
-                        ScenarioShareStates.key(group.groupId(), KafkaShard.ours(topic.topicId())),
+                        ScenarioShareStates.key(group.groupId(), KafkaShard.fromKafka(topic.topicId())),
                         offsets);
             }
             return partitions;
@@ -244,7 +244,7 @@ class ShareGroupsAgreeWithKafkaTest {
 
         private void compareLogs() {
             assertThat(ours.state(scenario.log()))
-                    .as(() -> told())
+                    .as(() -> recentHistory())
                     .isEqualTo(theirs.state(kafka.log()));
         }
 
@@ -264,10 +264,10 @@ class ShareGroupsAgreeWithKafkaTest {
                             .memberId(client.memberId)
                             .memberEpoch(client.epoch);
             if (client.epoch > 0) {
-                int whim = random.nextInt(40);
-                if (whim == 0) {
+                int roll = random.nextInt(40);
+                if (roll == 0) {
                     return request.memberEpoch(-1);
-                } else if (whim == 1) {
+                } else if (roll == 1) {
                     request.memberEpoch(client.epoch + random.nextInt(3) - 1);
                 }
             }
@@ -287,90 +287,90 @@ class ShareGroupsAgreeWithKafkaTest {
             return request;
         }
 
-        private ShareGroupHeartbeatResponse ask(ShareGroupHeartbeatRequest request) {
+        private ShareGroupHeartbeatResponse sendToBoth(ShareGroupHeartbeatRequest request) {
             int ourEnd = scenario.log().size();
             int theirEnd = kafka.log().size();
             var expected =
-                    kafka.ask(() ->
+                    kafka.execute(() ->
                             kafka.shard()
                                     .shareGroupHeartbeat(
                                             kafka.context(ApiKeys.SHARE_GROUP_HEARTBEAT, VERSION),
-                                            KafkaShard.kafkas(
+                                            KafkaShard.toKafka(
                                                     request,
                                                     VERSION,
                                                     r ->
                                                             new ShareGroupHeartbeatRequestData(
                                                                     r, VERSION))));
-            var answer = scenario.ask(Apis.SHARE_GROUP_HEARTBEAT, VERSION, request).get();
+            var response = scenario.send(Apis.SHARE_GROUP_HEARTBEAT, VERSION, request).get();
             compareLogs();
             assertThat(keys(scenario.log(), ourEnd))
-                    .as(() -> told())
+                    .as(() -> recentHistory())
                     .isEqualTo(keys(kafka.log(), theirEnd));
-            assertThat(answer.errorCode()).as(() -> told()).isEqualTo(expected.error().code());
-            assertThat(answer.errorMessage()).as(() -> told()).isEqualTo(expected.message());
+            assertThat(response.errorCode()).as(() -> recentHistory()).isEqualTo(expected.error().code());
+            assertThat(response.errorMessage()).as(() -> recentHistory()).isEqualTo(expected.message());
             if (expected.response() != null) {
-                expected.response().getValue().ifPresent(asked::add);
-                var expectedAnswer =
-                        KafkaShard.ours(
+                expected.response().getValue().ifPresent(kafkaInitializations::add);
+                var expectedResponse =
+                        KafkaShard.fromKafka(
                                 expected.response().getKey(),
                                 VERSION,
                                 r -> ShareGroupHeartbeatResponse.read(r, VERSION));
-                assertThat(sorted(answer)).as(() -> told()).isEqualTo(sorted(expectedAnswer));
+                assertThat(sorted(response)).as(() -> recentHistory()).isEqualTo(sorted(expectedResponse));
             }
-            return answer;
+            return response;
         }
 
         private static List<Message> keys(List<CoordinatorRecord> log, int from) {
             return log.subList(from, log.size()).stream().map(CoordinatorRecord::key).toList();
         }
 
-        private static ShareGroupHeartbeatResponse sorted(ShareGroupHeartbeatResponse answer) {
-            if (answer.assignment() != null) {
-                var topics = new ArrayList<>(answer.assignment().topicPartitions());
+        private static ShareGroupHeartbeatResponse sorted(ShareGroupHeartbeatResponse response) {
+            if (response.assignment() != null) {
+                var topics = new ArrayList<>(response.assignment().topicPartitions());
                 topics.forEach(
                         topic -> topic.partitions(topic.partitions().stream().sorted().toList()));
                 topics.sort((one, other) -> one.topicId().compareTo(other.topicId()));
-                answer.assignment().topicPartitions(topics);
+                response.assignment().topicPartitions(topics);
             }
-            return answer;
+            return response;
         }
 
-        private void learn(
+        private void handleResponse(
                 Client client,
                 ShareGroupHeartbeatRequest request,
-                ShareGroupHeartbeatResponse answer) {
+                ShareGroupHeartbeatResponse response) {
             if (request.memberEpoch() < 0) {
                 clients.remove(client);
-            } else if (answer.errorCode() != 0) {
+            } else if (response.errorCode() != 0) {
                 client.epoch = 0;
                 if (random.nextInt(4) == 0) {
                     clients.remove(client);
                 }
             } else if (random.nextInt(15) > 0) {
-                client.epoch = answer.memberEpoch();
+                client.epoch = response.memberEpoch();
             }
         }
 
         private void describe() {
             var request = new ShareGroupDescribeRequest().groupIds(List.of("g"));
-            var answer = scenario.ask(Apis.SHARE_GROUP_DESCRIBE, VERSION, request).get();
+            var response = scenario.send(Apis.SHARE_GROUP_DESCRIBE, VERSION, request).get();
             var expected =
                     new ShareGroupDescribeResponseData()
                             .setGroups(
                                     kafka.shard().shareGroupDescribe(List.of("g"), Long.MAX_VALUE));
-            assertThat(members(answer))
-                    .as(() -> told())
+            assertThat(members(response))
+                    .as(() -> recentHistory())
                     .isEqualTo(
                             members(
-                                    KafkaShard.ours(
+                                    KafkaShard.fromKafka(
                                             expected,
                                             VERSION,
                                             r -> ShareGroupDescribeResponse.read(r, VERSION))));
         }
 
         /// Returns the group description in a form that ignores order.
-        private static Map<String, Object> members(ShareGroupDescribeResponse answer) {
-            var group = answer.groups().getFirst();
+        private static Map<String, Object> members(ShareGroupDescribeResponse response) {
+            var group = response.groups().getFirst();
             var described = new TreeMap<String, Object>();
             for (var member : group.members()) {
                 var assigned = new HashMap<Uuid, Set<Integer>>();
@@ -390,15 +390,15 @@ class ShareGroupsAgreeWithKafkaTest {
             return described;
         }
 
-        private void operate(int what) {
-            if (what <= 2) {
-                answer(false);
-                boolean isRefused = random.nextInt(4) == 0;
-                story.add(scenario.nowMs() + " delete " + what + ", rejected " + isRefused);
-                if (what == 0) {
-                    deleteGroup(isRefused);
+        private void runAdminOperation(int kind) {
+            if (kind <= 2) {
+                completeInitializations(false);
+                boolean isRejected = random.nextInt(4) == 0;
+                history.add(scenario.nowMs() + " delete " + kind + ", rejected " + isRejected);
+                if (kind == 0) {
+                    deleteGroup(isRejected);
                 } else {
-                    deleteOffsets(isRefused);
+                    deleteOffsets(isRejected);
                 }
                 compareLogs();
             } else {
@@ -406,27 +406,27 @@ class ShareGroupsAgreeWithKafkaTest {
             }
         }
 
-        private void deleteGroup(boolean isRefused) {
+        private void deleteGroup(boolean isRejected) {
             var ids = List.of("g");
-            var reply =
-                    scenario.ask(Apis.DELETE_GROUPS, 2, new DeleteGroupsRequest().groupsNames(ids));
-            List<ScenarioShareStates.Question> questions = scenario.shareStates().questions();
-            var requests = kafka.ask(() -> kafka.shard().sharePartitionDeleteRequests(ids));
+            var pending =
+                    scenario.send(Apis.DELETE_GROUPS, 2, new DeleteGroupsRequest().groupsNames(ids));
+            List<ScenarioShareStates.PendingStateRequest> stateRequests = scenario.shareStates().pendingRequests();
+            var requests = kafka.execute(() -> kafka.shard().sharePartitionDeleteRequests(ids));
             var request = Objects.requireNonNull(requests.response()).get("g");
-            boolean isAsked = request != null && request.getValue() == Errors.NONE;
-            assertThat(questions).as(() -> told()).hasSize(isAsked ? 1 : 0);
-            if (request != null && isAsked) {
-                assertThat(questions.getFirst().partitions().keySet())
-                        .as(() -> told())
+            boolean isRequested = request != null && request.getValue() == Errors.NONE;
+            assertThat(stateRequests).as(() -> recentHistory()).hasSize(isRequested ? 1 : 0);
+            if (request != null && isRequested) {
+                assertThat(stateRequests.getFirst().partitions().keySet())
+                        .as(() -> recentHistory())
                         .isEqualTo(deleted(request.getKey()).keySet());
-                scenario.shareStates().answerAll(error(isRefused));
+                scenario.shareStates().respondToAll(error(isRejected));
             }
-            ErrorCode expected = isRefused ? error(true) : ErrorCode.NONE;
+            ErrorCode expected = isRejected ? error(true) : ErrorCode.NONE;
             if (request != null && request.getValue() != Errors.NONE) {
                 expected = ErrorCode.of(request.getValue().code());
-            } else if (!isAsked || !isRefused) {
+            } else if (!isRequested || !isRejected) {
                 var deletions =
-                        kafka.ask(() ->
+                        kafka.execute(() ->
                                 kafka.shard()
                                         .deleteGroups(
                                                 kafka.context(ApiKeys.DELETE_GROUPS, 2), ids));
@@ -434,53 +434,53 @@ class ShareGroupsAgreeWithKafkaTest {
                         ErrorCode.of(
                                 Objects.requireNonNull(deletions.response()).find("g").errorCode());
             }
-            assertThat(ErrorCode.of(reply.get().results().getFirst().errorCode()))
-                    .as(() -> told())
+            assertThat(ErrorCode.of(pending.get().results().getFirst().errorCode()))
+                    .as(() -> recentHistory())
                     .isEqualTo(expected);
         }
 
-        private void deleteOffsets(boolean isRefused) {
+        private void deleteOffsets(boolean isRejected) {
             String name = TOPICS[random.nextInt(TOPICS.length)];
             var request = new DeleteShareGroupOffsetsRequest().groupId("g");
             request.topics().add(new DeleteShareGroupOffsetsRequestTopic().topicName(name));
-            var reply = scenario.ask(Apis.DELETE_SHARE_GROUP_OFFSETS, 0, request);
+            var pending = scenario.send(Apis.DELETE_SHARE_GROUP_OFFSETS, 0, request);
             var initiated =
-                    kafka.ask(() ->
+                    kafka.execute(() ->
                             kafka.shard()
                                     .initiateDeleteShareGroupOffsets(
                                             "g",
-                                            KafkaShard.kafkas(
+                                            KafkaShard.toKafka(
                                                     request,
                                                     0,
                                                     r ->
                                                             new DeleteShareGroupOffsetsRequestData(
                                                                     r, (short) 0))));
             var holder = Objects.requireNonNull(initiated.response());
-            List<ScenarioShareStates.Question> questions = scenario.shareStates().questions();
-            boolean isAsked = holder.deleteStateRequestParameters() != null;
-            assertThat(questions).as(() -> told()).hasSize(isAsked ? 1 : 0);
-            if (isAsked) {
-                assertThat(questions.getFirst().partitions())
-                        .as(() -> told())
+            List<ScenarioShareStates.PendingStateRequest> stateRequests = scenario.shareStates().pendingRequests();
+            boolean isRequested = holder.deleteStateRequestParameters() != null;
+            assertThat(stateRequests).as(() -> recentHistory()).hasSize(isRequested ? 1 : 0);
+            if (isRequested) {
+                assertThat(stateRequests.getFirst().partitions())
+                        .as(() -> recentHistory())
                         .isEqualTo(deleted(holder.deleteStateRequestParameters()));
-                scenario.shareStates().answerAll(error(isRefused));
-                if (!isRefused) {
+                scenario.shareStates().respondToAll(error(isRejected));
+                if (!isRejected) {
                     Uuid id = scenario.topics().view().idOf(name);
-                    kafka.ask(() ->
+                    kafka.execute(() ->
                             kafka.shard()
                                     .completeDeleteShareGroupOffsets(
-                                            "g", Map.of(KafkaShard.kafkas(id), name), List.of()));
+                                            "g", Map.of(KafkaShard.toKafka(id), name), List.of()));
                 }
             }
-            assertThat(reply.get().errorCode())
-                    .as(() -> told())
+            assertThat(pending.get().errorCode())
+                    .as(() -> recentHistory())
                     .isEqualTo(holder.topLevelErrorCode());
-            assertThat(reply.get().errorMessage() == null)
+            assertThat(pending.get().errorMessage() == null)
                     .isEqualTo(holder.topLevelErrorMessage() == null);
         }
 
-        private static ErrorCode error(boolean isRefused) {
-            return isRefused ? ErrorCode.COORDINATOR_NOT_AVAILABLE : ErrorCode.NONE;
+        private static ErrorCode error(boolean isRejected) {
+            return isRejected ? ErrorCode.COORDINATOR_NOT_AVAILABLE : ErrorCode.NONE;
         }
 
         private static Map<String, Map<Integer, Long>> deleted(
@@ -491,7 +491,7 @@ class ShareGroupsAgreeWithKafkaTest {
                 var offsets = new TreeMap<Integer, Long>();
                 topic.partitions().forEach(p -> offsets.put(p.partition(), -1L));
                 partitions.put(
-                        ScenarioShareStates.key(group.groupId(), KafkaShard.ours(topic.topicId())),
+                        ScenarioShareStates.key(group.groupId(), KafkaShard.fromKafka(topic.topicId())),
                         offsets);
             }
             return partitions;
@@ -508,28 +508,28 @@ class ShareGroupsAgreeWithKafkaTest {
                                     .startOffset(random.nextInt(100)));
             var request = new AlterShareGroupOffsetsRequest().groupId("g");
             request.topics().add(topic);
-            story.add(scenario.nowMs() + " " + request);
+            history.add(scenario.nowMs() + " " + request);
             var expected =
-                    kafka.ask(() ->
+                    kafka.execute(() ->
                             kafka.shard()
                                     .alterShareGroupOffsets(
                                             "g",
-                                            KafkaShard.kafkas(
+                                            KafkaShard.toKafka(
                                                     request,
                                                     0,
                                                     r ->
                                                             new AlterShareGroupOffsetsRequestData(
                                                                     r, (short) 0))));
-            var reply = scenario.ask(Apis.ALTER_SHARE_GROUP_OFFSETS, 0, request);
+            var pending = scenario.send(Apis.ALTER_SHARE_GROUP_OFFSETS, 0, request);
             var response = expected.response();
             if (response != null
                     && !response.getValue().groupTopicPartitionData().topicsData().isEmpty()) {
-                assertThat(reply.isGiven()).isFalse();
-                asked.add(response.getValue());
-                raiseKafkasEpoch();
+                assertThat(pending.isDone()).isFalse();
+                kafkaInitializations.add(response.getValue());
+                bumpKafkaEpoch();
             } else {
-                assertThat(reply.get().errorCode())
-                        .as(() -> told())
+                assertThat(pending.get().errorCode())
+                        .as(() -> recentHistory())
                         .isEqualTo(expected.error().code());
             }
             compareLogs();

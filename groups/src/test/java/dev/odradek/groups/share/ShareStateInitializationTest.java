@@ -3,8 +3,8 @@ package dev.odradek.groups.share;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.groups.GroupScenario;
-import dev.odradek.groups.GroupScenario.Reply;
-import dev.odradek.groups.ScenarioShareStates.Question;
+import dev.odradek.groups.GroupScenario.CapturedResponse;
+import dev.odradek.groups.ScenarioShareStates.PendingStateRequest;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.AlterShareGroupOffsetsRequest;
 import dev.odradek.wire.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition;
@@ -36,7 +36,7 @@ class ShareStateInitializationTest {
                         .memberId(memberId)
                         .memberEpoch(epoch)
                         .subscribedTopicNames(List.of("t"));
-        return scenario.ask(Apis.SHARE_GROUP_HEARTBEAT, 1, request).get();
+        return scenario.send(Apis.SHARE_GROUP_HEARTBEAT, 1, request).get();
     }
 
     /// Joins or rejoins, and returns the member's partitions.
@@ -54,43 +54,43 @@ class ShareStateInitializationTest {
     }
 
     /// Removes and returns the only pending request.
-    private Question request() {
-        assertThat(scenario.shareStates().questions()).hasSize(1);
-        return scenario.shareStates().questions().removeFirst();
+    private PendingStateRequest request() {
+        assertThat(scenario.shareStates().pendingRequests()).hasSize(1);
+        return scenario.shareStates().pendingRequests().removeFirst();
     }
 
-    private static Map<Integer, Long> offsets(Question request) {
-        assertThat(request.deletes()).isFalse();
+    private static Map<Integer, Long> offsets(PendingStateRequest request) {
+        assertThat(request.isDelete()).isFalse();
         assertThat(request.partitions()).hasSize(1);
         return request.partitions().values().iterator().next();
     }
 
     private void joinAndInitialize() {
         join();
-        request().answer(ErrorCode.NONE);
+        request().respond(ErrorCode.NONE);
         assertThat(join()).containsExactly(0, 1);
     }
 
-    private Reply<AlterShareGroupOffsetsResponse> reset(long offset) {
+    private CapturedResponse<AlterShareGroupOffsetsResponse> reset(long offset) {
         var topic = new AlterShareGroupOffsetsRequestTopic().topicName("t");
         topic.partitions()
                 .add(
                         new AlterShareGroupOffsetsRequestPartition()
                                 .partitionIndex(0)
                                 .startOffset(offset));
-        return scenario.ask(
+        return scenario.send(
                 Apis.ALTER_SHARE_GROUP_OFFSETS,
                 0,
                 new AlterShareGroupOffsetsRequest().groupId("g").topics(List.of(topic)));
     }
 
-    private static ErrorCode error(Reply<AlterShareGroupOffsetsResponse> reply) {
-        return ErrorCode.of(reply.get().responses().getFirst().partitions().getFirst().errorCode());
+    private static ErrorCode error(CapturedResponse<AlterShareGroupOffsetsResponse> pending) {
+        return ErrorCode.of(pending.get().responses().getFirst().partitions().getFirst().errorCode());
     }
 
     private void deleteOffsets() {
         var topic = new DeleteShareGroupOffsetsRequestTopic().topicName("t");
-        scenario.ask(
+        scenario.send(
                 Apis.DELETE_SHARE_GROUP_OFFSETS,
                 0,
                 new DeleteShareGroupOffsetsRequest().groupId("g").topics(List.of(topic)));
@@ -102,10 +102,10 @@ class ShareStateInitializationTest {
         scenario.topics().put("t", 3);
 
         join();
-        Question first = request();
-        first.answer(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        PendingStateRequest first = request();
+        first.respond(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         join();
-        Question retry = request();
+        PendingStateRequest retry = request();
         scenario = scenario.failover();
         join();
 
@@ -116,10 +116,10 @@ class ShareStateInitializationTest {
     @Test
     void newTopicFollowsAutoOffsetResetAlsoWhenRetried() {
         join();
-        Question first = request();
+        PendingStateRequest first = request();
         scenario.advance(GroupScenario.SHARE_RETRY_MS);
         heartbeat("b", 0);
-        Question retry = request();
+        PendingStateRequest retry = request();
         scenario = scenario.failover();
         join();
 
@@ -142,8 +142,8 @@ class ShareStateInitializationTest {
     @Test
     void eachResetHasHigherEpoch() {
         reset(5);
-        Question first = request();
-        first.answer(ErrorCode.NONE);
+        PendingStateRequest first = request();
+        first.respond(ErrorCode.NONE);
         scenario = scenario.failover();
 
         reset(8);
@@ -165,14 +165,14 @@ class ShareStateInitializationTest {
     @Test
     void supersededInitializationDoesNotMakePartitionAssignable() {
         join();
-        Question first = request();
+        PendingStateRequest first = request();
         leave();
         reset(5);
-        Question reset = request();
+        PendingStateRequest reset = request();
 
-        first.answer(ErrorCode.NONE);
+        first.respond(ErrorCode.NONE);
         assertThat(join()).containsExactly(1);
-        reset.answer(ErrorCode.NONE);
+        reset.respond(ErrorCode.NONE);
 
         assertThat(join()).containsExactly(0, 1);
     }
@@ -180,15 +180,15 @@ class ShareStateInitializationTest {
     @Test
     void deletionWaitsForInitializationInFlight() {
         join();
-        Question initialization = request();
+        PendingStateRequest initialization = request();
         leave();
 
         var deletion =
-                scenario.ask(
+                scenario.send(
                         Apis.DELETE_GROUPS, 2, new DeleteGroupsRequest().groupsNames(List.of("g")));
-        assertThat(scenario.shareStates().questions()).isEmpty();
-        initialization.answer(ErrorCode.NONE);
-        request().answer(ErrorCode.NONE);
+        assertThat(scenario.shareStates().pendingRequests()).isEmpty();
+        initialization.respond(ErrorCode.NONE);
+        request().respond(ErrorCode.NONE);
 
         assertThat(deletion.get().results().getFirst().errorCode()).isZero();
     }
@@ -198,13 +198,13 @@ class ShareStateInitializationTest {
         joinAndInitialize();
         leave();
         deleteOffsets();
-        Question deletion = request();
+        PendingStateRequest deletion = request();
 
         assertThat(join()).isEmpty();
-        assertThat(scenario.shareStates().questions()).isEmpty();
-        deletion.answer(ErrorCode.NONE);
-        Question initialization = request();
-        initialization.answer(ErrorCode.NONE);
+        assertThat(scenario.shareStates().pendingRequests()).isEmpty();
+        deletion.respond(ErrorCode.NONE);
+        PendingStateRequest initialization = request();
+        initialization.respond(ErrorCode.NONE);
 
         assertThat(offsets(initialization)).isEqualTo(Map.of(0, -1L, 1, -1L));
         assertThat(join()).containsExactly(0, 1);
@@ -215,11 +215,11 @@ class ShareStateInitializationTest {
         joinAndInitialize();
         leave();
         reset(5);
-        Question reset = request();
+        PendingStateRequest reset = request();
         deleteOffsets();
 
-        reset.answer(ErrorCode.NONE);
-        request().answer(ErrorCode.NONE);
+        reset.respond(ErrorCode.NONE);
+        request().respond(ErrorCode.NONE);
 
         assertThat(join()).isEmpty();
         assertThat(offsets(request())).isEqualTo(Map.of(0, -1L, 1, -1L));
@@ -229,10 +229,10 @@ class ShareStateInitializationTest {
     void newGroupOvertakesEpochOfDeletedGroup() {
         join();
 
-        request().answer(ErrorCode.FENCED_STATE_EPOCH);
+        request().respond(ErrorCode.FENCED_STATE_EPOCH);
         scenario.shareStates().summarizeAll(40, -1);
-        Question retry = request();
-        retry.answer(ErrorCode.NONE);
+        PendingStateRequest retry = request();
+        retry.respond(ErrorCode.NONE);
 
         assertThat(retry.stateEpoch()).isEqualTo(41);
         assertThat(join()).containsExactly(0, 1);
@@ -245,17 +245,17 @@ class ShareStateInitializationTest {
     @Test
     void resetOvertakesEpochOfDeletedGroupOnce() {
         var succeeds = reset(5);
-        request().answer(ErrorCode.FENCED_STATE_EPOCH);
+        request().respond(ErrorCode.FENCED_STATE_EPOCH);
         scenario.shareStates().summarizeAll(40, 9);
-        Question retry = request();
-        retry.answer(ErrorCode.NONE);
+        PendingStateRequest retry = request();
+        retry.respond(ErrorCode.NONE);
         assertThat(offsets(retry)).isEqualTo(Map.of(0, 5L));
         assertThat(error(succeeds)).isEqualTo(ErrorCode.NONE);
 
         var fails = reset(6);
-        request().answer(ErrorCode.FENCED_STATE_EPOCH);
+        request().respond(ErrorCode.FENCED_STATE_EPOCH);
         scenario.shareStates().summarizeAll(50, 9);
-        request().answer(ErrorCode.FENCED_STATE_EPOCH);
+        request().respond(ErrorCode.FENCED_STATE_EPOCH);
         assertThat(error(fails)).isEqualTo(ErrorCode.FENCED_STATE_EPOCH);
     }
 
@@ -269,7 +269,7 @@ class ShareStateInitializationTest {
         leave();
 
         var deletion =
-                scenario.ask(
+                scenario.send(
                         Apis.DELETE_GROUPS, 2, new DeleteGroupsRequest().groupsNames(List.of("g")));
 
         assertThat(deletion.get().results().getFirst().errorCode()).isZero();
@@ -283,7 +283,7 @@ class ShareStateInitializationTest {
         join();
         join();
         assertThat(scenario.shareStates().summarizeAll(2, -1)).isEqualTo(1);
-        assertThat(scenario.shareStates().questions()).isEmpty();
+        assertThat(scenario.shareStates().pendingRequests()).isEmpty();
 
         scenario.advance(GroupScenario.SHARE_RETRY_MS);
         join();

@@ -104,14 +104,14 @@ final class KafkaShareShard {
     }
 
     /// Converts an Odradek message to Kafka's class.
-    static <M> M kafkas(Message message, Function<Readable, M> read) {
+    static <M> M toKafka(Message message, Function<Readable, M> read) {
         var writer = new MessageWriter(Unpooled.buffer());
         message.write(writer, message.highestVersion());
         return read.apply(new ByteBufferAccessor(writer.buffer().nioBuffer()));
     }
 
     /// Converts a Kafka message to Odradek's class.
-    static <M> M ours(
+    static <M> M fromKafka(
             org.apache.kafka.common.protocol.Message message, Function<MessageReader, M> read) {
         return read.apply(
                 new MessageReader(
@@ -121,7 +121,7 @@ final class KafkaShareShard {
                                         .buffer())));
     }
 
-    static org.apache.kafka.common.Uuid kafkas(Uuid id) {
+    static org.apache.kafka.common.Uuid toKafka(Uuid id) {
         return new org.apache.kafka.common.Uuid(
                 id.mostSignificantBits(), id.leastSignificantBits());
     }

@@ -51,7 +51,7 @@ class ShareCoordinatorAgreesWithKafkaTest {
     private static final short NEWER_VERSION = 1;
 
     @Test
-    void answersAndRecords() {
+    void responsesAndRecordsMatchKafka() {
         Seeds.forEach(
                 15,
                 seed -> {
@@ -61,7 +61,7 @@ class ShareCoordinatorAgreesWithKafkaTest {
                             run.step();
                         }
                     } catch (AssertionError | RuntimeException e) {
-                        throw new AssertionError(run.told(), e);
+                        throw new AssertionError(run.recentHistory(), e);
                     }
                 });
     }
@@ -71,7 +71,7 @@ class ShareCoordinatorAgreesWithKafkaTest {
         private final ShareScenario scenario;
         private final Map<String, String> settings;
         private KafkaShareShard kafka;
-        private final List<String> story = new ArrayList<>();
+        private final List<String> history = new ArrayList<>();
 
         Run(Random random) {
             this.random = random;
@@ -87,8 +87,8 @@ class ShareCoordinatorAgreesWithKafkaTest {
             kafka = new KafkaShareShard(scenario, settings);
         }
 
-        String told() {
-            return String.join("\n", story.subList(Math.max(0, story.size() - 12), story.size()));
+        String recentHistory() {
+            return String.join("\n", history.subList(Math.max(0, history.size() - 12), history.size()));
         }
 
         void step() {
@@ -110,25 +110,25 @@ class ShareCoordinatorAgreesWithKafkaTest {
 
         /// Reloads both coordinators from the pruned log.
         private void load() {
-            story.add("load");
+            history.add("load");
             scenario.load();
             kafka = new KafkaShareShard(scenario, settings);
             kafka.replay(scenario.log(), (int) scenario.discardedBefore());
         }
 
         private void advance(long ms) {
-            int[] followed = {scenario.log().size()};
+            int[] replayedTo = {scenario.log().size()};
             scenario.advance(
                     ms,
                     timer -> {
-                        story.add(scenario.nowMs() + " " + timer);
+                        history.add(scenario.nowMs() + " " + timer);
                         if (timer.toString().startsWith("ColdSnapshotTimer")) {
-                            follow(
-                                    followed[0],
+                            compareAndReplay(
+                                    replayedTo[0],
                                     kafka.decide(
                                             ShareCoordinatorShard::snapshotColdPartitions,
                                             _ -> {}));
-                            followed[0] = scenario.log().size();
+                            replayedTo[0] = scenario.log().size();
                         } else {
                             kafka.lastRedundantOffset()
                                     .ifPresent(offset ->
@@ -143,15 +143,15 @@ class ShareCoordinatorAgreesWithKafkaTest {
             if (id.isZero()) {
                 return;
             }
-            story.add("delete " + name);
+            history.add("delete " + name);
             int before = scenario.log().size();
             scenario.deleteTopic(name);
-            follow(
+            compareAndReplay(
                     before,
                     kafka.decide(
                             shard ->
                                     shard.maybeCleanupShareState(
-                                            Set.of(KafkaShareShard.kafkas(id))),
+                                            Set.of(KafkaShareShard.toKafka(id))),
                             _ -> {}));
         }
 
@@ -261,7 +261,7 @@ class ShareCoordinatorAgreesWithKafkaTest {
         }
 
         private interface Decision<KQ, KR> {
-            CoordinatorResult<KR, CoordinatorRecord> decide(ShareCoordinatorShard shard, KQ asked);
+            CoordinatorResult<KR, CoordinatorRecord> decide(ShareCoordinatorShard shard, KQ requested);
         }
 
         private <
@@ -274,24 +274,24 @@ class ShareCoordinatorAgreesWithKafkaTest {
                 void compare(
                         ShareStateApi<Q, R, P, A> api,
                         Uuid topicId,
-                        P asked,
-                        Function<Readable, KQ> kafkasRequest,
+                        P requested,
+                        Function<Readable, KQ> kafkaRequest,
                         Decision<KQ, KR> decision,
                         Function<MessageReader, R> response) {
-            story.add(scenario.nowMs() + " " + topicId + " " + asked);
+            history.add(scenario.nowMs() + " " + topicId + " " + requested);
             int before = scenario.log().size();
-            A answer = scenario.ask(api, topicId, asked);
-            story.add("  " + answer);
+            A result = scenario.send(api, topicId, requested);
+            history.add("  " + result);
             Q request =
                     api.request(
-                            ShareScenario.GROUP, List.of(new ShareStateApi.Part<>(topicId, asked)));
+                            ShareScenario.GROUP, List.of(new ShareStateApi.Part<>(topicId, requested)));
             Consumer<KR> onResponse =
                     expected ->
-                            assertThat(withoutMessage(answer))
+                            assertThat(withoutMessage(result))
                                     .isEqualTo(
                                             withoutMessage(
                                                     api.results(
-                                                                    KafkaShareShard.ours(
+                                                                    KafkaShareShard.fromKafka(
                                                                             expected, response))
                                                             .getFirst()
                                                             .content()));
@@ -299,19 +299,19 @@ class ShareCoordinatorAgreesWithKafkaTest {
                     kafka.decide(
                             shard ->
                                     decision.decide(
-                                            shard, KafkaShareShard.kafkas(request, kafkasRequest)),
+                                            shard, KafkaShareShard.toKafka(request, kafkaRequest)),
                             onResponse);
-            follow(before, expected);
+            compareAndReplay(before, expected);
         }
 
         /// Strips the error message, whose wording differs from Kafka's.
-        private static String withoutMessage(Object answer) {
-            return answer.toString().replaceAll("errorMessage=.*?(?=, [a-z]+[a-zA-Z]*=|\\)$)", "");
+        private static String withoutMessage(Object result) {
+            return result.toString().replaceAll("errorMessage=.*?(?=, [a-z]+[a-zA-Z]*=|\\)$)", "");
         }
 
         /// Checks that the new records match Kafka's in any order, then replays them in Kafka's
         /// shard.
-        private void follow(int before, List<EncodedRecord> expected) {
+        private void compareAndReplay(int before, List<EncodedRecord> expected) {
             List<EncodedRecord> log = scenario.log();
             assertThat(sorted(log.subList(before, log.size()))).isEqualTo(sorted(expected));
             kafka.replay(log, before);

@@ -40,7 +40,7 @@ class ShareCoordinatorShardTest {
 
     private void initialize(int partition, int stateEpoch, long startOffset) {
         var response =
-                scenario.ask(
+                scenario.send(
                         ShareStateApis.INITIALIZE,
                         TOPIC,
                         new InitializeShareGroupStateRequest.PartitionData()
@@ -51,11 +51,11 @@ class ShareCoordinatorShardTest {
     }
 
     private ErrorCode write(WriteShareGroupStateRequest.PartitionData data) {
-        return ErrorCode.of(scenario.ask(ShareStateApis.WRITE, TOPIC, data).errorCode());
+        return ErrorCode.of(scenario.send(ShareStateApis.WRITE, TOPIC, data).errorCode());
     }
 
     private int completedDeliveries() {
-        return scenario.ask(
+        return scenario.send(
                         ShareStateApis.SUMMARIZE,
                         TOPIC,
                         new ReadShareGroupStateSummaryRequest.PartitionData())
@@ -75,31 +75,31 @@ class ShareCoordinatorShardTest {
     }
 
     private WriteShareGroupStateResponse.PartitionResult write(long first, long last) {
-        return scenario.ask(ShareStateApis.WRITE, TOPIC, data(first, last));
+        return scenario.send(ShareStateApis.WRITE, TOPIC, data(first, last));
     }
 
     private ReadShareGroupStateResponse.PartitionResult read() {
-        return scenario.ask(
+        return scenario.send(
                 ShareStateApis.READ,
                 TOPIC,
                 new ReadShareGroupStateRequest.PartitionData().leaderEpoch(-1));
     }
 
     @Test
-    void whatCannotBeWrittenIsForgotten() {
+    void revertsWriteWhenAppendFails() {
         write(1, 2);
         scenario.failAppends(ErrorCode.NOT_ENOUGH_REPLICAS);
-        var reply = scenario.reply(ShareStateApis.WRITE, TOPIC, data(5, 6));
+        var pending = scenario.submit(ShareStateApis.WRITE, TOPIC, data(5, 6));
         scenario.failAppends(null);
 
-        assertThat(reply.refusal()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        assertThat(pending.failure()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         assertThat(read().stateBatches())
                 .extracting(ReadShareGroupStateResponse.StateBatch::lastOffset)
                 .containsExactly(2L);
     }
 
     @Test
-    void anotherNodeKnowsAllOfIt() {
+    void stateSurvivesReload() {
         for (int offset = 1; offset < 20; offset += 2) {
             write(offset, offset);
         }
@@ -111,38 +111,38 @@ class ShareCoordinatorShardTest {
     }
 
     @Test
-    void aBatchThatEndsBeforeItBeginsIsRefused() {
+    void rejectsBatchWithFirstOffsetAfterLastOffset() {
         int records = scenario.log().size();
-        var answer = write(9, 3);
+        var result = write(9, 3);
 
-        assertThat(ErrorCode.of(answer.errorCode())).isEqualTo(ErrorCode.INVALID_REQUEST);
-        assertThat(answer.errorMessage()).isEqualTo("Invalid state batch: first offset 9 is greater than last offset 3.");
+        assertThat(ErrorCode.of(result.errorCode())).isEqualTo(ErrorCode.INVALID_REQUEST);
+        assertThat(result.errorMessage()).isEqualTo("Invalid state batch: first offset 9 is greater than last offset 3.");
         assertThat(scenario.log()).hasSize(records);
     }
 
     @Test
-    void aShareOfNothingIsToldToBeInitialized() {
-        var answer = scenario.ask(ShareStateApis.WRITE, TOPIC, data(1, 2).partition(1));
+    void rejectsWriteToUninitializedPartition() {
+        var result = scenario.send(ShareStateApis.WRITE, TOPIC, data(1, 2).partition(1));
 
-        assertThat(ErrorCode.of(answer.errorCode())).isEqualTo(ErrorCode.INVALID_REQUEST);
-        assertThat(answer.errorMessage())
+        assertThat(ErrorCode.of(result.errorCode())).isEqualTo(ErrorCode.INVALID_REQUEST);
+        assertThat(result.errorMessage())
                 .isEqualTo("The state of g:" + TOPIC + ":1 must be initialized first.");
     }
 
     @Test
-    void aGroupThatAsksAgainForItsBeginningKeepsWhatIsSettled() {
+    void repeatedInitializationKeepsProgress() {
         write(1, 2);
         var before = read();
 
-        var answer =
-                scenario.ask(
+        var result =
+                scenario.send(
                         ShareStateApis.INITIALIZE,
                         TOPIC,
                         new InitializeShareGroupStateRequest.PartitionData()
                                 .stateEpoch(1)
                                 .startOffset(-1));
 
-        assertThat(ErrorCode.of(answer.errorCode())).isEqualTo(ErrorCode.NONE);
+        assertThat(ErrorCode.of(result.errorCode())).isEqualTo(ErrorCode.NONE);
         assertThat(read()).isEqualTo(before);
     }
 
@@ -186,7 +186,7 @@ class ShareCoordinatorShardTest {
     @Test
     void appliesSecondResetOfSameEpochWithoutProgress() {
         initialize(0, 1, 5);
-        scenario.ask(
+        scenario.send(
                 ShareStateApis.READ,
                 TOPIC,
                 new ReadShareGroupStateRequest.PartitionData().leaderEpoch(3));
@@ -248,7 +248,7 @@ class ShareCoordinatorShardTest {
 
     /// Only the shard that is loaded at the time is notified of a topic deletion.
     @Test
-    void topicsThatWentWhileNobodyLedAreForgottenLater() {
+    void deletesStateOfTopicAfterMissedNotification() {
         scenario.topics().delete("t");
         scenario.advance(PRUNE_MS, _ -> {});
         scenario.topics().put("u", 1);
@@ -256,7 +256,7 @@ class ShareCoordinatorShardTest {
 
         assertThat(scenario.log().getLast().value()).isNull();
         assertThat(
-                        scenario.ask(
+                        scenario.send(
                                         ShareStateApis.SUMMARIZE,
                                         ScenarioTopics.id("u"),
                                         new ReadShareGroupStateSummaryRequest.PartitionData())
@@ -265,7 +265,7 @@ class ShareCoordinatorShardTest {
     }
 
     @Test
-    void recordsGoThatEverybodyHasANewerSnapshotOf() {
+    void prunesRecordsOnceAllPartitionsHaveNewerSnapshots() {
         initialize(1);
         for (int offset = 0; offset < 10; offset++) {
             write(offset, offset);

@@ -16,7 +16,7 @@ class SharePartitionKeyTest {
 
     /// Parses the text with Kafka's class and formats it again. Returns null if Kafka rejects the
     /// text.
-    private static @Nullable String kafkas(String text) {
+    private static @Nullable String parseWithKafka(String text) {
         try {
             return org.apache.kafka.server.share.SharePartitionKey.getInstance(text)
                     .asCoordinatorKey();
@@ -26,7 +26,7 @@ class SharePartitionKeyTest {
     }
 
     @Test
-    void keysAreReadAsByKafka() {
+    void parsesKeysLikeKafka() {
         var random = new Random(Long.getLong("seed", 1));
         int read = 0;
         for (int run = 0; run < KEYS; run++) {
@@ -37,7 +37,7 @@ class SharePartitionKeyTest {
             SharePartitionKey key = SharePartitionKey.parse(text.toString());
             assertThat(key == null ? null : key.toString())
                     .as(text.toString())
-                    .isEqualTo(kafkas(text.toString()));
+                    .isEqualTo(parseWithKafka(text.toString()));
             read += key == null ? 0 : 1;
         }
         assertThat(read).isPositive();

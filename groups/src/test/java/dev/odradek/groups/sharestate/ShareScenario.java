@@ -1,6 +1,6 @@
 package dev.odradek.groups.sharestate;
 
-import dev.odradek.groups.GroupScenario.Reply;
+import dev.odradek.groups.GroupScenario.CapturedResponse;
 import dev.odradek.groups.ScenarioTimers;
 import dev.odradek.groups.ScenarioTopics;
 import dev.odradek.groups.shard.ClientContext;
@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 /// One share coordinator shard with an in-memory log and a manual clock.
 final class ShareScenario {
     static final String GROUP = "g";
-    private static final long BEGINNING_MS = 1_000_000;
+    private static final long START_MS = 1_000_000;
 
     private final ShareCoordinatorSettings settings;
     private final ScenarioTopics topics = new ScenarioTopics();
     private final List<EncodedRecord> log = new ArrayList<>();
     private ScenarioTimers timers = new ScenarioTimers();
-    private long beginningMs = BEGINNING_MS;
+    private long startMs = START_MS;
     private ShareCoordinatorShard shares;
     private ShardCore<ShareCoordinatorShard> shard;
     private long discardedBefore;
@@ -45,7 +45,7 @@ final class ShareScenario {
 
     /// Replaces the shard with a new one that is loaded from the log, as after a failover.
     void load() {
-        beginningMs = nowMs();
+        startMs = nowMs();
         timers = new ScenarioTimers();
         var undo = new UndoLog();
         shares =
@@ -88,7 +88,7 @@ final class ShareScenario {
     }
 
     long nowMs() {
-        return beginningMs + timers.nowMs();
+        return startMs + timers.nowMs();
     }
 
     /// Returns the offset up to which the shard has pruned its log.
@@ -130,18 +130,18 @@ final class ShareScenario {
     }
 
     /// Sends a request for one partition and returns its result.
-    <Q extends Message, R extends Message, P, A> A ask(
-            ShareStateApi<Q, R, P, A> api, Uuid topicId, P asked) {
-        return api.results(reply(api, topicId, asked).get()).getFirst().content();
+    <Q extends Message, R extends Message, P, A> A send(
+            ShareStateApi<Q, R, P, A> api, Uuid topicId, P requested) {
+        return api.results(submit(api, topicId, requested).get()).getFirst().content();
     }
 
-    <Q extends Message, R extends Message, P, A> Reply<R> reply(
-            ShareStateApi<Q, R, P, A> api, Uuid topicId, P asked) {
-        Q request = api.request(GROUP, List.of(new Part<>(topicId, asked)));
-        var reply = new Reply<R>();
+    <Q extends Message, R extends Message, P, A> CapturedResponse<R> submit(
+            ShareStateApi<Q, R, P, A> api, Uuid topicId, P requested) {
+        Q request = api.request(GROUP, List.of(new Part<>(topicId, requested)));
+        var pending = new CapturedResponse<R>();
         var operation = ShareOperations.table().of(api.api());
-        decide((shares, result) -> operation.handle(shares, new Broker(), request, reply, result));
-        return reply;
+        decide((shares, result) -> operation.handle(shares, new Broker(), request, pending, result));
+        return pending;
     }
 
     private void decide(BiConsumer<ShareCoordinatorShard, CoordinatorResult> decision) {

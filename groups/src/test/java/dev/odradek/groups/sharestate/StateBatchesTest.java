@@ -17,7 +17,7 @@ class StateBatchesTest {
     }
 
     @Test
-    void theGreaterDeliveryCutsTheOther() {
+    void higherDeliveryStateSplitsOverlappingBatch() {
         assertThat(
                         StateBatches.combine(
                                 List.of(batch(10, 19, 0, 1)), List.of(batch(13, 15, 2, 1)), -1))
@@ -25,7 +25,7 @@ class StateBatchesTest {
     }
 
     @Test
-    void whatLiesBelowTheStartOffsetGoes() {
+    void dropsOffsetsBelowStartOffset() {
         assertThat(
                         StateBatches.combine(
                                 List.of(batch(0, 4, 2, 1), batch(5, 9, 0, 1)), List.of(), 7))
@@ -34,13 +34,13 @@ class StateBatchesTest {
 
     /// Kafka's combiner may loop forever on such batches.
     @Test
-    void batchesWithoutAnOffsetAreLeftOut() {
+    void dropsEmptyBatches() {
         assertThat(StateBatches.combine(List.of(batch(4, 9, 0, 1)), List.of(batch(9, 3, 2, 1)), -1))
                 .containsExactly(batch(4, 9, 0, 1));
     }
 
     @Test
-    void anyBatchesAreCombinedAsByKafka() {
+    void combinesRandomBatchesLikeKafka() {
         var random = new Random(Long.getLong("seed", 1));
         for (int run = 0; run < RUNS; run++) {
             List<StateBatch> known = random(random);
@@ -51,7 +51,7 @@ class StateBatchesTest {
                     .as("run %d: %s, %s from %d", run, known, newer, startOffset)
                     .isEqualTo(
                             new PersisterStateBatchCombiner(
-                                            kafkas(known), kafkas(newer), startOffset)
+                                            toKafka(known), toKafka(newer), startOffset)
                                     .combineStateBatches().stream()
                                             .map(each ->
                                                     new StateBatch(
@@ -77,7 +77,7 @@ class StateBatchesTest {
         return batches;
     }
 
-    private static List<PersisterStateBatch> kafkas(List<StateBatch> batches) {
+    private static List<PersisterStateBatch> toKafka(List<StateBatch> batches) {
         return batches.stream()
                 .map(each ->
                         new PersisterStateBatch(

@@ -24,39 +24,39 @@ import org.junit.jupiter.api.Test;
 /// the checks that run before the group is looked up. `-Dseed=<n>` selects other requests.
 class HeartbeatChecksAgreeWithKafkaTest {
     private static final int REQUESTS = 20_000;
-    private static final String KAFKAS = "throwIfStreamsGroupHeartbeatRequestIs";
+    private static final String KAFKA_METHOD_PREFIX = "throwIfStreamsGroupHeartbeatRequestIs";
 
     private final long seed = Long.getLong("seed", 1);
     private final Random random = new Random(seed);
 
     @Test
-    void bothFindTheSameFault() throws ReflectiveOperationException {
+    void validationErrorsMatchKafka() throws ReflectiveOperationException {
         for (int i = 0; i < REQUESTS; i++) {
             StreamsGroupHeartbeatRequest request = request();
-            ApiError expected = kafkas(request);
+            ApiError expected = validateWithKafka(request);
 
-            StreamsGroupHeartbeatResponse refusal = StreamsGroupHeartbeat.checkRequest(request);
+            StreamsGroupHeartbeatResponse rejection = StreamsGroupHeartbeat.checkRequest(request);
 
-            assertThat(refusal == null ? 0 : refusal.errorCode())
+            assertThat(rejection == null ? 0 : rejection.errorCode())
                     .as("seed %d, request %d: %s", seed, i, request)
                     .isEqualTo(expected.error().code());
-            assertThat(refusal == null ? null : refusal.errorMessage())
+            assertThat(rejection == null ? null : rejection.errorMessage())
                     .as("seed %d, request %d: %s", seed, i, request)
                     .isEqualTo(expected.message());
         }
     }
 
     /// Runs Kafka's checks in the order in which its coordinator calls them.
-    private static ApiError kafkas(StreamsGroupHeartbeatRequest request)
+    private static ApiError validateWithKafka(StreamsGroupHeartbeatRequest request)
             throws ReflectiveOperationException {
         var theirs =
-                KafkaShard.kafkas(
+                KafkaShard.toKafka(
                         request, 0, r -> new StreamsGroupHeartbeatRequestData(r, (short) 0));
         try {
             for (String check : List.of("UsingUnsupportedFeatures", "Invalid")) {
                 Method method =
                         GroupCoordinatorService.class.getDeclaredMethod(
-                                KAFKAS + check, StreamsGroupHeartbeatRequestData.class);
+                                KAFKA_METHOD_PREFIX + check, StreamsGroupHeartbeatRequestData.class);
                 method.setAccessible(true);
                 method.invoke(null, theirs);
             }

@@ -35,7 +35,7 @@ class StickyTaskAssignorAgreesWithKafkaTest {
     }
 
     @Test
-    void everyMemberHasTheSameTasks() {
+    void assignmentMatchesKafka() {
         Seeds.forEach(
                 400,
                 seed -> {
@@ -52,27 +52,27 @@ class StickyTaskAssignorAgreesWithKafkaTest {
                                         group.subtopologies,
                                         group.standbyReplicas);
                         var theirs = new HashMap<String, TaskSet>();
-                        expected.members().forEach((id, tasks) -> theirs.put(id, ours(tasks)));
+                        expected.members().forEach((id, tasks) -> theirs.put(id, fromKafka(tasks)));
                         assertThat(assigned).as("step %d, %s", step, group).isEqualTo(theirs);
                         group.assigned = assigned;
                     }
                 });
     }
 
-    private static TaskSet ours(MemberAssignment assignment) {
+    private static TaskSet fromKafka(MemberAssignment assignment) {
         return new TaskSet(
-                ours(assignment.activeTasks()),
-                ours(assignment.standbyTasks()),
-                ours(assignment.warmupTasks()));
+                fromKafka(assignment.activeTasks()),
+                fromKafka(assignment.standbyTasks()),
+                fromKafka(assignment.warmupTasks()));
     }
 
-    private static Set<TaskId> ours(Map<String, Set<Integer>> tasks) {
+    private static Set<TaskId> fromKafka(Map<String, Set<Integer>> tasks) {
         var all = new HashSet<TaskId>();
         tasks.forEach((id, partitions) -> partitions.forEach(p -> all.add(new TaskId(id, p))));
         return all;
     }
 
-    private static Map<String, Set<Integer>> kafkas(Set<TaskId> tasks) {
+    private static Map<String, Set<Integer>> toKafka(Set<TaskId> tasks) {
         var all = new HashMap<String, Set<Integer>>();
         StreamsRecords.bySubtopology(tasks)
                 .forEach((id, partitions) -> all.put(id, new HashSet<>(partitions)));
@@ -134,9 +134,9 @@ class StickyTaskAssignorAgreesWithKafkaTest {
                         new AssignmentMemberSpec(
                                 Optional.empty(),
                                 Optional.empty(),
-                                kafkas(before.active()),
-                                kafkas(before.standby()),
-                                kafkas(before.warmup()),
+                                toKafka(before.active()),
+                                toKafka(before.standby()),
+                                toKafka(before.warmup()),
                                 process,
                                 Map.of(),
                                 Map.of(),

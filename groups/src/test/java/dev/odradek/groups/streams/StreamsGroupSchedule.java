@@ -1,7 +1,7 @@
 package dev.odradek.groups.streams;
 
 import dev.odradek.groups.GroupScenario;
-import dev.odradek.groups.GroupScenario.Reply;
+import dev.odradek.groups.GroupScenario.CapturedResponse;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.message.Apis;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// however stale.
 final class StreamsGroupSchedule {
     /// The invariants that must hold under any schedule.
-    enum Law {
+    enum GroupInvariant {
         /// No two members have the same active task, among the members that cannot have timed out.
         ONE_WORKER,
         /// No process has a task twice, even as a standby, because its threads share a state
@@ -55,46 +55,46 @@ final class StreamsGroupSchedule {
         TaskSet assigned = TaskSet.NONE;
 
         /// The tasks last reported as owned, or null if they must be reported again.
-        @Nullable TaskSet told;
+        @Nullable TaskSet reported;
 
-        @Nullable Reply<StreamsGroupHeartbeatResponse> heartbeat;
+        @Nullable CapturedResponse<StreamsGroupHeartbeatResponse> heartbeat;
 
         /// Whether [#heartbeat] reports the owned tasks. Like Kafka's client, the member reports
         /// them only after a change.
-        boolean isTelling;
+        boolean reportsTasks;
 
         /// The send time of the first heartbeat since the last response. Timeouts count from this
         /// time, however late the next response arrives.
-        long askedAtMs = Long.MAX_VALUE;
+        long sentAtMs = Long.MAX_VALUE;
 
-        /// The value of [#askedAtMs] for the last response.
-        long heardAtMs;
+        /// The value of [#sentAtMs] for the last response.
+        long lastAckedSentAtMs;
 
         /// The time since which the coordinator may have been waiting for the member to acknowledge
         /// its assignment.
-        long isAwaitedSinceMs = Long.MAX_VALUE;
+        long ackPendingSinceMs = Long.MAX_VALUE;
 
         Member(int number) {
             this.number = number;
             processId = "process-" + number % 3;
         }
 
-        void startOver() {
+        void reset() {
             epoch = 0;
             owned = TaskSet.NONE;
             assigned = TaskSet.NONE;
-            told = null;
+            reported = null;
             heartbeat = null;
-            askedAtMs = Long.MAX_VALUE;
-            isAwaitedSinceMs = Long.MAX_VALUE;
+            sentAtMs = Long.MAX_VALUE;
+            ackPendingSinceMs = Long.MAX_VALUE;
         }
     }
 
     private final Random random;
     private final List<Member> members = new ArrayList<>();
-    private final List<Reply<?>> replies = new ArrayList<>();
+    private final List<CapturedResponse<?>> responses = new ArrayList<>();
     private GroupScenario scenario = new GroupScenario();
-    private int idsMade;
+    private int memberIdCount;
 
     StreamsGroupSchedule(long seed) {
         random = new Random(seed);
@@ -113,13 +113,13 @@ final class StreamsGroupSchedule {
     void run() {
         for (int i = 0; i < 400; i++) {
             step();
-            members.forEach(this::hear);
+            members.forEach(this::handleResponse);
             check();
         }
         settle();
         scenario.shard().unload(scenario.nowMs());
-        for (Reply<?> reply : replies) {
-            demand(Law.ANSWERED_ONCE, reply.count() == 1, "request completed " + reply.count() + " times");
+        for (CapturedResponse<?> pending : responses) {
+            require(GroupInvariant.ANSWERED_ONCE, pending.count() == 1, "request completed " + pending.count() + " times");
         }
     }
 
@@ -133,8 +133,8 @@ final class StreamsGroupSchedule {
             case 0 -> scenario.advance(random.nextInt(60_000));
             case 1, 2, 3, 4, 5, 6 -> scenario.advance(random.nextInt(HEARTBEAT_MS));
             case 7 -> leave(member);
-            case 8 -> member.startOver();
-            case 9 -> scenario.commits(random.nextInt(3) != 0);
+            case 8 -> member.reset();
+            case 9 -> scenario.setAutoCommit(random.nextInt(3) != 0);
             case 10 ->
                     scenario.failAppends(
                             random.nextInt(4) == 0 ? ErrorCode.NOT_ENOUGH_REPLICAS : null);
@@ -144,33 +144,33 @@ final class StreamsGroupSchedule {
                     failover();
                 }
             }
-            case 13, 14, 15, 16, 17, 18, 19, 20 -> act(member);
-            default -> report(member);
+            case 13, 14, 15, 16, 17, 18, 19, 20 -> applyAssignment(member);
+            default -> sendHeartbeat(member);
         }
     }
 
-    private void report(Member member) {
+    private void sendHeartbeat(Member member) {
         if (member.heartbeat != null) {
             return;
         }
         var request = new StreamsGroupHeartbeatRequest().groupId("g").memberEpoch(member.epoch);
         if (member.epoch == 0) {
-            member.memberId = "member-" + member.number + "-" + idsMade++;
+            member.memberId = "member-" + member.number + "-" + memberIdCount++;
             request.rebalanceTimeoutMs(REBALANCE_MS)
                     .processId(member.processId)
                     .topology(topology());
         }
-        member.isTelling = !member.owned.equals(member.told);
-        if (member.isTelling) {
+        member.reportsTasks = !member.owned.equals(member.reported);
+        if (member.reportsTasks) {
             request.activeTasks(taskIds(member.owned.active()))
                     .standbyTasks(taskIds(member.owned.standby()))
                     .warmupTasks(List.of());
-            member.told = member.owned;
+            member.reported = member.owned;
         }
-        member.askedAtMs = Math.min(member.askedAtMs, nowMs());
+        member.sentAtMs = Math.min(member.sentAtMs, nowMs());
         member.heartbeat =
-                scenario.ask(Apis.STREAMS_GROUP_HEARTBEAT, 0, request.memberId(member.memberId));
-        replies.add(member.heartbeat);
+                scenario.send(Apis.STREAMS_GROUP_HEARTBEAT, 0, request.memberId(member.memberId));
+        responses.add(member.heartbeat);
     }
 
     private static Topology topology() {
@@ -190,24 +190,24 @@ final class StreamsGroupSchedule {
         return all;
     }
 
-    private void hear(Member member) {
-        Reply<StreamsGroupHeartbeatResponse> reply = member.heartbeat;
-        if (reply == null || !reply.isGiven()) {
+    private void handleResponse(Member member) {
+        CapturedResponse<StreamsGroupHeartbeatResponse> pending = member.heartbeat;
+        if (pending == null || !pending.isDone()) {
             return;
         }
         member.heartbeat = null;
-        if (reply.isRefused()) {
-            member.told = null;
+        if (pending.isFailed()) {
+            member.reported = null;
             return;
         }
-        StreamsGroupHeartbeatResponse response = reply.get();
+        StreamsGroupHeartbeatResponse response = pending.get();
         if (response.errorCode() != 0) {
-            member.startOver();
+            member.reset();
             return;
         }
         member.epoch = response.memberEpoch();
-        member.heardAtMs = member.askedAtMs;
-        member.askedAtMs = Long.MAX_VALUE;
+        member.lastAckedSentAtMs = member.sentAtMs;
+        member.sentAtMs = Long.MAX_VALUE;
         if (response.activeTasks() != null && response.standbyTasks() != null) {
             member.assigned =
                     new TaskSet(
@@ -216,9 +216,9 @@ final class StreamsGroupSchedule {
                             Set.of());
         }
         if (response.activeTasks() != null) {
-            member.isAwaitedSinceMs = Math.min(member.isAwaitedSinceMs, member.heardAtMs);
-        } else if (member.isTelling && member.assigned.equals(member.told)) {
-            member.isAwaitedSinceMs = Long.MAX_VALUE;
+            member.ackPendingSinceMs = Math.min(member.ackPendingSinceMs, member.lastAckedSentAtMs);
+        } else if (member.reportsTasks && member.assigned.equals(member.reported)) {
+            member.ackPendingSinceMs = Long.MAX_VALUE;
         }
     }
 
@@ -230,7 +230,7 @@ final class StreamsGroupSchedule {
     }
 
     /// Applies the last assignment.
-    private static void act(Member member) {
+    private static void applyAssignment(Member member) {
         if (member.epoch > 0) {
             member.owned = member.assigned;
         }
@@ -238,8 +238,8 @@ final class StreamsGroupSchedule {
 
     private void leave(Member member) {
         if (member.epoch > 0 && member.heartbeat == null) {
-            replies.add(
-                    scenario.ask(
+            responses.add(
+                    scenario.send(
                             Apis.STREAMS_GROUP_HEARTBEAT,
                             0,
                             new StreamsGroupHeartbeatRequest()
@@ -247,7 +247,7 @@ final class StreamsGroupSchedule {
                                     .memberId(member.memberId)
                                     .memberEpoch(-1)));
         }
-        member.startOver();
+        member.reset();
     }
 
     private void failover() {
@@ -257,7 +257,7 @@ final class StreamsGroupSchedule {
         for (Member member : members) {
             if (member.heartbeat != null) {
                 member.heartbeat = null;
-                member.told = null;
+                member.reported = null;
             }
         }
     }
@@ -268,21 +268,21 @@ final class StreamsGroupSchedule {
         var workers = new HashMap<TaskId, Member>();
         var places = new HashSet<String>();
         for (Member member : members) {
-            if (!isHeardInTime(member)) {
+            if (!isWithinTimeouts(member)) {
                 continue;
             }
             for (TaskId task : member.owned.active()) {
                 Member other = workers.put(task, member);
-                demand(
-                        Law.ONE_WORKER,
+                require(
+                        GroupInvariant.ONE_WORKER,
                         other == null,
                         task + " is active on " + member.memberId + " and another member");
             }
             var all = new ArrayList<>(member.owned.active());
             all.addAll(member.owned.standby());
             for (TaskId task : all) {
-                demand(
-                        Law.ONCE_IN_A_PROCESS,
+                require(
+                        GroupInvariant.ONCE_IN_A_PROCESS,
                         places.add(member.processId + " " + task),
                         member.processId + " has " + task + " twice");
             }
@@ -291,23 +291,23 @@ final class StreamsGroupSchedule {
 
     /// Whether neither the session timeout nor the rebalance timeout of the member can have
     /// expired.
-    private boolean isHeardInTime(Member member) {
+    private boolean isWithinTimeouts(Member member) {
         // A response that has not arrived may have requested a revocation.
-        long awaitedSinceMs = Math.min(member.isAwaitedSinceMs, member.askedAtMs);
-        return nowMs() - member.heardAtMs < SESSION_MS
+        long awaitedSinceMs = Math.min(member.ackPendingSinceMs, member.sentAtMs);
+        return nowMs() - member.lastAckedSentAtMs < SESSION_MS
                 && (awaitedSinceMs == Long.MAX_VALUE || nowMs() - awaitedSinceMs < REBALANCE_MS);
     }
 
     private void settle() {
         scenario.failAppends(null);
-        scenario.commits(true);
+        scenario.setAutoCommit(true);
         for (int ms = 0; ms < SETTLE_MS; ms += HEARTBEAT_MS / 5) {
             scenario.advance(HEARTBEAT_MS / 5);
             for (Member member : members) {
-                hear(member);
-                act(member);
-                report(member);
-                hear(member);
+                handleResponse(member);
+                applyAssignment(member);
+                sendHeartbeat(member);
+                handleResponse(member);
             }
             check();
         }
@@ -318,13 +318,13 @@ final class StreamsGroupSchedule {
             standby += member.owned.standby().size();
         }
         String state = scenario.list(List.of(), List.of("streams")).getFirst().groupState();
-        demand(
-                Law.SETTLES,
+        require(
+                GroupInvariant.SETTLES,
                 state.equals("Stable") && active == PARTITIONS && standby == PARTITIONS,
                 state + ", " + active + " tasks and " + standby + " standbys of " + PARTITIONS);
     }
 
-    private static void demand(Law law, boolean holds, String how) {
-        ViolationException.check(holds, law.name(), "%s", how);
+    private static void require(GroupInvariant invariant, boolean holds, String details) {
+        ViolationException.check(holds, invariant.name(), "%s", details);
     }
 }

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 /// Checks the invariants of [StreamsGroupSchedule]. [Seeds] describes the options.
 class StreamsGroupScheduleTest {
     @Test
-    void lawsHoldWhateverMembersDo() {
+    void invariantsHoldUnderRandomSchedules() {
         Seeds.forEach(30, seed -> new StreamsGroupSchedule(seed).run());
     }
 }

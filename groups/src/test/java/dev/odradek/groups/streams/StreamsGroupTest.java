@@ -49,7 +49,7 @@ class StreamsGroupTest {
                 .memberEpoch(epoch);
     }
 
-    private static StreamsGroupHeartbeatRequest joining(String memberId, Topology topology) {
+    private static StreamsGroupHeartbeatRequest joinRequest(String memberId, Topology topology) {
         return heartbeat(memberId, 0)
                 .topology(topology)
                 .processId(memberId)
@@ -59,8 +59,8 @@ class StreamsGroupTest {
                 .warmupTasks(List.of());
     }
 
-    private StreamsGroupHeartbeatResponse ask(StreamsGroupHeartbeatRequest request) {
-        return scenario.ask(Apis.STREAMS_GROUP_HEARTBEAT, 0, request).get();
+    private StreamsGroupHeartbeatResponse send(StreamsGroupHeartbeatRequest request) {
+        return scenario.send(Apis.STREAMS_GROUP_HEARTBEAT, 0, request).get();
     }
 
     /// @return "subtopology-partition" for each active task, or "unchanged" if the response has no
@@ -85,12 +85,12 @@ class StreamsGroupTest {
         var both = new Subtopology().subtopologyId("0").sourceTopics(List.of("words", "small"));
         var topology = new Topology().subtopologies(List.of(both));
         var endpoint = new StreamsGroupHeartbeatRequest.Endpoint().host("localhost");
-        int a = ask(joining("a", topology).userEndpoint(endpoint)).memberEpoch();
-        int b = ask(joining("b", topology).userEndpoint(endpoint)).memberEpoch();
+        int a = send(joinRequest("a", topology).userEndpoint(endpoint)).memberEpoch();
+        int b = send(joinRequest("b", topology).userEndpoint(endpoint)).memberEpoch();
         scenario.advance(GroupScenario.INITIAL_DELAY_MS);
-        ask(heartbeat("a", a));
+        send(heartbeat("a", a));
 
-        var endpoints = ask(heartbeat("b", b)).partitionsByUserEndpoint();
+        var endpoints = send(heartbeat("b", b)).partitionsByUserEndpoint();
 
         assertThat(endpoints)
                 .flatExtracting(each -> each.activePartitions())
@@ -100,19 +100,19 @@ class StreamsGroupTest {
 
     @Test
     void knownMemberRejoinsAFullGroup() {
-        ask(joining("a", counting()));
+        send(joinRequest("a", counting()));
         GroupScenario full = scenario.failover(1, MigrationPolicy.DISABLED);
 
-        var known = full.ask(Apis.STREAMS_GROUP_HEARTBEAT, 0, joining("a", counting()));
-        var other = full.ask(Apis.STREAMS_GROUP_HEARTBEAT, 0, joining("b", counting()));
+        var known = full.send(Apis.STREAMS_GROUP_HEARTBEAT, 0, joinRequest("a", counting()));
+        var other = full.send(Apis.STREAMS_GROUP_HEARTBEAT, 0, joinRequest("b", counting()));
 
         assertThat(known.get().errorCode()).isZero();
         assertThat(other.get().errorCode()).isEqualTo(ErrorCode.GROUP_MAX_SIZE_REACHED.code());
     }
 
     @Test
-    void thereAreTasksOnceTheInternalTopicsAreThere() {
-        StreamsGroupHeartbeatResponse first = ask(joining("a", counting()));
+    void assignsTasksOnceInternalTopicsExist() {
+        StreamsGroupHeartbeatResponse first = send(joinRequest("a", counting()));
 
         assertThat(tasks(first)).isEmpty();
         assertThat(first.status())
@@ -130,94 +130,94 @@ class StreamsGroupTest {
                                 .replicationFactor((short) -1));
 
         scenario.topics().put(CHANGELOG, 2);
-        assertThat(tasks(ask(heartbeat("a", first.memberEpoch())))).containsExactly("0-0", "0-1");
+        assertThat(tasks(send(heartbeat("a", first.memberEpoch())))).containsExactly("0-0", "0-1");
         assertThat(scenario.takeMissingTopics()).isEmpty();
     }
 
     @Test
-    void aTaskGoesToANewMemberWhenTheOldOneHasGivenItUp() {
+    void assignsTaskToNewMemberAfterRevocation() {
         scenario.topics().put(CHANGELOG, 2);
-        StreamsGroupHeartbeatResponse first = ask(joining("a", counting()));
+        StreamsGroupHeartbeatResponse first = send(joinRequest("a", counting()));
         assertThat(tasks(first)).containsExactly("0-0", "0-1");
 
-        StreamsGroupHeartbeatResponse second = ask(joining("b", counting()));
+        StreamsGroupHeartbeatResponse second = send(joinRequest("b", counting()));
         assertThat(tasks(second)).isEmpty();
 
-        StreamsGroupHeartbeatResponse told =
-                ask(
+        StreamsGroupHeartbeatResponse revoking =
+                send(
                         heartbeat("a", first.memberEpoch())
                                 .activeTasks(List.of(owned(0, 1)))
                                 .standbyTasks(List.of())
                                 .warmupTasks(List.of()));
-        assertThat(tasks(told)).containsExactly("0-0");
-        assertThat(tasks(ask(heartbeat("b", second.memberEpoch())))).containsExactly("unchanged");
-        ask(
-                heartbeat("a", told.memberEpoch())
+        assertThat(tasks(revoking)).containsExactly("0-0");
+        assertThat(tasks(send(heartbeat("b", second.memberEpoch())))).containsExactly("unchanged");
+        send(
+                heartbeat("a", revoking.memberEpoch())
                         .activeTasks(List.of(owned(0)))
                         .standbyTasks(List.of())
                         .warmupTasks(List.of()));
-        assertThat(tasks(ask(heartbeat("b", second.memberEpoch())))).containsExactly("0-1");
+        assertThat(tasks(send(heartbeat("b", second.memberEpoch())))).containsExactly("0-1");
     }
 
     @Test
-    void theFirstAssignmentWaitsForMoreMembers() {
+    void delaysInitialAssignment() {
         scenario.topics().put(CHANGELOG, 2);
         scenario.streams(new StreamsSettings.PerGroup(45_000, 5_000, 0, INITIAL_DELAY_MS, 0));
 
-        StreamsGroupHeartbeatResponse first = ask(joining("a", counting()));
-        StreamsGroupHeartbeatResponse second = ask(joining("b", counting()));
+        StreamsGroupHeartbeatResponse first = send(joinRequest("a", counting()));
+        StreamsGroupHeartbeatResponse second = send(joinRequest("b", counting()));
         assertThat(tasks(first)).isEmpty();
         assertThat(tasks(second)).isEmpty();
 
         scenario.advance(INITIAL_DELAY_MS);
-        assertThat(tasks(ask(heartbeat("a", first.memberEpoch())))).hasSize(1);
-        assertThat(tasks(ask(heartbeat("b", second.memberEpoch())))).hasSize(1);
+        assertThat(tasks(send(heartbeat("a", first.memberEpoch())))).hasSize(1);
+        assertThat(tasks(send(heartbeat("b", second.memberEpoch())))).hasSize(1);
     }
 
     @Test
-    void anotherCoordinatorGoesOnWithTheGroup() {
+    void groupSurvivesFailover() {
         scenario.topics().put(CHANGELOG, 2);
-        int epoch = ask(joining("a", counting())).memberEpoch();
+        int epoch = send(joinRequest("a", counting())).memberEpoch();
 
         GroupScenario next = scenario.failover();
 
-        var answer = next.ask(Apis.STREAMS_GROUP_HEARTBEAT, 0, heartbeat("a", epoch)).get();
-        assertThat(answer.errorCode()).isZero();
-        assertThat(answer.memberEpoch()).isEqualTo(epoch);
+        var response = next.send(Apis.STREAMS_GROUP_HEARTBEAT, 0, heartbeat("a", epoch)).get();
+        assertThat(response.errorCode()).isZero();
+        assertThat(response.memberEpoch()).isEqualTo(epoch);
         next.advance(45_000);
-        assertThat(next.news())
+        assertThat(next.logMessages())
                 .containsExactly(
                         "Member a in group g has failed and was removed (host /127.0.0.1): no" + " heartbeat within the session timeout");
         assertThat(next.list(List.of("empty"), List.of("streams"))).hasSize(1);
     }
 
     @Test
-    void whatDoesNotReachTheLogHasNotHappened() {
+    void revertsJoinAndLeaveWhenAppendFails() {
         scenario.topics().put(CHANGELOG, 2);
-        int epoch = ask(joining("a", counting())).memberEpoch();
+        int epoch = send(joinRequest("a", counting())).memberEpoch();
 
         scenario.failAppends(ErrorCode.NOT_ENOUGH_REPLICAS);
-        var lost = scenario.ask(Apis.STREAMS_GROUP_HEARTBEAT, 0, joining("b", counting()));
-        assertThat(lost.refusal()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-        var stays = scenario.ask(Apis.STREAMS_GROUP_HEARTBEAT, 0, heartbeat("a", -1));
-        assertThat(stays.refusal()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        var lost = scenario.send(Apis.STREAMS_GROUP_HEARTBEAT, 0, joinRequest("b", counting()));
+        assertThat(lost.failure()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        var stays = scenario.send(Apis.STREAMS_GROUP_HEARTBEAT, 0, heartbeat("a", -1));
+        assertThat(stays.failure()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         scenario.failAppends(null);
 
-        assertThat(tasks(ask(heartbeat("a", epoch)))).containsExactly("unchanged");
+        assertThat(tasks(send(heartbeat("a", epoch)))).containsExactly("unchanged");
         scenario.advance(45_000);
-        assertThat(scenario.news()).hasSize(1);
+        assertThat(scenario.logMessages()).hasSize(1);
     }
 
     /// Only an empty group can change its protocol, and it keeps its offsets.
     @Test
-    void aGroupChangesItsProtocol() {
+    void emptyGroupChangesProtocol() {
         scenario.topics().put(CHANGELOG, 2);
         scenario.commit(commitRequest("", -1, 17, ""), 9).get();
 
-        ask(joining("a", counting()));
+        send(joinRequest("a", counting()));
         assertThat(ErrorCode.of(scenario.join("").get().errorCode()))
                 .isEqualTo(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
-        ask(heartbeat("a", -1));
+        send(heartbeat("a", -1));
         assertThat(scenario.committedOffset()).isEqualTo(17);
 
         String memberId = scenario.join("").get().memberId();
@@ -225,37 +225,37 @@ class StreamsGroupTest {
         scenario.advance(INITIAL_DELAY_MS);
         assertThat(scenario.list(List.of(), List.of("classic"))).hasSize(1);
         assertThat(scenario.committedOffset()).isEqualTo(17);
-        assertThat(ErrorCode.of(ask(joining("a", counting())).errorCode()))
+        assertThat(ErrorCode.of(send(joinRequest("a", counting())).errorCode()))
                 .isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
     }
 
     /// Kafka's coordinator accepts such a topology and may take a long time to process it.
     @Test
-    void aTopologyOfVeryManyPartsIsRefused() {
+    void rejectsTopologyWithTooManySubtopologies() {
         var topology = new Topology().subtopologies(Collections.nCopies(2_001, new Subtopology()));
 
-        StreamsGroupHeartbeatResponse answer =
-                requireNonNull(StreamsGroupHeartbeat.checkRequest(joining("a", topology)));
+        StreamsGroupHeartbeatResponse response =
+                requireNonNull(StreamsGroupHeartbeat.checkRequest(joinRequest("a", topology)));
 
-        assertThat(ErrorCode.of(answer.errorCode())).isEqualTo(ErrorCode.STREAMS_INVALID_TOPOLOGY);
-        assertThat(answer.errorMessage())
+        assertThat(ErrorCode.of(response.errorCode())).isEqualTo(ErrorCode.STREAMS_INVALID_TOPOLOGY);
+        assertThat(response.errorMessage())
                 .isEqualTo(
                         "The topology has 2001 subtopologies, and must not have more than 2000.");
     }
 
     /// Kafka's coordinator fails on such a topology.
     @Test
-    void aTopologyThatRefersToNothingIsRefused() {
+    void rejectsTopologyWithInvalidCopartitionIndex() {
         Topology topology = counting();
         topology.subtopologies()
                 .getFirst()
                 .copartitionGroups(
                         List.of(new CopartitionGroup().sourceTopics(List.of((short) 7))));
 
-        StreamsGroupHeartbeatResponse answer = ask(joining("a", topology));
+        StreamsGroupHeartbeatResponse response = send(joinRequest("a", topology));
 
-        assertThat(ErrorCode.of(answer.errorCode())).isEqualTo(ErrorCode.STREAMS_INVALID_TOPOLOGY);
-        assertThat(answer.errorMessage()).contains("subtopology 0");
+        assertThat(ErrorCode.of(response.errorCode())).isEqualTo(ErrorCode.STREAMS_INVALID_TOPOLOGY);
+        assertThat(response.errorMessage()).contains("subtopology 0");
         assertThat(scenario.log()).isEmpty();
     }
 }

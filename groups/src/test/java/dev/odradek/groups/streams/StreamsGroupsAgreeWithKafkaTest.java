@@ -41,7 +41,7 @@ class StreamsGroupsAgreeWithKafkaTest {
     private static final String[] SOURCES = {"a", "b"};
 
     @Test
-    void membersOfApplications() {
+    void streamsGroupMatchesKafka() {
         Seeds.forEach(
                 5,
                 seed -> {
@@ -73,7 +73,7 @@ class StreamsGroupsAgreeWithKafkaTest {
         private GroupScenario scenario = new GroupScenario();
         private KafkaShard kafka = new KafkaShard(scenario, Map.of());
         private final List<Client> clients = new ArrayList<>();
-        private final List<String> story = new ArrayList<>();
+        private final List<String> history = new ArrayList<>();
         private final Topology topology;
 
         /// Whether members have user endpoints. If so, the topics never change, because Kafka's
@@ -81,8 +81,8 @@ class StreamsGroupsAgreeWithKafkaTest {
         private final boolean hasEndpoints;
 
         private int standbys;
-        private int oursSeen;
-        private int kafkasSeen;
+        private int ourRecordsSeen;
+        private int kafkaRecordsSeen;
 
         Run(Random random) {
             this.random = random;
@@ -146,7 +146,7 @@ class StreamsGroupsAgreeWithKafkaTest {
                     random.nextInt(3) == 0
                             ? random.nextInt(2_000)
                             : random.nextInt(60) == 0 ? random.nextInt(60_000) : 1);
-            kafka.follow();
+            kafka.catchUp();
             assertSameRecords();
             if (random.nextInt(100) == 0) {
                 failOver();
@@ -158,7 +158,7 @@ class StreamsGroupsAgreeWithKafkaTest {
             if (!hasEndpoints && random.nextInt(50) == 0) {
                 String topic = SOURCES[random.nextInt(SOURCES.length)];
                 scenario.topics().put(topic, 1 + random.nextInt(7));
-                kafka.follow();
+                kafka.catchUp();
             }
             if (random.nextInt(15) == 0) {
                 describe();
@@ -175,12 +175,12 @@ class StreamsGroupsAgreeWithKafkaTest {
                 delete();
             }
             StreamsGroupHeartbeatRequest request = request(client);
-            story.add(scenario.nowMs() + " " + request);
-            learn(client, request, ask(request));
+            history.add(scenario.nowMs() + " " + request);
+            handleResponse(client, request, sendToBoth(request));
         }
 
-        private String told() {
-            return String.join("\n", story.subList(Math.max(0, story.size() - 12), story.size()));
+        private String recentHistory() {
+            return String.join("\n", history.subList(Math.max(0, history.size() - 12), history.size()));
         }
 
         private Client newClient() {
@@ -201,10 +201,10 @@ class StreamsGroupsAgreeWithKafkaTest {
                             .memberEpoch(client.epoch)
                             .endpointInformationEpoch(client.endpointsEpoch);
             if (client.epoch > 0) {
-                int whim = random.nextInt(60);
-                if (whim == 0) {
+                int roll = random.nextInt(60);
+                if (roll == 0) {
                     return request.memberEpoch(-1).shutdownApplication(random.nextInt(4) == 0);
-                } else if (whim == 1) {
+                } else if (roll == 1) {
                     request.memberEpoch(client.epoch + random.nextInt(3) - 1);
                 }
             }
@@ -256,67 +256,67 @@ class StreamsGroupsAgreeWithKafkaTest {
             return owned;
         }
 
-        private StreamsGroupHeartbeatResponse ask(StreamsGroupHeartbeatRequest request) {
+        private StreamsGroupHeartbeatResponse sendToBoth(StreamsGroupHeartbeatRequest request) {
             var expected =
-                    kafka.ask(() ->
+                    kafka.execute(() ->
                             kafka.shard()
                                     .streamsGroupHeartbeat(
                                             kafka.context(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0),
-                                            KafkaShard.kafkas(
+                                            KafkaShard.toKafka(
                                                     request,
                                                     0,
                                                     r ->
                                                             new StreamsGroupHeartbeatRequestData(
                                                                     r, (short) 0))));
-            var answer = scenario.ask(Apis.STREAMS_GROUP_HEARTBEAT, 0, request).get();
+            var actual = scenario.send(Apis.STREAMS_GROUP_HEARTBEAT, 0, request).get();
             assertSameRecords();
-            assertThat(answer.errorCode()).as(this::told).isEqualTo(expected.error().code());
-            assertThat(answer.errorMessage()).as(this::told).isEqualTo(expected.message());
+            assertThat(actual.errorCode()).as(this::recentHistory).isEqualTo(expected.error().code());
+            assertThat(actual.errorMessage()).as(this::recentHistory).isEqualTo(expected.message());
             var theirs = expected.response();
             var missing = new TreeMap<String, Integer>();
             List<CreatableTopic> toCreate = scenario.takeMissingTopics();
             toCreate.forEach(topic -> missing.put(topic.name(), topic.numPartitions()));
             if (theirs != null) {
-                var kafkas =
-                        KafkaShard.ours(
+                var kafkaSide =
+                        KafkaShard.fromKafka(
                                 theirs.data(),
                                 0,
                                 r -> StreamsGroupHeartbeatResponse.read(r, (short) 0));
-                boolean isToldAgain = answer.activeTasks() != null && kafkas.activeTasks() == null;
-                if (isToldAgain) {
+                boolean isResent = actual.activeTasks() != null && kafkaSide.activeTasks() == null;
+                if (isResent) {
                     // Unlike Kafka, Odradek resends the assignment to a member that reports
                     // different tasks.
-                    assertThat(request.activeTasks()).as(this::told).isNotNull();
-                    kafkas.activeTasks(answer.activeTasks())
-                            .standbyTasks(answer.standbyTasks())
-                            .warmupTasks(answer.warmupTasks());
+                    assertThat(request.activeTasks()).as(this::recentHistory).isNotNull();
+                    kafkaSide.activeTasks(actual.activeTasks())
+                            .standbyTasks(actual.standbyTasks())
+                            .warmupTasks(actual.warmupTasks());
                 }
-                assertThat(sorted(answer)).as(this::told).isEqualTo(sorted(kafkas));
+                assertThat(sorted(actual)).as(this::recentHistory).isEqualTo(sorted(kafkaSide));
                 var expectedMissing = new TreeMap<String, Integer>();
                 theirs.creatableTopics()
                         .forEach((name, topic) -> expectedMissing.put(name, topic.numPartitions()));
-                assertThat(missing).as(this::told).isEqualTo(expectedMissing);
+                assertThat(missing).as(this::recentHistory).isEqualTo(expectedMissing);
             }
             if (!missing.isEmpty() && random.nextInt(3) == 0) {
                 missing.forEach(scenario.topics()::put);
-                kafka.follow();
+                kafka.catchUp();
             }
-            return answer;
+            return actual;
         }
 
         /// Checks that both logs received the same new records, in any order.
         private void assertSameRecords() {
             List<CoordinatorRecord> ours = scenario.log();
-            List<CoordinatorRecord> kafkas = kafka.log();
-            assertThat(ours.subList(oursSeen, ours.size()))
-                    .as(this::told)
-                    .containsExactlyInAnyOrderElementsOf(kafkas.subList(kafkasSeen, kafkas.size()));
-            oursSeen = ours.size();
-            kafkasSeen = kafkas.size();
+            List<CoordinatorRecord> kafkaSide = kafka.log();
+            assertThat(ours.subList(ourRecordsSeen, ours.size()))
+                    .as(this::recentHistory)
+                    .containsExactlyInAnyOrderElementsOf(kafkaSide.subList(kafkaRecordsSeen, kafkaSide.size()));
+            ourRecordsSeen = ours.size();
+            kafkaRecordsSeen = kafkaSide.size();
         }
 
-        private static StreamsGroupHeartbeatResponse sorted(StreamsGroupHeartbeatResponse answer) {
-            var endpoints = answer.partitionsByUserEndpoint();
+        private static StreamsGroupHeartbeatResponse sorted(StreamsGroupHeartbeatResponse actual) {
+            var endpoints = actual.partitionsByUserEndpoint();
             if (endpoints != null) {
                 for (var endpoint : endpoints) {
                     endpoint.activePartitions(inOrder(endpoint.activePartitions()));
@@ -324,9 +324,9 @@ class StreamsGroupsAgreeWithKafkaTest {
                 }
                 var sorted = new ArrayList<>(endpoints);
                 sorted.sort(Comparator.comparing(Object::toString));
-                answer.partitionsByUserEndpoint(sorted);
+                actual.partitionsByUserEndpoint(sorted);
             }
-            return answer;
+            return actual;
         }
 
         private static List<StreamsGroupHeartbeatResponse.TopicPartition> inOrder(
@@ -339,12 +339,12 @@ class StreamsGroupsAgreeWithKafkaTest {
 
         /// Reloads both coordinators from Odradek's log.
         private void failOver() {
-            story.add("failover");
+            history.add("failover");
             kafka.close();
             scenario = scenario.failover();
             kafka = new KafkaShard(scenario, Map.of());
-            oursSeen = scenario.log().size();
-            kafkasSeen = kafka.log().size();
+            ourRecordsSeen = scenario.log().size();
+            kafkaRecordsSeen = kafka.log().size();
             configure();
         }
 
@@ -354,9 +354,9 @@ class StreamsGroupsAgreeWithKafkaTest {
         }
 
         private void delete() {
-            story.add("delete");
+            history.add("delete");
             var expected =
-                    kafka.ask(() ->
+                    kafka.execute(() ->
                             kafka.shard()
                                     .deleteGroups(
                                             kafka.context(ApiKeys.DELETE_GROUPS, 2), List.of("g")));
@@ -364,7 +364,7 @@ class StreamsGroupsAgreeWithKafkaTest {
             assertSameRecords();
             var results = expected.response();
             assertThat(error.code())
-                    .as(this::told)
+                    .as(this::recentHistory)
                     .isEqualTo(results == null ? -1 : results.iterator().next().errorCode());
         }
 
@@ -376,7 +376,7 @@ class StreamsGroupsAgreeWithKafkaTest {
             if (topicId.isZero()) {
                 return;
             }
-            story.add("commit of " + topic + "-" + partition + " by " + memberId + " " + epoch);
+            history.add("commit of " + topic + "-" + partition + " by " + memberId + " " + epoch);
             var ours =
                     new OffsetCommitRequest.OffsetCommitRequestTopic().name(topic).topicId(topicId);
             ours.partitions()
@@ -390,7 +390,7 @@ class StreamsGroupsAgreeWithKafkaTest {
                             .memberId(memberId)
                             .generationIdOrMemberEpoch(epoch);
             request.topics().add(ours);
-            var kafkas =
+            var kafkaSide =
                     new OffsetCommitRequestData()
                             .setGroupId("g")
                             .setMemberId(memberId)
@@ -412,21 +412,21 @@ class StreamsGroupsAgreeWithKafkaTest {
                                                                             .setCommittedOffset(
                                                                                     17)))));
             var expected =
-                    kafka.ask(() ->
+                    kafka.execute(() ->
                             kafka.shard()
-                                    .commitOffset(kafka.context(ApiKeys.OFFSET_COMMIT, 9), kafkas));
-            var answer = scenario.commit(request, 9);
+                                    .commitOffset(kafka.context(ApiKeys.OFFSET_COMMIT, 9), kafkaSide));
+            var actual = scenario.commit(request, 9);
             assertSameRecords();
-            assertThat(answer.isRefused() ? answer.refusal().code() : ErrorCode.NONE.code())
-                    .as(this::told)
+            assertThat(actual.isFailed() ? actual.failure().code() : ErrorCode.NONE.code())
+                    .as(this::recentHistory)
                     .isEqualTo(expected.error().code());
         }
 
         private void describe() {
             var request = new StreamsGroupDescribeRequest().groupIds(List.of("g"));
-            var ours = scenario.ask(Apis.STREAMS_GROUP_DESCRIBE, 0, request).get();
-            var kafkas =
-                    KafkaShard.ours(
+            var ours = scenario.send(Apis.STREAMS_GROUP_DESCRIBE, 0, request).get();
+            var kafkaSide =
+                    KafkaShard.fromKafka(
                             new StreamsGroupDescribeResponseData()
                                     .setGroups(
                                             kafka.shard()
@@ -434,21 +434,21 @@ class StreamsGroupsAgreeWithKafkaTest {
                                                             List.of("g"), Long.MAX_VALUE)),
                             0,
                             r -> StreamsGroupDescribeResponse.read(r, (short) 0));
-            for (var response : List.of(ours, kafkas)) {
+            for (var response : List.of(ours, kafkaSide)) {
                 var members = new ArrayList<>(response.groups().getFirst().members());
                 members.sort(Comparator.comparing(StreamsGroupDescribeResponse.Member::memberId));
                 response.groups().getFirst().members(members);
             }
-            assertThat(ours).as(this::told).isEqualTo(kafkas);
+            assertThat(ours).as(this::recentHistory).isEqualTo(kafkaSide);
         }
 
-        private void learn(
+        private void handleResponse(
                 Client client,
                 StreamsGroupHeartbeatRequest request,
-                StreamsGroupHeartbeatResponse answer) {
+                StreamsGroupHeartbeatResponse actual) {
             if (request.memberEpoch() < 0) {
                 clients.remove(client);
-            } else if (answer.errorCode() != 0) {
+            } else if (actual.errorCode() != 0) {
                 client.epoch = 0;
                 client.active = List.of();
                 client.standby = List.of();
@@ -456,11 +456,11 @@ class StreamsGroupsAgreeWithKafkaTest {
                     clients.remove(client);
                 }
             } else if (random.nextInt(15) > 0) {
-                client.epoch = answer.memberEpoch();
-                client.endpointsEpoch = answer.endpointInformationEpoch();
-                client.active = answer.activeTasks() == null ? client.active : answer.activeTasks();
+                client.epoch = actual.memberEpoch();
+                client.endpointsEpoch = actual.endpointInformationEpoch();
+                client.active = actual.activeTasks() == null ? client.active : actual.activeTasks();
                 client.standby =
-                        answer.standbyTasks() == null ? client.standby : answer.standbyTasks();
+                        actual.standbyTasks() == null ? client.standby : actual.standbyTasks();
             }
         }
 

@@ -37,7 +37,7 @@ class TopologySetupAgreesWithKafkaTest {
     }
 
     @Test
-    void bothComeToTheSame() {
+    void configuredTopologyMatchesKafka() {
         Seeds.forEach(
                 3_000,
                 seed -> {
@@ -45,13 +45,13 @@ class TopologySetupAgreesWithKafkaTest {
                     StreamsGroupHeartbeatRequest request = request(random);
                     ScenarioTopics topics = topics(random);
 
-                    String ours = ours(request, topics);
+                    String ours = configureWithOdradek(request, topics);
 
-                    assertThat(ours).as("%s", request).isEqualTo(kafkas(request, topics));
+                    assertThat(ours).as("%s", request).isEqualTo(configureWithKafka(request, topics));
                 });
     }
 
-    private static String ours(StreamsGroupHeartbeatRequest request, ScenarioTopics topics) {
+    private static String configureWithOdradek(StreamsGroupHeartbeatRequest request, ScenarioTopics topics) {
         var topology =
                 Topology.of(StreamsRecords.topology(Objects.requireNonNull(request.topology())));
         ConfiguredTopology configured = TopologySetup.configure(topology, topics.view());
@@ -78,9 +78,9 @@ class TopologySetupAgreesWithKafkaTest {
                 : ": " + detail;
     }
 
-    private static String kafkas(StreamsGroupHeartbeatRequest request, ScenarioTopics topics) {
+    private static String configureWithKafka(StreamsGroupHeartbeatRequest request, ScenarioTopics topics) {
         var theirs =
-                KafkaShard.kafkas(
+                KafkaShard.toKafka(
                         request, 0, r -> new StreamsGroupHeartbeatRequestData(r, (short) 0));
         try {
             var configured =
@@ -139,13 +139,13 @@ class TopologySetupAgreesWithKafkaTest {
         }
         for (int i = 0; i < 3; i++) {
             if (random.nextBoolean()) {
-                var between =
+                var repartition =
                         new TopicInfo()
                                 .name("between-" + i)
                                 .partitions(random.nextInt(3) == 0 ? 1 + random.nextInt(3) : 0);
-                all.get(random.nextInt(count)).repartitionSourceTopics().add(between);
+                all.get(random.nextInt(count)).repartitionSourceTopics().add(repartition);
                 if (random.nextInt(8) > 0) {
-                    all.get(random.nextInt(count)).repartitionSinkTopics().add(between.name());
+                    all.get(random.nextInt(count)).repartitionSinkTopics().add(repartition.name());
                 }
             }
         }
@@ -154,28 +154,28 @@ class TopologySetupAgreesWithKafkaTest {
                 each.sourceTopics().add("source-0");
             }
             if (random.nextInt(3) == 0) {
-                each.copartitionGroups(List.of(together(each, random)));
+                each.copartitionGroups(List.of(copartitionGroup(each, random)));
             }
         }
         return new StreamsGroupHeartbeatRequest()
                 .topology(new StreamsGroupHeartbeatRequest.Topology().subtopologies(all));
     }
 
-    private static CopartitionGroup together(Subtopology subtopology, Random random) {
+    private static CopartitionGroup copartitionGroup(Subtopology subtopology, Random random) {
         return new CopartitionGroup()
-                .sourceTopics(some(subtopology.sourceTopics().size(), random))
+                .sourceTopics(randomIndexes(subtopology.sourceTopics().size(), random))
                 .repartitionSourceTopics(
-                        some(subtopology.repartitionSourceTopics().size(), random));
+                        randomIndexes(subtopology.repartitionSourceTopics().size(), random));
     }
 
-    private static List<Short> some(int count, Random random) {
-        var some = new ArrayList<Short>();
+    private static List<Short> randomIndexes(int count, Random random) {
+        var indexes = new ArrayList<Short>();
         for (short i = 0; i < count; i++) {
             if (random.nextInt(4) > 0) {
-                some.add(i);
+                indexes.add(i);
             }
         }
-        return some;
+        return indexes;
     }
 
     private static ScenarioTopics topics(Random random) {

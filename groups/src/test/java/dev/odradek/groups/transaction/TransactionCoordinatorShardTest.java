@@ -39,7 +39,7 @@ class TransactionCoordinatorShardTest {
     // InitProducerId.
 
     @Test
-    void aNewProducerFencesTheOneBefore() {
+    void newProducerFencesPreviousOne() {
         Producer first = scenario.init();
         Producer second = scenario.init();
 
@@ -50,21 +50,21 @@ class TransactionCoordinatorShardTest {
     }
 
     @Test
-    void aProducerThatSaysWhoItIsGoesOnAndMayAskTwice() {
+    void initWithCurrentProducerIdBumpsEpochAndIsIdempotent() {
         Producer first = scenario.init();
 
-        Producer second = producer(scenario.askToInit(first));
+        Producer second = producer(scenario.sendInit(first));
         assertThat(second).isEqualTo(new Producer(1_000, 1));
-        assertThat(producer(scenario.askToInit(first))).isEqualTo(second);
+        assertThat(producer(scenario.sendInit(first))).isEqualTo(second);
 
         scenario.init();
-        assertThat(error(scenario.askToInit(second))).isEqualTo(ErrorCode.PRODUCER_FENCED);
-        assertThat(error(scenario.askToInit(new Producer(7, 1))))
+        assertThat(error(scenario.sendInit(second))).isEqualTo(ErrorCode.PRODUCER_FENCED);
+        assertThat(error(scenario.sendInit(new Producer(7, 1))))
                 .isEqualTo(ErrorCode.PRODUCER_FENCED);
     }
 
     @Test
-    void clientsBeforeVersion4DoNotKnowThatTheyAreFenced() {
+    void returnsInvalidProducerEpochBeforeVersion4() {
         scenario.init();
         var request =
                 new InitProducerIdRequest()
@@ -73,7 +73,7 @@ class TransactionCoordinatorShardTest {
                         .producerId(7)
                         .producerEpoch((short) 0);
 
-        assertThat(error(scenario.ask(Apis.INIT_PRODUCER_ID, 3, request)))
+        assertThat(error(scenario.send(Apis.INIT_PRODUCER_ID, 3, request)))
                 .isEqualTo(ErrorCode.INVALID_PRODUCER_EPOCH);
     }
 
@@ -86,7 +86,7 @@ class TransactionCoordinatorShardTest {
         "x, 900000, false, NONE",
         "x, 1, true, TRANSACTIONAL_ID_AUTHORIZATION_FAILED"
     })
-    void whatCannotBeIsRefused(String id, int timeoutMs, boolean twoPhases, ErrorCode expected) {
+    void validatesInitProducerIdRequest(String id, int timeoutMs, boolean twoPhases, ErrorCode expected) {
         var request =
                 new InitProducerIdRequest()
                         .transactionalId(id)
@@ -95,25 +95,25 @@ class TransactionCoordinatorShardTest {
                         .producerId(-1)
                         .producerEpoch((short) -1);
 
-        var response = scenario.ask(Apis.INIT_PRODUCER_ID, 6, request).get();
+        var response = scenario.send(Apis.INIT_PRODUCER_ID, 6, request).get();
 
         assertThat(ErrorCode.of(response.errorCode())).isEqualTo(expected);
         assertThat(response.producerId() == -1).isEqualTo(expected != ErrorCode.NONE);
     }
 
     @Test
-    void epochsThatAreUsedUpGiveAnotherProducerId() {
-        Producer last = exhausted(old, LAST_EPOCH);
+    void epochExhaustionAssignsNewProducerId() {
+        Producer last = producerAtEpoch(old, LAST_EPOCH);
 
-        Producer next = producer(old.askToInit(last));
+        Producer next = producer(old.sendInit(last));
         assertThat(next.id()).isNotEqualTo(last.id());
         assertThat(next.epoch()).isZero();
-        assertThat(producer(old.askToInit(last))).isEqualTo(next);
+        assertThat(producer(old.sendInit(last))).isEqualTo(next);
         assertThat(old.init()).isEqualTo(new Producer(next.id(), 1));
     }
 
     /// Returns a producer whose epoch has been bumped to `epoch`.
-    private static Producer exhausted(TransactionScenario scenario, short epoch) {
+    private static Producer producerAtEpoch(TransactionScenario scenario, short epoch) {
         Producer producer = scenario.init();
         while (producer.epoch() < epoch) {
             producer = scenario.init();
@@ -122,38 +122,38 @@ class TransactionCoordinatorShardTest {
     }
 
     @Test
-    void anEpochIsNotRaisedThatTheLogRefused() {
+    void revertsEpochBumpWhenAppendFails() {
         Producer first = scenario.init();
         scenario.failAppends(ErrorCode.NOT_ENOUGH_REPLICAS);
 
-        assertThat(error(scenario.askToInit(null))).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-        assertThat(error(scenario.askToInit(null))).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        assertThat(error(scenario.sendInit(null))).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        assertThat(error(scenario.sendInit(null))).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         scenario.failAppends(null);
 
         assertThat(scenario.init()).isEqualTo(new Producer(first.id(), 1));
     }
 
     @Test
-    void withoutAControllerThereIsNoProducerId() {
+    void initFailsWhenProducerIdAllocationFails() {
         scenario.failProducerIds(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
 
-        assertThat(error(scenario.askToInit(null)))
+        assertThat(error(scenario.sendInit(null)))
                 .isEqualTo(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
         assertThat(scenario.log()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void aNewProducerAbortsWhatTheOneBeforeLeftOpenAndWaitsForThat(int transactionVersion) {
+    void newProducerAbortsOpenTransactionAndWaitsForMarkers(int transactionVersion) {
         var scenario = new TransactionScenario(transactionVersion);
         Producer first = scenario.init();
         scenario.add(first, P);
-        scenario.answerMarkers(false);
+        scenario.completeMarkers(false);
 
-        var second = scenario.askToInit(null);
-        assertThat(second.isGiven()).isFalse();
+        var second = scenario.sendInit(null);
+        assertThat(second.isDone()).isFalse();
         assertThat(scenario.state()).isEqualTo("PrepareAbort");
-        scenario.answerMarkers(true);
+        scenario.completeMarkers(true);
 
         assertThat(producer(second)).isEqualTo(new Producer(first.id(), 2));
         assertThat(scenario.markers())
@@ -165,36 +165,36 @@ class TransactionCoordinatorShardTest {
     }
 
     @Test
-    void aProducerThatWasReplacedDoesNotAbortTheTransactionOfItsSuccessor() {
+    void fencedProducerCannotAbortNewTransaction() {
         Producer first = scenario.init();
         Producer second = scenario.init();
         scenario.add(second, P);
 
-        assertThat(error(scenario.askToInit(first))).isEqualTo(ErrorCode.PRODUCER_FENCED);
+        assertThat(error(scenario.sendInit(first))).isEqualTo(ErrorCode.PRODUCER_FENCED);
         assertThat(scenario.state()).isEqualTo("Ongoing");
     }
 
     @Test
-    void whoWaitsTooLongIsSentAwayAsByKafka() {
+    void waitingInitTimesOutWithConcurrentTransactions() {
         Producer first = scenario.init();
         scenario.add(first, P);
-        scenario.answerMarkers(false);
+        scenario.completeMarkers(false);
 
-        var second = scenario.askToInit(null);
+        var second = scenario.sendInit(null);
         scenario.advance(CompletionWaiters.CLIENT_WAIT_MS - 1);
-        assertThat(second.isGiven()).isFalse();
+        assertThat(second.isDone()).isFalse();
         scenario.advance(1);
         assertThat(error(second)).isEqualTo(ErrorCode.CONCURRENT_TRANSACTIONS);
 
-        scenario.answerMarkers(true);
+        scenario.completeMarkers(true);
         assertThat(scenario.init()).isEqualTo(new Producer(first.id(), 2));
     }
 
     @Test
-    void whoWaitsIsSentToTheNextCoordinator() {
+    void unloadFailsWaitingRequestsWithNotCoordinator() {
         scenario.add(scenario.init(), P);
-        scenario.answerMarkers(false);
-        var waiting = scenario.askToInit(null);
+        scenario.completeMarkers(false);
+        var waiting = scenario.sendInit(null);
 
         scenario.unload();
 
@@ -204,13 +204,13 @@ class TransactionCoordinatorShardTest {
     // AddPartitionsToTxn and AddOffsetsToTxn.
 
     @Test
-    void partitionsAreAddedByTheProducerThatHasTheId() {
+    void addsPartitionsOnlyForCurrentProducer() {
         assertThat(old.add(new Producer(1, 0), P)).isEqualTo(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
         Producer producer = old.init();
         assertThat(old.add(new Producer(1, 0), P)).isEqualTo(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
         var later = new Producer(producer.id(), 1);
-        assertThat(added(old.askToAdd(2, later, P))).isEqualTo(ErrorCode.PRODUCER_FENCED);
-        assertThat(added(old.askToAdd(1, later, P))).isEqualTo(ErrorCode.INVALID_PRODUCER_EPOCH);
+        assertThat(added(old.sendAdd(2, later, P))).isEqualTo(ErrorCode.PRODUCER_FENCED);
+        assertThat(added(old.sendAdd(1, later, P))).isEqualTo(ErrorCode.INVALID_PRODUCER_EPOCH);
 
         assertThat(old.add(producer, P)).isEqualTo(ErrorCode.NONE);
         assertThat(old.add(producer, Q)).isEqualTo(ErrorCode.NONE);
@@ -221,7 +221,7 @@ class TransactionCoordinatorShardTest {
     }
 
     @Test
-    void offsetsAreAPartitionToo() {
+    void addOffsetsAddsConsumerOffsetsPartition() {
         Producer producer = old.init();
         var request =
                 new AddOffsetsToTxnRequest()
@@ -230,7 +230,7 @@ class TransactionCoordinatorShardTest {
                         .producerEpoch(producer.epoch())
                         .groupId("seven77");
 
-        assertThat(old.ask(Apis.ADD_OFFSETS_TO_TXN, 4, request).get().errorCode()).isZero();
+        assertThat(old.send(Apis.ADD_OFFSETS_TO_TXN, 4, request).get().errorCode()).isZero();
         old.end(producer, true);
 
         assertThat(old.markers().getFirst().partitions())
@@ -238,16 +238,16 @@ class TransactionCoordinatorShardTest {
     }
 
     @Test
-    void theNextTransactionWaitsForTheEndOfTheOneBeforeAndSharesItsBatch() {
+    void nextTransactionWaitsForCompletionAndSharesItsBatch() {
         Producer producer = scenario.init();
         scenario.add(producer, P);
-        scenario.answerMarkers(false);
+        scenario.completeMarkers(false);
         Producer next = scenario.end(producer, true);
 
-        var addition = scenario.askToAddFor(next, false, Q);
-        assertThat(addition.isGiven()).isFalse();
+        var addition = scenario.sendAddFromLocalBroker(next, false, Q);
+        assertThat(addition.isDone()).isFalse();
         int batches = scenario.batches();
-        scenario.answerMarkers(true);
+        scenario.completeMarkers(true);
 
         assertThat(added(addition)).isEqualTo(ErrorCode.NONE);
         assertThat(scenario.batches()).isEqualTo(batches + 1);
@@ -257,75 +257,75 @@ class TransactionCoordinatorShardTest {
     }
 
     @Test
-    void aBrokerWaitsLessLongThanAClient() {
+    void brokerRequestTimesOutSoonerThanClientRequest() {
         Producer producer = scenario.init();
         scenario.add(producer, P);
-        scenario.answerMarkers(false);
+        scenario.completeMarkers(false);
         Producer next = scenario.end(producer, true);
 
-        var addition = scenario.askToAddFor(next, false, Q);
+        var addition = scenario.sendAddFromLocalBroker(next, false, Q);
         scenario.advance(TransactionScenario.BROKER_WAIT_MS);
 
         assertThat(added(addition)).isEqualTo(ErrorCode.CONCURRENT_TRANSACTIONS);
     }
 
     @Test
-    void anotherBrokerIsToldAtOnceThatATransactionIsStillEnding() {
+    void remoteBrokerGetsConcurrentTransactionsImmediately() {
         Producer producer = scenario.init();
         scenario.add(producer, P);
-        scenario.answerMarkers(false);
+        scenario.completeMarkers(false);
         Producer next = scenario.end(producer, true);
 
-        assertThat(added(scenario.askToAddFromElsewhere(next, Q)))
+        assertThat(added(scenario.sendAddFromRemoteBroker(next, Q)))
                 .isEqualTo(ErrorCode.CONCURRENT_TRANSACTIONS);
     }
 
     @Test
-    void aPartitionIsVerifiedIfItIsInTheTransaction() {
+    void verifiesOnlyPartitionsInTransaction() {
         Producer producer = old.init();
-        var nobody = new Producer(1, 0);
-        assertThat(added(old.askToAddFor(nobody, true, P)))
+        var unknownProducer = new Producer(1, 0);
+        assertThat(added(old.sendAddFromLocalBroker(unknownProducer, true, P)))
                 .isEqualTo(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
-        assertThat(added(old.askToAddFor(new Producer(producer.id(), 1), true, P)))
+        assertThat(added(old.sendAddFromLocalBroker(new Producer(producer.id(), 1), true, P)))
                 .isEqualTo(ErrorCode.PRODUCER_FENCED);
-        assertThat(added(old.askToAddFor(producer, true, P)))
+        assertThat(added(old.sendAddFromLocalBroker(producer, true, P)))
                 .isEqualTo(ErrorCode.TRANSACTION_ABORTABLE);
         old.add(producer, P);
-        assertThat(added(old.askToAddFor(producer, true, P))).isEqualTo(ErrorCode.NONE);
-        assertThat(added(old.askToAddFor(producer, true, Q)))
+        assertThat(added(old.sendAddFromLocalBroker(producer, true, P))).isEqualTo(ErrorCode.NONE);
+        assertThat(added(old.sendAddFromLocalBroker(producer, true, Q)))
                 .isEqualTo(ErrorCode.TRANSACTION_ABORTABLE);
 
-        old.answerMarkers(false);
+        old.completeMarkers(false);
         old.end(producer, true);
-        assertThat(added(old.askToAddFor(producer, true, P)))
+        assertThat(added(old.sendAddFromLocalBroker(producer, true, P)))
                 .isEqualTo(ErrorCode.CONCURRENT_TRANSACTIONS);
     }
 
     // EndTxn.
 
     @Test
-    void anEndIsAnsweredWhenItIsReplicatedAndBeforeItsMarkersAreWritten() {
+    void endTxnRespondsAfterReplicationAndBeforeMarkers() {
         Producer producer = scenario.init();
         scenario.add(producer, P);
-        scenario.answerMarkers(false);
-        scenario.commits(false);
+        scenario.completeMarkers(false);
+        scenario.setAutoCommit(false);
 
-        var end = scenario.askToEnd(5, producer, true);
-        assertThat(end.isGiven()).isFalse();
+        var end = scenario.sendEnd(5, producer, true);
+        assertThat(end.isDone()).isFalse();
         assertThat(scenario.markers()).isEmpty();
-        scenario.commits(true);
+        scenario.setAutoCommit(true);
 
         assertThat(end.get().errorCode()).isZero();
         assertThat(scenario.markers()).hasSize(1);
         assertThat(scenario.state()).isEqualTo("PrepareCommit");
         assertThat(scenario.endError(5, producer, true))
                 .isEqualTo(ErrorCode.CONCURRENT_TRANSACTIONS);
-        scenario.answerMarkers(true);
+        scenario.completeMarkers(true);
         assertThat(scenario.state()).isEqualTo("CompleteCommit");
     }
 
     @Test
-    void anOldProducerKeepsItsEpoch() {
+    void endTxnBeforeVersion5DoesNotBumpEpoch() {
         Producer producer = old.init();
         assertThat(old.endError(4, producer, true)).isEqualTo(ErrorCode.INVALID_TXN_STATE);
         assertThat(old.endError(4, producer, false)).isEqualTo(ErrorCode.INVALID_TXN_STATE);
@@ -336,9 +336,9 @@ class TransactionCoordinatorShardTest {
         assertThat(old.endError(4, later, true)).isEqualTo(ErrorCode.PRODUCER_FENCED);
         assertThat(old.endError(1, later, true)).isEqualTo(ErrorCode.INVALID_PRODUCER_EPOCH);
 
-        var answer = old.askToEnd(4, producer, true).get();
-        assertThat(answer.producerId()).isEqualTo(-1);
-        assertThat(answer.producerEpoch()).isEqualTo((short) -1);
+        var response = old.sendEnd(4, producer, true).get();
+        assertThat(response.producerId()).isEqualTo(-1);
+        assertThat(response.producerEpoch()).isEqualTo((short) -1);
         assertThat(old.markers().getFirst().producerEpoch()).isEqualTo((short) 0);
         assertThat(old.endError(4, producer, true)).isEqualTo(ErrorCode.NONE);
         assertThat(old.endError(4, producer, false)).isEqualTo(ErrorCode.INVALID_TXN_STATE);
@@ -366,7 +366,7 @@ class TransactionCoordinatorShardTest {
         "CompleteCommit, true, true, NONE, 0",
         "CompleteCommit, true, false, INVALID_TXN_STATE, 0"
     })
-    void whatAnEndDoesWithoutAnOpenTransaction(
+    void endTxnWithoutOngoingTransaction(
             String state, boolean commit, boolean retry, ErrorCode expected, int bumps) {
         scenario.init();
         Producer now = scenario.init();
@@ -375,22 +375,22 @@ class TransactionCoordinatorShardTest {
             now = scenario.end(now, state.equals("CompleteCommit"));
         }
         assertThat(scenario.state()).isEqualTo(state);
-        var asked = retry ? new Producer(now.id(), now.epoch() - 1) : now;
+        var requester = retry ? new Producer(now.id(), now.epoch() - 1) : now;
 
-        var answer = scenario.askToEnd(5, asked, commit).get();
+        var response = scenario.sendEnd(5, requester, commit).get();
 
-        assertThat(ErrorCode.of(answer.errorCode())).isEqualTo(expected);
+        assertThat(ErrorCode.of(response.errorCode())).isEqualTo(expected);
         assertThat(scenario.describe("x").producerEpoch()).isEqualTo((short) (now.epoch() + bumps));
         if (expected == ErrorCode.NONE) {
-            assertThat(answer.producerEpoch()).isEqualTo((short) (now.epoch() + bumps));
+            assertThat(response.producerEpoch()).isEqualTo((short) (now.epoch() + bumps));
         }
     }
 
     @Test
-    void theLastEpochEndsInAnotherProducerId() {
-        Producer last = exhausted(scenario, LAST_EPOCH);
+    void endTxnAtLastEpochAssignsNewProducerId() {
+        Producer last = producerAtEpoch(scenario, LAST_EPOCH);
         scenario.add(last, P);
-        scenario.answerMarkers(false);
+        scenario.completeMarkers(false);
 
         Producer next = scenario.end(last, true);
         assertThat(next.id()).isNotEqualTo(last.id());
@@ -398,14 +398,14 @@ class TransactionCoordinatorShardTest {
         assertThat(scenario.markers().getFirst().producerId()).isEqualTo(last.id());
         assertThat(scenario.markers().getFirst().producerEpoch()).isEqualTo(Short.MAX_VALUE);
 
-        var addition = scenario.askToAddFor(next, false, P);
-        scenario.answerMarkers(true);
+        var addition = scenario.sendAddFromLocalBroker(next, false, P);
+        scenario.completeMarkers(true);
         assertThat(added(addition)).isEqualTo(ErrorCode.NONE);
     }
 
     @Test
-    void anEndAtTheLastEpochMayBeAskedForTwice() {
-        Producer last = exhausted(scenario, LAST_EPOCH);
+    void endTxnAtLastEpochCanBeRetried() {
+        Producer last = producerAtEpoch(scenario, LAST_EPOCH);
         scenario.add(last, P);
 
         Producer next = scenario.end(last, true);
@@ -416,14 +416,14 @@ class TransactionCoordinatorShardTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void anEndThatTheLogRefusedChangesNothing(int transactionVersion) {
+    void revertsEndTxnWhenAppendFails(int transactionVersion) {
         var scenario = new TransactionScenario(transactionVersion);
         Producer producer = scenario.init();
         scenario.add(producer, P);
         scenario.failAppends(ErrorCode.NOT_ENOUGH_REPLICAS);
         assertThat(scenario.endError(transactionVersion == 2 ? 5 : 4, producer, true))
                 .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-        assertThat(error(scenario.askToInit(null))).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        assertThat(error(scenario.sendInit(null))).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         scenario.failAppends(null);
 
         assertThat(scenario.state()).isEqualTo("Ongoing");
@@ -435,16 +435,16 @@ class TransactionCoordinatorShardTest {
     // Markers.
 
     @Test
-    void markersAreTriedAgainUntilEachPartitionHasOne() {
+    void retriesMarkersUntilAllPartitionsSucceed() {
         Producer producer = scenario.init();
         scenario.add(producer, P);
         scenario.add(producer, Q);
-        scenario.refuse(P, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        scenario.setMarkerError(P, ErrorCode.NOT_LEADER_OR_FOLLOWER);
 
         scenario.end(producer, true);
         scenario.advance(60_000);
         assertThat(scenario.state()).isEqualTo("PrepareCommit");
-        scenario.refuse(P, ErrorCode.NONE);
+        scenario.setMarkerError(P, ErrorCode.NONE);
         scenario.advance(1_000);
 
         assertThat(scenario.state()).isEqualTo("CompleteCommit");
@@ -455,10 +455,10 @@ class TransactionCoordinatorShardTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"INVALID_PRODUCER_EPOCH", "UNSUPPORTED_FOR_MESSAGE_FORMAT"})
-    void aPartitionThatWillNeverTakeAMarkerIsLeftOut(ErrorCode error) {
+    void skipsPartitionAfterFatalMarkerError(ErrorCode error) {
         Producer producer = scenario.init();
         scenario.add(producer, P);
-        scenario.refuse(P, error);
+        scenario.setMarkerError(P, error);
 
         scenario.end(producer, false);
 
@@ -466,14 +466,14 @@ class TransactionCoordinatorShardTest {
     }
 
     @Test
-    void aTransactionIsCompletedOnceHoweverOftenItsMarkersAreAnswered() {
+    void completesOnceDespiteDuplicateMarkerResponses() {
         Producer producer = scenario.init();
         scenario.add(producer, P);
-        scenario.answerMarkers(false);
+        scenario.completeMarkers(false);
         Producer next = scenario.end(producer, true);
-        var addition = scenario.askToAddFor(next, false, Q);
+        var addition = scenario.sendAddFromLocalBroker(next, false, Q);
 
-        scenario.answerMarkersTwice();
+        scenario.completeMarkersTwice();
 
         assertThat(added(addition)).isEqualTo(ErrorCode.NONE);
         assertThat(scenario.states()).containsOnlyOnce(COMPLETE_COMMIT);
@@ -481,13 +481,13 @@ class TransactionCoordinatorShardTest {
     }
 
     @Test
-    void aCompletionThatTheLogRefusedIsTriedAgain() {
+    void retriesCompletionAfterFailedAppend() {
         Producer producer = scenario.init();
         scenario.add(producer, P);
-        scenario.answerMarkers(false);
+        scenario.completeMarkers(false);
         Producer next = scenario.end(producer, true);
         scenario.failAppends(ErrorCode.NOT_ENOUGH_REPLICAS);
-        scenario.answerMarkers(true);
+        scenario.completeMarkers(true);
         assertThat(scenario.state()).isEqualTo("PrepareCommit");
 
         scenario.failAppends(null);
@@ -502,10 +502,10 @@ class TransactionCoordinatorShardTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void theNextCoordinatorEndsWhatWasPrepared(boolean commit) {
+    void newCoordinatorCompletesPreparedTransaction(boolean commit) {
         Producer producer = scenario.init();
         scenario.add(producer, P);
-        scenario.answerMarkers(false);
+        scenario.completeMarkers(false);
         Producer next = scenario.end(producer, commit);
 
         TransactionScenario after = scenario.failover();
@@ -521,32 +521,32 @@ class TransactionCoordinatorShardTest {
 
     /// Another coordinator may not have the record and could end the transaction differently.
     @Test
-    void anEndThatIsNotReplicatedYetHasNoMarkersAfterAFailover() {
+    void sendsNoMarkersAfterFailoverUntilLoadedPrepareIsReplicated() {
         Producer producer = scenario.init();
         scenario.add(producer, P);
-        scenario.commits(false);
-        scenario.askToEnd(5, producer, true);
+        scenario.setAutoCommit(false);
+        scenario.sendEnd(5, producer, true);
 
         TransactionScenario after = scenario.failover(1);
         assertThat(after.markers()).isEmpty();
-        after.commits(true);
+        after.setAutoCommit(true);
 
         assertThat(after.markers()).hasSize(1);
         assertThat(after.state()).isEqualTo("CompleteCommit");
     }
 
     @Test
-    void anEndThatFollowsAFailoverHasNoMarkersBeforeItIsReplicatedItself() {
+    void sendsNoMarkersAfterFailoverUntilNewPrepareIsReplicated() {
         Producer producer = scenario.init();
-        scenario.commits(false);
-        scenario.askToAddFor(producer, false, P);
+        scenario.setAutoCommit(false);
+        scenario.sendAddFromLocalBroker(producer, false, P);
 
         TransactionScenario after = scenario.failover(1);
         int found = after.log().size();
-        after.askToEnd(5, producer, true);
+        after.sendEnd(5, producer, true);
         after.commitUntil(found);
         assertThat(after.markers()).isEmpty();
-        after.commits(true);
+        after.setAutoCommit(true);
 
         assertThat(after.markers()).hasSize(1);
         assertThat(after.state()).isEqualTo("CompleteCommit");
@@ -554,7 +554,7 @@ class TransactionCoordinatorShardTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void eachStateIsFoundAgain(int transactionVersion) {
+    void everyStateSurvivesFailover(int transactionVersion) {
         var scenario = new TransactionScenario(transactionVersion);
         Producer producer = scenario.init();
         assertThat(scenario.failover().state()).isEqualTo("Empty");
@@ -573,7 +573,7 @@ class TransactionCoordinatorShardTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void aTransactionThatTakesTooLongIsAbortedAndItsProducerFenced(int transactionVersion) {
+    void abortsTimedOutTransactionAndFencesProducer(int transactionVersion) {
         var scenario = new TransactionScenario(transactionVersion);
         Producer producer = scenario.init();
         scenario.add(producer, P);
@@ -594,7 +594,7 @@ class TransactionCoordinatorShardTest {
     @CsvSource({"1, 0", "2, 0", "1, 32766", "2, 32766"})
     void fencesEveryRequestAfterATimeout(int transactionVersion, short epoch) {
         var scenario = new TransactionScenario(transactionVersion);
-        Producer producer = exhausted(scenario, epoch);
+        Producer producer = producerAtEpoch(scenario, epoch);
         scenario.add(producer, P);
         scenario.advance(TIMEOUT_MS);
         var addOffsets =
@@ -609,11 +609,11 @@ class TransactionCoordinatorShardTest {
                                 scenario.endError(5, producer, true),
                                 scenario.endError(4, producer, true),
                                 scenario.endError(4, producer, false),
-                                added(scenario.askToAdd(3, producer, P)),
-                                added(scenario.askToAddFor(producer, false, P)),
-                                added(scenario.askToAddFor(producer, true, P)),
+                                added(scenario.sendAdd(3, producer, P)),
+                                added(scenario.sendAddFromLocalBroker(producer, false, P)),
+                                added(scenario.sendAddFromLocalBroker(producer, true, P)),
                                 ErrorCode.of(
-                                        scenario.ask(Apis.ADD_OFFSETS_TO_TXN, 3, addOffsets)
+                                        scenario.send(Apis.ADD_OFFSETS_TO_TXN, 3, addOffsets)
                                                 .get()
                                                 .errorCode())))
                 .containsOnly(ErrorCode.PRODUCER_FENCED);
@@ -623,18 +623,18 @@ class TransactionCoordinatorShardTest {
     @ParameterizedTest
     @ValueSource(shorts = {0, LAST_EPOCH})
     void producerOfVersionTwoContinuesAfterATimeout(short epoch) {
-        Producer producer = exhausted(scenario, epoch);
+        Producer producer = producerAtEpoch(scenario, epoch);
         scenario.add(producer, P);
         scenario.advance(TIMEOUT_MS);
 
         Producer next = scenario.end(producer, false);
 
-        assertThat(producer(scenario.askToInit(producer))).isEqualTo(next);
+        assertThat(producer(scenario.sendInit(producer))).isEqualTo(next);
         assertThat(scenario.add(next, P)).isEqualTo(ErrorCode.NONE);
     }
 
     @Test
-    void anAbortThatTheLogRefusedIsTriedAgain() {
+    void retriesTimeoutAbortAfterFailedAppend() {
         scenario.add(scenario.init(), P);
         scenario.failAppends(ErrorCode.NOT_ENOUGH_REPLICAS);
         scenario.advance(TIMEOUT_MS + 5_000);
@@ -648,14 +648,14 @@ class TransactionCoordinatorShardTest {
     }
 
     @Test
-    void aTransactionWhoseEndTheLogRefusedKeepsItsTimeout() {
+    void transactionStillTimesOutAfterFailedEndTxnAppend() {
         Producer producer = scenario.init();
         scenario.add(producer, P);
-        scenario.appends(false);
-        scenario.askToEnd(5, producer, true);
+        scenario.setAutoAppend(false);
+        scenario.sendEnd(5, producer, true);
         scenario.advance(TIMEOUT_MS);
         scenario.failAppends(ErrorCode.NOT_ENOUGH_REPLICAS);
-        scenario.appends(true);
+        scenario.setAutoAppend(true);
         assertThat(scenario.state()).isEqualTo("Ongoing");
 
         scenario.failAppends(null);
@@ -665,7 +665,7 @@ class TransactionCoordinatorShardTest {
     }
 
     @Test
-    void theTimeoutCountsFromTheStartOfTheTransactionAfterAFailoverToo() {
+    void timeoutCountsFromTransactionStartAfterFailover() {
         scenario.add(scenario.init(), P);
         scenario.advance(20_000);
 
@@ -678,7 +678,7 @@ class TransactionCoordinatorShardTest {
     }
 
     @Test
-    void theTimeOfOneTransactionDoesNotCountForTheNext() {
+    void timeoutRestartsForEachTransaction() {
         Producer producer = scenario.init();
         scenario.add(producer, P);
         scenario.advance(TIMEOUT_MS - 1);
@@ -690,7 +690,7 @@ class TransactionCoordinatorShardTest {
     }
 
     @Test
-    void idleIdsAreForgotten() {
+    void expiresIdleTransactionalIds() {
         Producer producer = scenario.init();
         scenario.add(producer, P);
         scenario.end(producer, true);
@@ -711,7 +711,7 @@ class TransactionCoordinatorShardTest {
         List<String> ids = IntStream.range(0, 20).mapToObj(i -> i + "x".repeat(10_000)).toList();
         for (String id : ids) {
             var request = new InitProducerIdRequest().transactionalId(id).transactionTimeoutMs(1);
-            producer(scenario.ask(Apis.INIT_PRODUCER_ID, 5, request));
+            producer(scenario.send(Apis.INIT_PRODUCER_ID, 5, request));
         }
 
         scenario.advance(TransactionScenario.EXPIRATION_MS + 3_600_000L);
@@ -722,11 +722,11 @@ class TransactionCoordinatorShardTest {
     // ListTransactions and DescribeTransactions.
 
     private ListTransactionsResponse list(ListTransactionsRequest request) {
-        return scenario.ask(Apis.LIST_TRANSACTIONS, 2, request).get();
+        return scenario.send(Apis.LIST_TRANSACTIONS, 2, request).get();
     }
 
     @Test
-    void transactionsAreListedByWhatTheyAre() {
+    void listTransactionsAppliesFilters() {
         Producer producer = scenario.init();
         scenario.add(producer, P);
         scenario.advance(5_000);
@@ -755,7 +755,7 @@ class TransactionCoordinatorShardTest {
     }
 
     private void init(String transactionalId) {
-        scenario.ask(
+        scenario.send(
                 Apis.INIT_PRODUCER_ID,
                 5,
                 new InitProducerIdRequest()
@@ -766,7 +766,7 @@ class TransactionCoordinatorShardTest {
     }
 
     @Test
-    void anExpressionHasOnePatienceForAllIds() {
+    void patternMatchingBudgetIsSharedByAllIds() {
         String slow = "(.*)(.*)b";
         String id = "a".repeat(700);
         init(id);
@@ -786,7 +786,7 @@ class TransactionCoordinatorShardTest {
     }
 
     @Test
-    void anExpressionThatIsWrongOrTakesForEverIsRefused() {
+    void rejectsInvalidOrTooExpensivePattern() {
         init("a".repeat(60));
 
         for (String pattern : List.of("(", "(.*)(.*)(.*)(.*)(.*)(.*)b")) {
@@ -797,7 +797,7 @@ class TransactionCoordinatorShardTest {
     }
 
     @Test
-    void aTransactionalIdIsNeverEmpty() {
+    void describeRejectsEmptyAndUnknownTransactionalId() {
         assertThat(ErrorCode.of(scenario.describe("").errorCode()))
                 .isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(ErrorCode.of(scenario.describe("nobody").errorCode()))

@@ -1,6 +1,6 @@
 package dev.odradek.groups.transaction;
 
-import dev.odradek.groups.GroupScenario.Reply;
+import dev.odradek.groups.GroupScenario.CapturedResponse;
 import dev.odradek.groups.ScenarioTimers;
 import dev.odradek.groups.shard.ClientContext;
 import dev.odradek.groups.shard.CoordinatorRecord;
@@ -75,20 +75,20 @@ final class TransactionScenario implements TransactionCluster {
     private final ArrayDeque<Runnable> reentries = new ArrayDeque<>();
     private final List<CoordinatorRecord> log = new ArrayList<>();
     private final List<TransactionMarkers> markers = new ArrayList<>();
-    private final List<Runnable> unanswered = new ArrayList<>();
-    private final Map<TopicPartition, ErrorCode> refusing = new HashMap<>();
+    private final List<Runnable> pendingMarkers = new ArrayList<>();
+    private final Map<TopicPartition, ErrorCode> markerErrors = new HashMap<>();
     private final ShardCore<TransactionCoordinatorShard> shard;
     private final int coordinatorEpoch;
 
     /// The wall clock time at timer time zero.
-    private long beginningMs;
+    private long startMs;
 
     private long producerIds = 1_000;
     private int batches;
     private short transactionVersion;
-    private boolean answersMarkers = true;
-    private boolean commits = true;
-    private boolean appends = true;
+    private boolean autoCompleteMarkers = true;
+    private boolean autoCommit = true;
+    private boolean autoAppend = true;
     private @Nullable ErrorCode appendError;
     private @Nullable ErrorCode producerIdError;
 
@@ -103,7 +103,7 @@ final class TransactionScenario implements TransactionCluster {
             List<CoordinatorRecord> initialLog,
             int uncommitted,
             long wallMs) {
-        this.beginningMs = wallMs;
+        this.startMs = wallMs;
         this.transactionVersion = (short) transactionVersion;
         this.coordinatorEpoch = coordinatorEpoch;
         var undo = new UndoLog();
@@ -119,7 +119,7 @@ final class TransactionScenario implements TransactionCluster {
         for (int i = 0; i < log.size(); i++) {
             shard.replay(i, -1, log.get(i));
         }
-        commits = uncommitted == 0;
+        autoCommit = uncommitted == 0;
         shard.loaded(wallMs, log.size(), log.size() - uncommitted);
         settle();
     }
@@ -148,7 +148,7 @@ final class TransactionScenario implements TransactionCluster {
             Runnable next = reentries.poll();
             if (next != null) {
                 next.run();
-            } else if (shard.pending().isEmpty() || !appends) {
+            } else if (shard.pending().isEmpty() || !autoAppend) {
                 return;
             } else if (appendError != null) {
                 shard.appendFailed(wallMs(), appendError);
@@ -156,7 +156,7 @@ final class TransactionScenario implements TransactionCluster {
                 batches++;
                 shard.pending().forEach(record -> log.add(decoded(record)));
                 shard.appended(wallMs(), log.size() - 1);
-                if (commits) {
+                if (autoCommit) {
                     shard.committed(wallMs(), log.size());
                 }
             }
@@ -188,38 +188,38 @@ final class TransactionScenario implements TransactionCluster {
     }
 
     @Override
-    public void nextProducerId(ProducerIdCallback taker) {
+    public void nextProducerId(ProducerIdCallback callback) {
         if (producerIdError == null) {
-            taker.onProducerId(producerIds++, ErrorCode.NONE);
+            callback.onProducerId(producerIds++, ErrorCode.NONE);
         } else {
-            taker.onProducerId(-1, producerIdError);
+            callback.onProducerId(-1, producerIdError);
         }
     }
 
     @Override
     public void writeMarkers(
-            TransactionMarkers sent, Consumer<Map<TopicPartition, ErrorCode>> onAnswer) {
+            TransactionMarkers sent, Consumer<Map<TopicPartition, ErrorCode>> onResponse) {
         markers.add(sent);
-        Runnable answer =
+        Runnable respond =
                 () ->
                         sent.partitions()
                                 .forEach(partition ->
-                                        onAnswer.accept(
+                                        onResponse.accept(
                                                 Map.of(
                                                         partition,
-                                                        refusing.getOrDefault(
+                                                        markerErrors.getOrDefault(
                                                                 partition, ErrorCode.NONE))));
-        if (answersMarkers) {
-            answer.run();
+        if (autoCompleteMarkers) {
+            respond.run();
         } else {
-            unanswered.add(answer);
+            pendingMarkers.add(respond);
         }
     }
 
     // Test controls.
 
-    void commits(boolean value) {
-        commits = value;
+    void setAutoCommit(boolean value) {
+        autoCommit = value;
         if (value) {
             commitUntil(log.size());
         }
@@ -231,8 +231,8 @@ final class TransactionScenario implements TransactionCluster {
     }
 
     /// Sets whether records are appended. While false, they stay pending.
-    void appends(boolean value) {
-        appends = value;
+    void setAutoAppend(boolean value) {
+        autoAppend = value;
         settle();
     }
 
@@ -245,28 +245,28 @@ final class TransactionScenario implements TransactionCluster {
     }
 
     /// Sets the error that marker writes to the partition return, or NONE for success.
-    void refuse(TopicPartition partition, ErrorCode error) {
-        refusing.put(partition, error);
+    void setMarkerError(TopicPartition partition, ErrorCode error) {
+        markerErrors.put(partition, error);
     }
 
-    void answerMarkers(boolean value) {
-        answersMarkers = value;
+    void completeMarkers(boolean value) {
+        autoCompleteMarkers = value;
         if (value) {
-            List<Runnable> answers = List.copyOf(unanswered);
-            unanswered.clear();
-            answers.forEach(Runnable::run);
+            List<Runnable> responses = List.copyOf(pendingMarkers);
+            pendingMarkers.clear();
+            responses.forEach(Runnable::run);
             settle();
         }
     }
 
     /// Responds twice to every pending marker request, as may happen after a lost connection.
-    void answerMarkersTwice() {
-        unanswered.addAll(List.copyOf(unanswered));
-        answerMarkers(true);
+    void completeMarkersTwice() {
+        pendingMarkers.addAll(List.copyOf(pendingMarkers));
+        completeMarkers(true);
     }
 
     void setClockBack(long ms) {
-        beginningMs -= ms;
+        startMs -= ms;
     }
 
     void unload() {
@@ -290,7 +290,7 @@ final class TransactionScenario implements TransactionCluster {
     }
 
     long wallMs() {
-        return beginningMs + timers.nowMs();
+        return startMs + timers.nowMs();
     }
 
     /// Returns the number of appended batches.
@@ -322,25 +322,25 @@ final class TransactionScenario implements TransactionCluster {
 
     // Client requests.
 
-    <Q extends Message, R extends Message> Reply<R> ask(Api<Q, R> api, int version, Q request) {
-        return ask(api, new Client(version, false), request);
+    <Q extends Message, R extends Message> CapturedResponse<R> send(Api<Q, R> api, int version, Q request) {
+        return send(api, new Client(version, false), request);
     }
 
-    private <Q extends Message, R extends Message> Reply<R> ask(
+    private <Q extends Message, R extends Message> CapturedResponse<R> send(
             Api<Q, R> api, Client client, Q request) {
         int version = client.apiVersion();
-        var reply = new Reply<R>();
+        var pending = new CapturedResponse<R>();
         var operation = operations.of(api);
         var future =
                 new ResponseFuture<R>() {
                     @Override
                     public void complete(R response) {
-                        reply.complete(response);
+                        pending.complete(response);
                     }
 
                     @Override
                     public void fail(ErrorCode error) {
-                        reply.complete(operation.errorResponse(request, version, error));
+                        pending.complete(operation.errorResponse(request, version, error));
                     }
                 };
         ErrorCode error = operation.check(request, version);
@@ -353,33 +353,33 @@ final class TransactionScenario implements TransactionCluster {
                             operation.handle(transactions, client, request, future, result));
             settle();
         }
-        return reply;
+        return pending;
     }
 
-    Reply<InitProducerIdResponse> askToInit(@Nullable Producer known) {
+    CapturedResponse<InitProducerIdResponse> sendInit(@Nullable Producer known) {
         var request = new InitProducerIdRequest().transactionalId("x");
         if (known != null) {
             request.producerId(known.id()).producerEpoch(known.epoch());
         } else {
             request.producerId(-1).producerEpoch((short) -1);
         }
-        return ask(Apis.INIT_PRODUCER_ID, 5, request.transactionTimeoutMs(TIMEOUT_MS));
+        return send(Apis.INIT_PRODUCER_ID, 5, request.transactionTimeoutMs(TIMEOUT_MS));
     }
 
     Producer init() {
-        return producer(askToInit(null));
+        return producer(sendInit(null));
     }
 
-    static Producer producer(Reply<InitProducerIdResponse> reply) {
-        InitProducerIdResponse response = reply.get();
+    static Producer producer(CapturedResponse<InitProducerIdResponse> pending) {
+        InitProducerIdResponse response = pending.get();
         if (response.errorCode() != 0) {
             throw new AssertionError(ErrorCode.of(response.errorCode()));
         }
         return new Producer(response.producerId(), response.producerEpoch());
     }
 
-    static ErrorCode error(Reply<InitProducerIdResponse> reply) {
-        return ErrorCode.of(reply.get().errorCode());
+    static ErrorCode error(CapturedResponse<InitProducerIdResponse> pending) {
+        return ErrorCode.of(pending.get().errorCode());
     }
 
     private static List<AddPartitionsToTxnTopic> topics(TopicPartition partition) {
@@ -389,9 +389,9 @@ final class TransactionScenario implements TransactionCluster {
                         .partitions(List.of(partition.partition())));
     }
 
-    Reply<AddPartitionsToTxnResponse> askToAdd(
+    CapturedResponse<AddPartitionsToTxnResponse> sendAdd(
             int version, Producer producer, TopicPartition partition) {
-        return ask(
+        return send(
                 Apis.ADD_PARTITIONS_TO_TXN,
                 version,
                 new AddPartitionsToTxnRequest()
@@ -402,20 +402,20 @@ final class TransactionScenario implements TransactionCluster {
     }
 
     /// Sends AddPartitionsToTxn as the local broker does on behalf of a producer.
-    Reply<AddPartitionsToTxnResponse> askToAddFor(
+    CapturedResponse<AddPartitionsToTxnResponse> sendAddFromLocalBroker(
             Producer producer, boolean verifyOnly, TopicPartition partition) {
-        return askToAddFor(new Client(5, true), producer, verifyOnly, partition);
+        return sendAddFromLocalBroker(new Client(5, true), producer, verifyOnly, partition);
     }
 
     /// Sends AddPartitionsToTxn as another broker.
-    Reply<AddPartitionsToTxnResponse> askToAddFromElsewhere(
+    CapturedResponse<AddPartitionsToTxnResponse> sendAddFromRemoteBroker(
             Producer producer, TopicPartition partition) {
-        return askToAddFor(new Client(5, false), producer, false, partition);
+        return sendAddFromLocalBroker(new Client(5, false), producer, false, partition);
     }
 
-    private Reply<AddPartitionsToTxnResponse> askToAddFor(
+    private CapturedResponse<AddPartitionsToTxnResponse> sendAddFromLocalBroker(
             Client broker, Producer producer, boolean verifyOnly, TopicPartition partition) {
-        return ask(
+        return send(
                 Apis.ADD_PARTITIONS_TO_TXN,
                 broker,
                 new AddPartitionsToTxnRequest()
@@ -429,8 +429,8 @@ final class TransactionScenario implements TransactionCluster {
                                                 .topics(topics(partition)))));
     }
 
-    static ErrorCode added(Reply<AddPartitionsToTxnResponse> reply) {
-        AddPartitionsToTxnResponse response = reply.get();
+    static ErrorCode added(CapturedResponse<AddPartitionsToTxnResponse> pending) {
+        AddPartitionsToTxnResponse response = pending.get();
         var topics =
                 response.resultsByTransaction().isEmpty()
                         ? response.resultsByTopicV3AndBelow()
@@ -441,12 +441,12 @@ final class TransactionScenario implements TransactionCluster {
     ErrorCode add(Producer producer, TopicPartition partition) {
         return added(
                 transactionVersion >= 2
-                        ? askToAddFor(producer, false, partition)
-                        : askToAdd(3, producer, partition));
+                        ? sendAddFromLocalBroker(producer, false, partition)
+                        : sendAdd(3, producer, partition));
     }
 
-    Reply<EndTxnResponse> askToEnd(int version, Producer producer, boolean committed) {
-        return ask(
+    CapturedResponse<EndTxnResponse> sendEnd(int version, Producer producer, boolean committed) {
+        return send(
                 Apis.END_TXN,
                 version,
                 new EndTxnRequest()
@@ -459,7 +459,7 @@ final class TransactionScenario implements TransactionCluster {
     /// @return the producer ID and epoch for the next transaction
     Producer end(Producer producer, boolean committed) {
         EndTxnResponse response =
-                askToEnd(transactionVersion >= 2 ? 5 : 4, producer, committed).get();
+                sendEnd(transactionVersion >= 2 ? 5 : 4, producer, committed).get();
         if (response.errorCode() != 0) {
             throw new AssertionError(ErrorCode.of(response.errorCode()));
         }
@@ -469,11 +469,11 @@ final class TransactionScenario implements TransactionCluster {
     }
 
     ErrorCode endError(int version, Producer producer, boolean committed) {
-        return ErrorCode.of(askToEnd(version, producer, committed).get().errorCode());
+        return ErrorCode.of(sendEnd(version, producer, committed).get().errorCode());
     }
 
     DescribeTransactionsResponse.TransactionState describe(String transactionalId) {
-        return ask(
+        return send(
                         Apis.DESCRIBE_TRANSACTIONS,
                         0,
                         new DescribeTransactionsRequest()

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TransitionsAgreeWithKafkaTest {
     private static final int STEPS = 2_000;
     private static final TopicPartition PARTITION = new TopicPartition("t", 4);
-    private static final org.apache.kafka.common.TopicPartition KAFKAS_PARTITION =
+    private static final org.apache.kafka.common.TopicPartition KAFKA_PARTITION =
             new org.apache.kafka.common.TopicPartition("t", 4);
 
     private final long seed = Long.getLong("seed", 20_261_220);
@@ -31,7 +31,7 @@ class TransitionsAgreeWithKafkaTest {
     private long nowMs = 1_000_000;
     private long producerIds = 100;
     private TransactionMetadata ours = TransactionMetadata.unused(99);
-    private final org.apache.kafka.coordinator.transaction.TransactionMetadata kafkas =
+    private final org.apache.kafka.coordinator.transaction.TransactionMetadata kafkaMetadata =
             new org.apache.kafka.coordinator.transaction.TransactionMetadata(
                     "x",
                     99,
@@ -55,7 +55,7 @@ class TransitionsAgreeWithKafkaTest {
                 boolean commit = random.nextBoolean();
                 long next = bumps && ours.isEpochExhausted() ? producerIds++ : -1;
                 theirs =
-                        kafkas.prepareAbortOrCommit(
+                        kafkaMetadata.prepareAbortOrCommit(
                                 commit
                                         ? org.apache.kafka.coordinator.transaction.TransactionState
                                                 .PREPARE_COMMIT
@@ -68,30 +68,30 @@ class TransitionsAgreeWithKafkaTest {
                 ours = ours.prepared(commit, version.featureLevel(), next, nowMs);
             }
             case PREPARE_COMMIT, PREPARE_ABORT -> {
-                theirs = kafkas.prepareComplete(nowMs);
+                theirs = kafkaMetadata.prepareComplete(nowMs);
                 ours = ours.completed(nowMs);
             }
             default -> {
                 boolean isNew = ours.producerEpoch() == -1;
                 if (!isNew && random.nextInt(3) > 0) {
                     theirs =
-                            kafkas.prepareAddPartitions(
-                                    new HashSet<>(Set.of(KAFKAS_PARTITION)), nowMs, version);
+                            kafkaMetadata.prepareAddPartitions(
+                                    new HashSet<>(Set.of(KAFKA_PARTITION)), nowMs, version);
                     ours = ours.withPartitions(List.of(PARTITION), version.featureLevel(), nowMs);
                 } else if (ours.isEpochExhausted()) {
                     long next = producerIds++;
-                    theirs = kafkas.prepareProducerIdRotation(next, 2_000, nowMs, true);
+                    theirs = kafkaMetadata.prepareProducerIdRotation(next, 2_000, nowMs, true);
                     ours = ours.rotated(next, ours.producerEpoch(), 2_000, nowMs);
                 } else {
                     short before = ours.producerEpoch();
                     theirs =
-                            kafkas.prepareIncrementProducerEpoch(3_000, Optional.of(before), nowMs);
+                            kafkaMetadata.prepareIncrementProducerEpoch(3_000, Optional.of(before), nowMs);
                     ours = ours.initialized((short) (before + 1), before, 3_000, nowMs);
                 }
             }
         }
         assertSame(theirs, version);
-        kafkas.completeTransitionTo(theirs);
+        kafkaMetadata.completeTransitionTo(theirs);
     }
 
     private void assertSame(TxnTransitMetadata theirs, TransactionVersion version) {
@@ -106,11 +106,11 @@ class TransitionsAgreeWithKafkaTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void theRecordsAreKafkas(int transactionVersion) {
+    void recordsMatchKafka(int transactionVersion) {
         var version = TransactionVersion.fromFeatureLevel((short) transactionVersion);
         for (int i = 0; i < STEPS; i++) {
             if (i == STEPS / 2) {
-                approachTheLastEpoch(version);
+                exhaustEpoch(version);
             }
             step(version);
         }
@@ -118,20 +118,20 @@ class TransitionsAgreeWithKafkaTest {
     }
 
     /// Bumps the producer epoch until it is exhausted.
-    private void approachTheLastEpoch(TransactionVersion version) {
+    private void exhaustEpoch(TransactionVersion version) {
         while (ours.state() != TransactionState.EMPTY) {
             step(version);
         }
         while (!ours.isEpochExhausted()) {
             short before = ours.producerEpoch();
-            kafkas.completeTransitionTo(
-                    kafkas.prepareIncrementProducerEpoch(3_000, Optional.of(before), nowMs));
+            kafkaMetadata.completeTransitionTo(
+                    kafkaMetadata.prepareIncrementProducerEpoch(3_000, Optional.of(before), nowMs));
             ours = ours.initialized((short) (before + 1), before, 3_000, nowMs);
         }
     }
 
     @Test
-    void whatAnOtherReleaseLeftIsPassedOver() {
+    void skipsRecordWithUnknownValueVersion() {
         var key = Unpooled.wrappedBuffer(TransactionLog.keyToBytes("x"));
         var later = Unpooled.wrappedBuffer(ByteBuffer.allocate(2).putShort(0, (short) 2));
 

@@ -36,25 +36,25 @@ final class CheckpointFilesTest {
     private final RealDisk disk = new RealDisk();
     private final LogDirFailureChannel failures = new LogDirFailureChannel(1);
 
-    private static org.apache.kafka.common.TopicPartition kafkas(TopicPartition ours) {
+    private static org.apache.kafka.common.TopicPartition toKafka(TopicPartition ours) {
         return new org.apache.kafka.common.TopicPartition(ours.topic(), ours.partition());
     }
 
     @Test
-    void offsetsAreExchangedWithKafka() throws IOException {
+    void offsetCheckpointIsCompatibleWithKafka() throws IOException {
         OffsetCheckpoint.RECOVERY_POINT.write(disk, path, Map.of(A, 17L, B, Long.MAX_VALUE));
         var kafka =
                 new OffsetCheckpointFile(
                         path.resolve("recovery-point-offset-checkpoint").toFile(), failures);
-        assertThat(kafka.read()).isEqualTo(Map.of(kafkas(A), 17L, kafkas(B), Long.MAX_VALUE));
+        assertThat(kafka.read()).isEqualTo(Map.of(toKafka(A), 17L, toKafka(B), Long.MAX_VALUE));
 
-        kafka.write(Map.of(kafkas(A), 5L));
+        kafka.write(Map.of(toKafka(A), 5L));
         assertThat(OffsetCheckpoint.RECOVERY_POINT.read(disk, path)).isEqualTo(Map.of(A, 5L));
         assertThat(OffsetCheckpoint.HIGH_WATERMARK.read(disk, path)).isEmpty();
     }
 
     @Test
-    void epochsAreExchangedWithKafka() throws IOException {
+    void leaderEpochCheckpointIsCompatibleWithKafka() throws IOException {
         EpochCheckpoint.write(disk, path, List.of(new EpochEntry(1, 0), new EpochEntry(4, 99)));
         var kafka =
                 new LeaderEpochCheckpointFile(
@@ -68,7 +68,7 @@ final class CheckpointFilesTest {
     }
 
     @Test
-    void theTopicIdIsExchangedWithKafka() throws IOException {
+    void partitionMetadataIsCompatibleWithKafka() throws IOException {
         assertThat(PartitionMetadata.read(disk, path)).isNull();
         PartitionMetadata.write(disk, path, ID);
         var kafka =
@@ -82,7 +82,7 @@ final class CheckpointFilesTest {
     }
 
     @Test
-    void theMarkOfACleanStopIsExchangedWithKafka() throws Exception {
+    void cleanShutdownMarkerIsCompatibleWithKafka() throws Exception {
         CleanShutdownMarker.stage(disk, path, 42);
         CleanShutdownMarker.commit(disk, path);
         var kafka = new CleanShutdownFileHandler(path.toString());
@@ -98,7 +98,7 @@ final class CheckpointFilesTest {
     }
 
     @Test
-    void thePropertiesAreExchangedWithKafka() throws IOException {
+    void metaPropertiesAreCompatibleWithKafka() throws IOException {
         MetaProperties.of("cluster=x:1", 7, ID).write(disk, path);
         var properties = new Properties();
         properties.load(new StringReader(Files.readString(path.resolve("meta.properties"))));
@@ -125,7 +125,7 @@ final class CheckpointFilesTest {
                 "0\n1\na 0\n",
                 "0\n1\na 0 x"
             })
-    void aDamagedCheckpointIsNamedWithItsLine(String content) throws IOException {
+    void corruptCheckpointErrorNamesFileAndLine(String content) throws IOException {
         Files.writeString(path.resolve("replication-offset-checkpoint"), content);
         assertThatThrownBy(() -> OffsetCheckpoint.HIGH_WATERMARK.read(disk, path))
                 .isInstanceOf(CorruptCheckpointException.class)
@@ -141,7 +141,7 @@ final class CheckpointFilesTest {
                 "version=1\nnode.id=-3\ncluster.id=a\n",
                 "version=1\nnode.id=1\ncluster.id=a\ndirectory.id=?\n"
             })
-    void damagedPropertiesAreRefused(String content) throws IOException {
+    void rejectsInvalidMetaProperties(String content) throws IOException {
         Files.writeString(path.resolve("meta.properties"), content);
         assertThatThrownBy(() -> MetaProperties.read(disk, path))
                 .isInstanceOf(CorruptCheckpointException.class);

@@ -22,7 +22,7 @@ final class KeyHashTest {
         "8, 3B62A9BA6258F5610F83E264F31497B4",
         "15, 5493E99933B0A8117E08EC0F97CFC3D9"
     })
-    void hashIsSipHashOf128Bits(int length, String expected) {
+    void matchesSipHash128Vectors(int length, String expected) {
         ByteBuf key = Unpooled.buffer();
         key.writeBytes(new byte[] {9, 9, 9});
         for (int i = 0; i < length; i++) {
@@ -36,7 +36,7 @@ final class KeyHashTest {
     }
 
     @Test
-    void anotherSecretGivesOtherHashes() {
+    void differentSecretsGiveDifferentHashes() {
         ByteBuf key = Unpooled.copyLong(42);
         var seen = new HashSet<Long>();
         for (int secret = 0; secret < 100; secret++) {

@@ -19,7 +19,7 @@ final class OffsetMapTest {
     }
 
     @Test
-    void mapKnowsTheNewestOffsetOfEachKeyUpToItsLastFreeSlot() {
+    void returnsLatestOffsetOfEachKeyUntilFull() {
         var random = new Random(1);
         var expected = new HashMap<Long, Long>();
         try (var map = new OffsetMap(1_000, 999)) {
@@ -41,7 +41,7 @@ final class OffsetMapTest {
     }
 
     @Test
-    void offsetZeroIsAnOffset() {
+    void storesOffsetZero() {
         try (var map = new OffsetMap(10, 9)) {
             map.put(hashOf(5), 0);
 
@@ -51,7 +51,7 @@ final class OffsetMapTest {
     }
 
     @Test
-    void memoryIsBoundedByTheSettingAndByNeed() {
+    void memoryIsBoundedByConfigAndKeyCount() {
         try (var map = OffsetMap.within(24 * 1_000, 0.9, Long.MAX_VALUE)) {
             for (int i = 0; i < 900; i++) {
                 assertThat(map.isFull()).isFalse();

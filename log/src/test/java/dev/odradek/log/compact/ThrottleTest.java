@@ -8,7 +8,7 @@ final class ThrottleTest {
     private static final long SECOND = 1_000_000_000;
 
     @Test
-    void pausesKeepToTheRate() {
+    void pausesEnforceRate() {
         var throttle = new Throttle(1_000_000);
         long now = 5 * SECOND;
         long bytes = 0;
@@ -21,7 +21,7 @@ final class ThrottleTest {
     }
 
     @Test
-    void timeInWhichNothingMovedIsNotMadeUpFor() {
+    void idleTimeEarnsNoCredit() {
         var throttle = new Throttle(1_000_000);
         throttle.transferred(1, 0);
 
@@ -29,14 +29,14 @@ final class ThrottleTest {
     }
 
     @Test
-    void withoutABoundThereIsNoPause() {
+    void unlimitedRateNeverPauses() {
         var throttle = new Throttle(Double.MAX_VALUE);
 
         assertThat(throttle.transferred(Long.MAX_VALUE, 0)).isZero();
     }
 
     @Test
-    void severalShareTheRate() {
+    void callersShareRate() {
         var throttle = new Throttle(1_000_000);
 
         assertThat(throttle.transferred(500_000, 0)).isEqualTo(500);

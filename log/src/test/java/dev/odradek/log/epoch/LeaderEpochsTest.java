@@ -21,7 +21,7 @@ final class LeaderEpochsTest {
     @TempDir Path path;
 
     @Test
-    void theEndOfAnEpochIsTheStartOfTheNext() {
+    void epochEndsAtStartOfNextEpoch() {
         LeaderEpochs epochs = LeaderEpochs.EMPTY.assign(2, 0).assign(5, 10).assign(6, 30);
 
         assertThat(epochs.endOffsetFor(2, 40)).isEqualTo(new EpochEndOffset(2, 10));
@@ -33,7 +33,7 @@ final class LeaderEpochsTest {
     }
 
     @Test
-    void whatABatchSaysOfItsEpochIsTrue() {
+    void batchEpochOverridesCachedEntries() {
         LeaderEpochs epochs = LeaderEpochs.EMPTY.assign(1, 0).assign(3, 10).assign(4, 20);
         assertThat(epochs.confirm(1, 5)).isSameAs(epochs);
         assertThat(epochs.confirm(3, 10)).isSameAs(epochs);
@@ -51,7 +51,7 @@ final class LeaderEpochsTest {
     }
 
     @Test
-    void anEntryPushesOutWhatItContradicts() {
+    void newEntryRemovesConflictingEntries() {
         LeaderEpochs epochs = LeaderEpochs.EMPTY.assign(2, 0).assign(5, 10).assign(6, 30);
 
         assertThat(epochs.assign(4, 20).entries())
@@ -62,7 +62,7 @@ final class LeaderEpochsTest {
     }
 
     @Test
-    void randomChangesGoAsInKafka() throws IOException, InterruptedException {
+    void randomChangesMatchKafka() throws IOException, InterruptedException {
         var scheduler = new KafkaScheduler(1);
         scheduler.startup();
         for (long seed = 1; seed <= 20; seed++) {

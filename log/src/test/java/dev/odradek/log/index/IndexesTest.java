@@ -36,7 +36,7 @@ final class IndexesTest {
     }
 
     @Test
-    void offsetsAreFoundInMemoryAndInTheFile() throws IOException {
+    void findsOffsetsInMemoryAndOnDisk() throws IOException {
         var random = new Random(1);
         var index = new OffsetIndex(handles, this::file, BASE);
         var model = new TreeMap<Long, Integer>();
@@ -103,7 +103,7 @@ final class IndexesTest {
     }
 
     @Test
-    void timesAreFoundAndOnlyRise() throws IOException {
+    void timeIndexKeepsOnlyIncreasingTimestamps() throws IOException {
         var index = new TimeIndex(handles, this::file, BASE);
         index.append(new TimeIndex.Entry(100, BASE + 3));
         index.append(new TimeIndex.Entry(100, BASE + 9));
@@ -127,7 +127,7 @@ final class IndexesTest {
     }
 
     @Test
-    void abortedTransactionsAreExchangedWithKafka() throws IOException {
+    void transactionIndexIsCompatibleWithKafka() throws IOException {
         Path file = path.resolve("00000000005000000000.txnindex");
         var index = new TransactionIndex(handles, () -> file);
         var first = new AbortedTransaction(1, BASE + 1, BASE + 10, BASE + 5);
@@ -219,7 +219,7 @@ final class IndexesTest {
     }
 
     @Test
-    void impossibleFilesAreNoticed() throws IOException {
+    void detectsCorruptIndexFiles() throws IOException {
         Files.write(file(), new byte[] {0, 0, 0, 9, 0, 0, 1, 0});
         var index = new OffsetIndex(handles, this::file, BASE);
         assertThatThrownBy(() -> index.open(7, 1000)).isInstanceOf(CorruptIndexException.class);

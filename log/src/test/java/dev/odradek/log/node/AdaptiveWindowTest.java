@@ -47,7 +47,7 @@ final class AdaptiveWindowTest {
 
     private void start(FlushWindow window, int partitions) {
         node.flushWindow = window;
-        node.makeDirectory();
+        node.createDirectory();
         node.boot(clock);
         for (int i = 0; i < partitions; i++) {
             var partition = new TopicPartition("orders", i);
@@ -78,7 +78,7 @@ final class AdaptiveWindowTest {
     }
 
     @Test
-    void growsAtOnceForManyLightlyLoadedPartitionsAndShrinksWhenIdle() {
+    void growsImmediatelyForManyLightlyLoadedPartitionsAndShrinksWhenIdle() {
         start(ADAPTIVE, 600);
         assertThat(windowMs()).as("after creating the partitions").isEqualTo(1_000);
 
@@ -160,7 +160,7 @@ final class AdaptiveWindowTest {
     }
 
     @Test
-    void fixedWindowStays() {
+    void fixedWindowDoesNotAdapt() {
         start(FlushWindow.ofMs(1_000), 200);
         load(5_000, 10);
         assertThat(windowMs()).isEqualTo(1_000);

@@ -61,16 +61,16 @@ final class CrashRecoveryTest {
     }
 
     @Test
-    void aTailTornAtAnyByteIsCutAtTheLastWholeBatch() throws IOException {
+    void truncatesTornTailToLastCompleteBatch() throws IOException {
         var node = node();
         List<String> values = fill(node.start(), 4);
         node.kill();
         Path file = lastSegment(node);
-        byte[] whole = Files.readAllBytes(file);
-        int batchBytes = whole.length / 4;
+        byte[] original = Files.readAllBytes(file);
+        int batchBytes = original.length / 4;
 
         for (int cut = 1; cut < batchBytes; cut++) {
-            Files.write(file, java.util.Arrays.copyOf(whole, whole.length - cut));
+            Files.write(file, java.util.Arrays.copyOf(original, original.length - cut));
             PartitionLog log = node.start();
             assertThat(log.logEndOffset()).as("%d bytes truncated", cut).isEqualTo(6);
             assertThat(TestNode.values(log)).isEqualTo(values.subList(0, 6));
@@ -81,16 +81,16 @@ final class CrashRecoveryTest {
     }
 
     @Test
-    void aByteFlippedAnywhereInTheLastBatchCutsIt() throws IOException {
+    void truncatesLastBatchAfterAnyByteFlip() throws IOException {
         var node = node();
         fill(node.start(), 4);
         node.kill();
         Path file = lastSegment(node);
-        byte[] whole = Files.readAllBytes(file);
-        int batchBytes = whole.length / 4;
+        byte[] original = Files.readAllBytes(file);
+        int batchBytes = original.length / 4;
         // The CRC does not cover the base offset and the leader epoch, which precede it.
         for (int at = 16; at < batchBytes; at++) {
-            byte[] flipped = whole.clone();
+            byte[] flipped = original.clone();
             flipped[3 * batchBytes + at] ^= 0x41;
             Files.write(file, flipped);
             PartitionLog log = node.start();
@@ -100,7 +100,7 @@ final class CrashRecoveryTest {
     }
 
     @Test
-    void garbageBehindTheLastBatchIsCut() throws IOException {
+    void truncatesGarbageAfterLastBatch() throws IOException {
         var node = node();
         List<String> values = fill(node.start(), 4);
         node.kill();
@@ -118,7 +118,7 @@ final class CrashRecoveryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {".index", ".timeindex"})
-    void missingAndGarbageIndexesAreBuiltAgainAfterACleanStop(String extension) throws IOException {
+    void rebuildsMissingAndCorruptIndexesAfterCleanShutdown(String extension) throws IOException {
         var node = node();
         PartitionLog log = node.start();
         List<String> values = fill(log, 60);
@@ -150,7 +150,7 @@ final class CrashRecoveryTest {
     }
 
     @Test
-    void aSegmentBehindACutIsDropped() throws IOException {
+    void deletesSegmentsAfterCorruption() throws IOException {
         var node = node();
         List<String> values = fill(node.start(), 60);
         node.kill();
@@ -177,7 +177,7 @@ final class CrashRecoveryTest {
     }
 
     @Test
-    void aSegmentThatLostItsEndEndsTheLog() throws IOException {
+    void gapAfterSegmentEndsLogUnlessCompacted() throws IOException {
         for (boolean compacted : new boolean[] {false, true}) {
             var node = new TestNode(path.resolve("compacted-" + compacted));
             node.config = node().config;
@@ -189,17 +189,17 @@ final class CrashRecoveryTest {
             List<String> values = fill(node.start(), 60);
             node.kill();
             Path first = node.partitionPath().resolve("00000000000000000000.log");
-            byte[] whole = Files.readAllBytes(first);
+            byte[] original = Files.readAllBytes(first);
             // Keep the first half of the segment's batches.
             int batches = 0;
-            for (int at = 0; at < whole.length; batches++) {
-                at += 12 + java.nio.ByteBuffer.wrap(whole).getInt(at + 8);
+            for (int at = 0; at < original.length; batches++) {
+                at += 12 + java.nio.ByteBuffer.wrap(original).getInt(at + 8);
             }
             int left = 0;
             for (int i = 0; i < batches / 2; i++) {
-                left += 12 + java.nio.ByteBuffer.wrap(whole).getInt(left + 8);
+                left += 12 + java.nio.ByteBuffer.wrap(original).getInt(left + 8);
             }
-            Files.write(first, java.util.Arrays.copyOf(whole, left));
+            Files.write(first, java.util.Arrays.copyOf(original, left));
 
             PartitionLog log = node.start();
             if (compacted) {
@@ -213,7 +213,7 @@ final class CrashRecoveryTest {
     }
 
     @Test
-    void aCrashBetweenTheStepsOfARollLosesNothing() throws IOException {
+    void crashDuringRollLosesNoData() throws IOException {
         var node = node();
         List<String> values = fill(node.start(), 10);
         node.kill();
@@ -229,7 +229,7 @@ final class CrashRecoveryTest {
     }
 
     @Test
-    void leftoversOfDeletionsAndCleaningAreTidiedUp() throws IOException {
+    void deletesLeftoverFilesOfDeletionAndCleaning() throws IOException {
         var node = node();
         List<String> values = fill(node.start(), 10);
         node.kill();
@@ -249,7 +249,7 @@ final class CrashRecoveryTest {
     }
 
     @Test
-    void aFinishedSwapReplacesWhatItWasMadeFrom() throws IOException {
+    void completesInterruptedSwap() throws IOException {
         var node = node();
         List<String> values = fill(node.start(), 60);
         node.kill();
@@ -263,7 +263,7 @@ final class CrashRecoveryTest {
     }
 
     @Test
-    void aSecondRecoveryChangesNothing() throws IOException {
+    void recoveryIsIdempotent() throws IOException {
         var node = node();
         fill(node.start(), 60);
         node.kill();
@@ -277,7 +277,7 @@ final class CrashRecoveryTest {
     }
 
     @Test
-    void aCorruptSnapshotAndEpochFileAreBuiltAgain() throws IOException {
+    void rebuildsCorruptSnapshotsAndEpochCheckpoint() throws IOException {
         var node = node();
         fill(node.start(), 60);
         node.kill();
@@ -295,7 +295,7 @@ final class CrashRecoveryTest {
     }
 
     @Test
-    void aDamagedTransactionIndexIsBuiltAgain() throws IOException {
+    void rebuildsCorruptTransactionIndex() throws IOException {
         var node = node();
         PartitionLog log = node.start();
         log.appendAsLeader(
@@ -306,17 +306,17 @@ final class CrashRecoveryTest {
         fill(log, 3);
         node.stop();
         Path index = node.partitionPath().resolve("00000000000000000000.txnindex");
-        byte[] whole = Files.readAllBytes(index);
-        Files.write(index, java.util.Arrays.copyOf(whole, whole.length - 1));
+        byte[] original = Files.readAllBytes(index);
+        Files.write(index, java.util.Arrays.copyOf(original, original.length - 1));
 
         log = node.start();
-        assertThat(Files.readAllBytes(index)).isEqualTo(whole);
+        assertThat(Files.readAllBytes(index)).isEqualTo(original);
         assertThat(log.logEndOffset()).isEqualTo(8);
         node.close();
     }
 
     @Test
-    void anyBytesAtAllInAnyFileLeaveALogThatWorks() throws IOException {
+    void logIsUsableAfterRandomCorruptionOfAnyFile() throws IOException {
         for (long seed = 1; seed <= 30; seed++) {
             var random = new Random(seed);
             var node = new TestNode(path.resolve("seed-" + seed));
@@ -377,7 +377,7 @@ final class CrashRecoveryTest {
     }
 
     @Test
-    void aProcessThatAloneDiedIsSucceededByOneThatKnowsItsEpoch() {
+    void reportsPreviousBrokerEpochAfterProcessOnlyCrash() {
         var node = node();
         node.trustsPageCache = true;
         fill(node.start(), 3);

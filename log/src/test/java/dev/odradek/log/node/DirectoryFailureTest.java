@@ -45,19 +45,19 @@ final class DirectoryFailureTest {
     private final SimDisk disk =
             new SimDisk(new SplittableRandom(1), clock, MetadataOrder.JOURNALLED);
     private SimTasks tasks = new SimTasks(clock, new SplittableRandom(2));
-    private final List<String> heard = new ArrayList<>();
-    private final List<OfflineDirectory> gone = new ArrayList<>();
+    private final List<String> failures = new ArrayList<>();
+    private final List<OfflineDirectory> offline = new ArrayList<>();
 
     private final DirectoryListener listener =
             new DirectoryListener() {
                 @Override
                 public void onFailure(Path path, String reason, boolean isLast) {
-                    heard.add(path + (isLast ? " last" : ""));
+                    failures.add(path + (isLast ? " last" : ""));
                 }
 
                 @Override
                 public void onOffline(OfflineDirectory directory) {
-                    gone.add(directory);
+                    offline.add(directory);
                 }
             };
 
@@ -106,23 +106,23 @@ final class DirectoryFailureTest {
     }
 
     @Test
-    void aWriteErrorTakesTheDirectoryOfflineAndTheOtherServes() throws IOException {
+    void writeErrorTakesOnlyItsDirectoryOffline() throws IOException {
         LogDirectories directories = open();
-        PartitionLog hurt = logIn(directories, 0, A_ID);
-        PartitionLog beside = logIn(directories, 1, A_ID);
+        PartitionLog failing = logIn(directories, 0, A_ID);
+        PartitionLog sibling = logIn(directories, 1, A_ID);
         PartitionLog other = logIn(directories, 2, B_ID);
-        append(hurt, "a");
-        append(beside, "b");
+        append(failing, "a");
+        append(sibling, "b");
         disk.fail(DiskCall.WRITE, in(A), 1, DiskError.INPUT_OUTPUT);
 
-        assertThatThrownBy(() -> append(hurt, "lost")).isInstanceOf(LogFailureException.class);
+        assertThatThrownBy(() -> append(failing, "lost")).isInstanceOf(LogFailureException.class);
 
         // The other logs in the directory fail immediately, before the directory is taken offline.
-        assertThatThrownBy(() -> append(beside, "c")).isInstanceOf(LogFailureException.class);
-        assertThat(heard).containsExactly("/a");
+        assertThatThrownBy(() -> append(sibling, "c")).isInstanceOf(LogFailureException.class);
+        assertThat(failures).containsExactly("/a");
         append(other, "d");
         tasks.runDue();
-        assertThat(gone)
+        assertThat(offline)
                 .singleElement()
                 .satisfies(directory -> {
                     assertThat(directory.id()).isEqualTo(A_ID);
@@ -141,24 +141,24 @@ final class DirectoryFailureTest {
     }
 
     @Test
-    void aFailedFlushTakesTheDirectoryOffline() {
+    void failedFlushTakesDirectoryOffline() {
         LogDirectories directories = open();
-        PartitionLog hurt = logIn(directories, 0, A_ID);
-        append(hurt, "a");
+        PartitionLog failing = logIn(directories, 0, A_ID);
+        append(failing, "a");
         disk.fail(
                 DiskCall.FORCE,
                 in(A).and(file -> file.toString().endsWith(".log")),
                 1,
                 DiskError.NO_SPACE);
 
-        assertThatThrownBy(hurt.maintenance()::flush).isInstanceOf(LogFailureException.class);
+        assertThatThrownBy(failing.maintenance()::flush).isInstanceOf(LogFailureException.class);
 
         tasks.runDue();
-        assertThat(gone).extracting(OfflineDirectory::path).containsExactly(A);
+        assertThat(offline).extracting(OfflineDirectory::path).containsExactly(A);
     }
 
     @Test
-    void aCheckpointThatCannotBeWrittenTakesItsDirectoryOffline() throws IOException {
+    void failedCheckpointWriteTakesDirectoryOffline() throws IOException {
         LogDirectories directories = open();
         append(logIn(directories, 0, A_ID), "a");
         append(logIn(directories, 1, B_ID), "b");
@@ -167,12 +167,12 @@ final class DirectoryFailureTest {
         assertThatThrownBy(directories.checkpoints()::writeRecoveryPoints)
                 .isInstanceOf(LogFailureException.class);
 
-        assertThat(heard).containsExactly("/a");
+        assertThat(failures).containsExactly("/a");
         assertThat(disk.mount().exists(B.resolve("recovery-point-offset-checkpoint"))).isTrue();
     }
 
     @Test
-    void theLastDirectoryIsSaidToBeTheLast() {
+    void notifiesListenerOfLastDirectoryFailure() {
         LogDirectories directories = open();
         for (Uuid id : List.of(A_ID, B_ID)) {
             PartitionLog log = logIn(directories, id.equals(A_ID) ? 0 : 1, id);
@@ -180,15 +180,15 @@ final class DirectoryFailureTest {
             assertThatThrownBy(() -> append(log, "x")).isInstanceOf(LogFailureException.class);
         }
 
-        assertThat(heard).containsExactly("/a", "/b last");
+        assertThat(failures).containsExactly("/a", "/b last");
     }
 
     @Test
-    void whatMayLieInAnOfflineDirectoryIsNotMadeAgainElsewhere() {
+    void doesNotRecreateLogThatMayBeInOfflineDirectory() {
         LogDirectories directories = open();
-        PartitionLog hurt = logIn(directories, 0, A_ID);
+        PartitionLog failing = logIn(directories, 0, A_ID);
         disk.fail(DiskCall.WRITE, in(A), 1, DiskError.INPUT_OUTPUT);
-        assertThatThrownBy(() -> append(hurt, "x")).isInstanceOf(LogFailureException.class);
+        assertThatThrownBy(() -> append(failing, "x")).isInstanceOf(LogFailureException.class);
         tasks.runDue();
 
         assertThatThrownBy(() -> logIn(directories, 0, A_ID)).hasMessageContaining("offline");
@@ -202,7 +202,7 @@ final class DirectoryFailureTest {
     }
 
     @Test
-    void aDirectoryThatCannotBeReadAtStartIsOfflineAndComesBack() throws IOException {
+    void unreadableDirectoryIsOfflineAtStartupAndRecoversOnRestart() throws IOException {
         LogDirectories first = open();
         append(logIn(first, 0, A_ID), "a");
         append(logIn(first, 1, B_ID), "b");
@@ -215,7 +215,7 @@ final class DirectoryFailureTest {
 
         LogDirectories second = open();
 
-        assertThat(gone).extracting(OfflineDirectory::path).containsExactly(A);
+        assertThat(offline).extracting(OfflineDirectory::path).containsExactly(A);
         assertThat(second.get(partition(0))).isNull();
         assertThat(TestNode.values(opened(second, 1))).containsExactly("b");
         assertThat(second.directoryIds()).containsExactly(B_ID);
@@ -230,7 +230,7 @@ final class DirectoryFailureTest {
     }
 
     @Test
-    void aLogThatCannotBeReadAtStartTakesItsDirectoryOffline() throws IOException {
+    void unreadableLogTakesDirectoryOfflineAtStartup() throws IOException {
         LogDirectories first = open();
         append(logIn(first, 0, A_ID), "a");
         append(logIn(first, 1, A_ID), "b");
@@ -244,27 +244,27 @@ final class DirectoryFailureTest {
 
         LogDirectories second = open();
 
-        assertThat(gone).extracting(OfflineDirectory::id).containsExactly(A_ID);
+        assertThat(offline).extracting(OfflineDirectory::id).containsExactly(A_ID);
         assertThat(second.all())
                 .extracting(PartitionLog::topicPartition)
                 .containsExactly(partition(2));
     }
 
     @Test
-    void wantOfDescriptorsAtStartIsNoFailedDirectory() {
+    void descriptorExhaustionAtStartupDoesNotTakeDirectoryOffline() {
         LogDirectories first = open();
         append(logIn(first, 0, A_ID), "a");
         first.abandon();
-        Predicate<Path> isOfLog = path -> path.startsWith(A.resolve("orders-0"));
+        Predicate<Path> isLogFile = path -> path.startsWith(A.resolve("orders-0"));
         // Also fail the retry that follows the closing of cached files.
-        disk.fail(DiskCall.OPEN, isOfLog, 1, DiskError.NO_DESCRIPTORS);
-        disk.fail(DiskCall.OPEN, isOfLog, 1, DiskError.NO_DESCRIPTORS);
+        disk.fail(DiskCall.OPEN, isLogFile, 1, DiskError.NO_DESCRIPTORS);
+        disk.fail(DiskCall.OPEN, isLogFile, 1, DiskError.NO_DESCRIPTORS);
 
         assertThatThrownBy(this::open).hasMessageContaining("too many open files");
     }
 
     @Test
-    void directoriesKnownToBeUnusableAreNotTouched() {
+    void doesNotAccessDirectoriesKnownToBeUnusable() {
         LogDirectories directories =
                 LogDirectories.load(
                         clock,
@@ -285,13 +285,13 @@ final class DirectoryFailureTest {
     }
 
     @Test
-    void nothingNewIsPlacedInACordonedDirectory() {
+    void placesNoNewLogsInCordonedDirectory() {
         LogDirectories directories = open();
         directories.cordon(List.of(A));
 
         for (int number = 0; number < 3; number++) {
-            PartitionLog made = directories.create(partition(number), TOPIC, CONFIG);
-            assertThat(made.directory().getParent()).isEqualTo(B);
+            PartitionLog created = directories.create(partition(number), TOPIC, CONFIG);
+            assertThat(created.directory().getParent()).isEqualTo(B);
         }
         assertThat(directories.cordonedIds()).containsExactly(A_ID);
         assertThat(logIn(directories, 9, A_ID).directory().getParent()).isEqualTo(A);

@@ -223,7 +223,7 @@ final class DirectoryIsolationTest {
     }
 
     @Test
-    void appendsGoOnWhileRetentionSyncsAndTheirFlushCoversTheRemoval() throws Exception {
+    void appendsContinueWhileRetentionSyncsAndTheirFlushCoversDeletion() throws Exception {
         PartitionLog log = logIn(STALLED, PLAIN);
         append(log);
         log.roll();
@@ -249,7 +249,7 @@ final class DirectoryIsolationTest {
     }
 
     @Test
-    void cleanerGoesOnWithHealthyLogsWhileItsOnlyThreadIsBlocked() throws Exception {
+    void cleanerContinuesWithHealthyLogsWhileOnlyThreadIsBlocked() throws Exception {
         PartitionLog stalled = dirtyLogIn(STALLED);
         gate.block((_, file) -> file.toString().endsWith(".cleaned") && file.startsWith(STALLED));
         directories.cleaner().start(cleanerLimits(PERIOD_MS));
@@ -269,7 +269,7 @@ final class DirectoryIsolationTest {
     }
 
     @Test
-    void moveBetweenHealthyDirectoriesPassesABlockedMove() throws Exception {
+    void moveBetweenHealthyDirectoriesOvertakesBlockedMove() throws Exception {
         PartitionLog blocked = logIn(HEALTHY, PLAIN);
         PartitionLog passing = logIn(HEALTHY, PLAIN);
         append(blocked);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /// Runs random schedules in which writebacks fail. [Seeds] describes the options.
 final class FailedWriteBackTest {
     @Test
-    void whatCountsAsFlushedIsThereAfterAPowerCut() {
+    void flushedDataSurvivesPowerLoss() {
         var failures = new AtomicInteger();
         Seeds.forEach(50, seed -> failures.addAndGet(new WriteBackSchedule(seed).run()));
         assertThat(failures.get()).as("directories that failed").isPositive();

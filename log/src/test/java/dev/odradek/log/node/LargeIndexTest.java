@@ -49,7 +49,7 @@ final class LargeIndexTest {
 
     private void start(long seed, MetadataOrder order, int batches) {
         node = new SimulatedNode(new SplittableRandom(seed), order, CONFIG);
-        node.makeDirectory();
+        node.createDirectory();
         node.boot();
         log = node.directories.create(SimulatedNode.ORDERS, new Uuid(1, 2), CONFIG);
         append(batches);
@@ -125,7 +125,7 @@ final class LargeIndexTest {
     }
 
     @Test
-    void startAfterACleanStopOpensNoIndexAlthoughSegmentsWereDeleted() {
+    void startupAfterCleanShutdownOpensNoIndexAfterSegmentDeletion() {
         start(1, MetadataOrder.JOURNALLED, 0);
         for (int i = 0; i < 3; i++) {
             append(100);
@@ -143,7 +143,7 @@ final class LargeIndexTest {
     }
 
     @Test
-    void fullDiskUnderAnIndexFailsNoAppend() throws IOException {
+    void fullDiskDuringIndexWriteDoesNotFailAppend() throws IOException {
         start(1, MetadataOrder.JOURNALLED, 64);
         node.disk.fail(DiskCall.WRITE, OFFSETS::equals, 1, DiskError.NO_SPACE);
 
@@ -233,7 +233,7 @@ final class LargeIndexTest {
             } catch (NodeCrashed e) {
                 assertThat(node.disk.isCrashed()).isTrue();
             }
-            node.disk.crashNever();
+            node.disk.cancelCrash();
             if (cutsPower) {
                 node.disk.cutPower();
             } else {

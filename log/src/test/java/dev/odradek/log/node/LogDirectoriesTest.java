@@ -72,46 +72,46 @@ final class LogDirectoriesTest {
         return directory;
     }
 
-    private void assertRefused(Path directory, String... words) {
+    private void assertRejected(Path directory, String... fragments) {
         assertThatThrownBy(() -> open(List.of(directory)))
                 .isInstanceOf(LogDirectoryException.class)
                 .satisfies(e ->
                         assertThat(e.getMessage())
-                                .contains(words)
+                                .contains(fragments)
                                 .contains(directory.toString())
                                 .doesNotContain("\n"));
     }
 
     @Test
-    void aDirectoryThatIsInUseIsRefused() throws IOException {
+    void rejectsLockedDirectory() throws IOException {
         Path directory = formatted("a", "cluster-a", 5, FIRST);
         LogDirectories holder = open(List.of(directory));
-        assertRefused(directory, "locked by another process");
+        assertRejected(directory, "locked by another process");
         holder.close(-1);
         open(List.of(directory)).close(-1);
     }
 
     @Test
-    void aDirectoryOfAnotherClusterOrNodeIsRefused() throws IOException {
-        assertRefused(formatted("a", "cluster-b", 5, FIRST), "cluster-b", "cluster-a");
-        assertRefused(formatted("b", "cluster-a", 6, FIRST), "node 6", "node.id is 5");
+    void rejectsDirectoryOfAnotherClusterOrNode() throws IOException {
+        assertRejected(formatted("a", "cluster-b", 5, FIRST), "cluster-b", "cluster-a");
+        assertRejected(formatted("b", "cluster-a", 6, FIRST), "node 6", "node.id is 5");
     }
 
     @Test
-    void corruptPropertiesAreRefused() throws IOException {
+    void rejectsCorruptMetaProperties() throws IOException {
         Path directory = formatted("a", "cluster-a", 5, FIRST);
         Files.writeString(directory.resolve("meta.properties"), "version=1\nnode.id=x\n");
-        assertRefused(directory, "meta.properties", "corrupt");
+        assertRejected(directory, "meta.properties", "corrupt");
     }
 
     @Test
-    void aPathThatIsNoDirectoryIsRefused() throws IOException {
+    void rejectsPathThatIsNotDirectory() throws IOException {
         Path file = Files.createFile(path.resolve("file"));
-        assertRefused(file, "is not readable and writable");
+        assertRejected(file, "is not readable and writable");
     }
 
     @Test
-    void logsAreSpreadOverTheDirectoriesAndFoundAgain() throws IOException {
+    void spreadsLogsAcrossDirectoriesAndReloadsThem() throws IOException {
         List<Path> paths =
                 List.of(
                         formatted("a", "cluster-a", 5, FIRST),
@@ -206,7 +206,7 @@ final class LogDirectoriesTest {
     }
 
     @Test
-    void aPartitionInTwoDirectoriesStopsTheStart() throws IOException {
+    void partitionInTwoDirectoriesFailsStartup() throws IOException {
         Path a = formatted("a", "cluster-a", 5, FIRST);
         Path b = formatted("b", "cluster-a", 5, SECOND);
         Files.createDirectories(a.resolve("t-0"));
@@ -220,7 +220,7 @@ final class LogDirectoriesTest {
     }
 
     @Test
-    void aDroppedLogIsGoneAtOnceAndItsFilesLater() throws IOException {
+    void deleteRemovesLogImmediatelyAndItsFilesLater() throws IOException {
         Path directory = formatted("a", "cluster-a", 5, FIRST);
         LogDirectories directories = open(List.of(directory));
         var partition = new TopicPartition("t", 0);
@@ -245,7 +245,7 @@ final class LogDirectoriesTest {
     }
 
     @Test
-    void aStrayLogIsSetAside() throws IOException {
+    void renamesStrayLogAndIgnoresItAtStartup() throws IOException {
         Path directory = formatted("a", "cluster-a", 5, FIRST);
         LogDirectories directories = open(List.of(directory));
         var partition = new TopicPartition("t", 0);
@@ -260,7 +260,7 @@ final class LogDirectoriesTest {
     }
 
     @Test
-    void anotherTopicsLogIsNeverTakenForThisOne() throws IOException {
+    void createRejectsExistingLogWithDifferentTopicId() throws IOException {
         LogDirectories directories = open(List.of(formatted("a", "cluster-a", 5, FIRST)));
         var partition = new TopicPartition("t", 0);
         PartitionLog log = directories.create(partition, new Uuid(1, 2), LogConfig.defaults());
@@ -273,7 +273,7 @@ final class LogDirectoriesTest {
     }
 
     @Test
-    void highWatermarksAndStartsAreCheckpointed() throws IOException {
+    void checkpointsHighWatermarksAndLogStartOffsets() throws IOException {
         Path directory = formatted("a", "cluster-a", 5, FIRST);
         LogDirectories directories = open(List.of(directory));
         var partition = new TopicPartition("t", 0);
@@ -301,7 +301,7 @@ final class LogDirectoriesTest {
     }
 
     @Test
-    void nothingIsDeletedBeforeTheSettingsOfTheTopicsAreKnown() throws IOException {
+    void retentionWaitsForTopicConfigs() throws IOException {
         var clock = new SimClock();
         var tasks = new SimTasks(clock, new Random(1));
         var partition = new TopicPartition("kept", 0);

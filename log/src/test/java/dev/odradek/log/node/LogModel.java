@@ -27,8 +27,8 @@ final class LogModel {
         final List<ModelBatch> history;
         // Records below the first offset survive a power loss; those below the second, a process
         // crash.
-        long promised;
-        long certain;
+        long durableOffset;
+        long writtenOffset;
         // The upper bound of the log start offset.
         long startAtMost;
         // The first offset at which this version differs from the later ones.
@@ -41,19 +41,19 @@ final class LogModel {
         Version(
                 List<ModelBatch> batches,
                 List<ModelBatch> history,
-                long promised,
-                long certain,
+                long durableOffset,
+                long writtenOffset,
                 long startAtMost) {
             this.batches = new ArrayList<>(batches);
             this.history = new ArrayList<>(history);
-            this.promised = promised;
-            this.certain = certain;
+            this.durableOffset = durableOffset;
+            this.writtenOffset = writtenOffset;
             this.startAtMost = startAtMost;
         }
 
         long end() {
             long last = batches.isEmpty() ? 0 : batches.getLast().nextOffset();
-            return Math.max(Math.max(last, certain), endBeforeTruncation);
+            return Math.max(Math.max(last, writtenOffset), endBeforeTruncation);
         }
     }
 
@@ -138,10 +138,10 @@ final class LogModel {
     }
 
     void truncatesTo(long offset) {
-        leaveBehind(
+        supersede(
                 offset,
-                Math.min(current.promised, offset),
-                Math.min(current.certain, offset),
+                Math.min(current.durableOffset, offset),
+                Math.min(current.writtenOffset, offset),
                 current.startAtMost);
         current.batches.removeIf(batch -> batch.nextOffset() > offset);
         current.history.removeIf(batch -> batch.nextOffset() > offset);
@@ -158,16 +158,16 @@ final class LogModel {
 
     void restartsAt(long offset) {
         for (Version version : earlier) {
-            version.promised = 0;
+            version.durableOffset = 0;
             version.startAtMost = Long.MAX_VALUE;
         }
-        leaveBehind(offset, 0, 0, Long.MAX_VALUE);
+        supersede(offset, 0, 0, Long.MAX_VALUE);
         current.batches.clear();
         current.history.clear();
         cleaning.truncatedTo(0);
         cleanedTo = 0;
         producersForgotten = false;
-        current.promised = offset;
+        current.durableOffset = offset;
         current.startAtMost = offset;
         end = offset;
         start = offset;
@@ -178,18 +178,18 @@ final class LogModel {
         leaderEpoch++;
     }
 
-    private void leaveBehind(long divergesAt, long promised, long certain, long startAtMost) {
+    private void supersede(long divergesAt, long durableOffset, long writtenOffset, long startAtMost) {
         for (Version version : earlier) {
             version.divergesAt = Math.min(version.divergesAt, divergesAt);
-            version.promised = Math.min(version.promised, divergesAt);
+            version.durableOffset = Math.min(version.durableOffset, divergesAt);
         }
-        var left = new Version(current.batches, current.history, promised, certain, startAtMost);
+        var left = new Version(current.batches, current.history, durableOffset, writtenOffset, startAtMost);
         left.divergesAt = divergesAt;
         left.duringCall = true;
         left.endBeforeTruncation = end;
         earlier.add(left);
-        current.promised = Math.min(current.promised, divergesAt);
-        current.certain = Math.min(current.certain, divergesAt);
+        current.durableOffset = Math.min(current.durableOffset, divergesAt);
+        current.writtenOffset = Math.min(current.writtenOffset, divergesAt);
     }
 
     /// Announces a cleaning. Batches that start at or after `firstUncleanable` must be retained.
@@ -201,11 +201,11 @@ final class LogModel {
     ///
     /// @return a description of the problem, or null if the result is valid
     @Nullable String cleaned(List<ModelBatch> found) {
-        String wrong = cleaning.wrong(within(current.batches, start, end), found);
-        if (wrong == null) {
+        String problem = cleaning.findProblem(within(current.batches, start, end), found);
+        if (problem == null) {
             adopt(found);
         }
-        return wrong;
+        return problem;
     }
 
     /// Adopts the result of a cleaning as the model's state.
@@ -267,7 +267,7 @@ final class LogModel {
 
     /// Confirms that the announced operation has returned.
     void done() {
-        current.certain = end;
+        current.writtenOffset = end;
         current.startAtMost = start;
         // A truncation that has returned is durable.
         earlier.clear();
@@ -275,9 +275,9 @@ final class LogModel {
     }
 
     /// Records that everything below `offset` is durable.
-    void promised(long offset) {
-        current.promised = Math.max(current.promised, Math.min(offset, end));
-        earlier.removeIf(version -> version.divergesAt < current.promised);
+    void markDurable(long offset) {
+        current.durableOffset = Math.max(current.durableOffset, Math.min(offset, end));
+        earlier.removeIf(version -> version.divergesAt < current.durableOffset);
     }
 
     /// Records that the log was deleted and a new one with the same name begins.
@@ -312,23 +312,23 @@ final class LogModel {
             boolean powerCut,
             long durableBelow,
             boolean checkedStart) {
-        if (powerCut && !checkedStart && current.promised == 0) {
+        if (powerCut && !checkedStart && current.durableOffset == 0) {
             // Nothing was flushed, and such a file system may keep only the directory entry of a
             // later segment.
             current.startAtMost = Long.MAX_VALUE;
         }
-        String wrong = differs(current, found, offsets, powerCut);
-        Version matched = wrong == null ? current : null;
-        if (cleaning.isUnderWay() && matched == null) {
-            wrong = differsAsCleaned(found, offsets, powerCut);
-            matched = wrong == null ? current : null;
+        String problem = mismatch(current, found, offsets, powerCut);
+        Version matched = problem == null ? current : null;
+        if (cleaning.isInProgress() && matched == null) {
+            problem = mismatchAfterCleaning(found, offsets, powerCut);
+            matched = problem == null ? current : null;
         }
         for (Version version : earlier) {
             // An empty log may match any version. Only the producer state distinguishes it from a
             // fully truncated log.
             if ((matched == null || (found.isEmpty() && matched.batches.isEmpty()))
                     && (powerCut || version.duringCall)
-                    && differs(version, found, offsets, powerCut) == null) {
+                    && mismatch(version, found, offsets, powerCut) == null) {
                 matched = version;
             }
         }
@@ -337,7 +337,7 @@ final class LogModel {
                     offsets.logEndOffset() < endAtLeast(current, powerCut)
                             ? LogInvariant.FLUSHED_RECORDS_KEPT
                             : LogInvariant.RECOVERED_RECORDS_MATCH;
-            throw new ViolationException(broken.name(), "the recovered log %s", wrong);
+            throw new ViolationException(broken.name(), "the recovered log %s", problem);
         }
         checkRecoveredOffsets(offsets, checkedStart);
         long foundEnd = offsets.logEndOffset();
@@ -357,25 +357,25 @@ final class LogModel {
         Set<Long> leftOffsets = new HashSet<>();
         left.forEach(batch -> leftOffsets.add(batch.baseOffset()));
         Version all = matched;
-        Predicate<ModelBatch> gone =
+        Predicate<ModelBatch> isMissing =
                 batch ->
                         batch.nextOffset() > foundStart
                                 && isLost(batch, all, powerCut)
                                 && !leftOffsets.contains(batch.baseOffset());
-        matched.history.removeIf(gone);
+        matched.history.removeIf(isMissing);
         matched.batches.removeIf(batch -> batch.nextOffset() > foundStart);
         matched.batches.addAll(left);
         current = new Version(matched.batches, matched.history, durableBelow, foundEnd, foundStart);
         startReached = Math.max(startReached, foundStart);
         for (Version version : earlier) {
-            version.promised = Math.min(version.promised, foundEnd);
+            version.durableOffset = Math.min(version.durableOffset, foundEnd);
             version.duringCall = false;
         }
         earlier.removeIf(version -> version.divergesAt < foundEnd);
         end = foundEnd;
         start = foundStart;
         highWatermark = high;
-        if (cleaning.isUnderWay()) {
+        if (cleaning.isInProgress()) {
             adopt(found);
         }
         // Checkpoints written after a lost truncation may be lost with it.
@@ -401,12 +401,12 @@ final class LogModel {
                 highest);
     }
 
-    private @Nullable String differsAsCleaned(
+    private @Nullable String mismatchAfterCleaning(
             List<ModelBatch> found, LogOffsets offsets, boolean powerCut) {
-        String wrong = areWrong(offsets, current, powerCut);
-        return wrong != null
-                ? wrong
-                : cleaning.wrong(expected(current, found, offsets, powerCut), found);
+        String problem = checkOffsets(offsets, current, powerCut);
+        return problem != null
+                ? problem
+                : cleaning.findProblem(expected(current, found, offsets, powerCut), found);
     }
 
     /// Returns the batches of a version that must be present. Excludes those that a power loss may
@@ -424,10 +424,10 @@ final class LogModel {
         for (ModelBatch batch : batches) {
             ModelBatch left = byOffset.get(batch.baseOffset());
             boolean wasDeleted = batch.nextOffset() <= startReached();
-            boolean mayBeGone = wasDeleted || isLost(batch, version, powerCut);
-            if (wasDeleted && left != null && left.isLeftOf(batch)) {
+            boolean mayBeMissing = wasDeleted || isLost(batch, version, powerCut);
+            if (wasDeleted && left != null && left.isRemainderOf(batch)) {
                 expected.add(left);
-            } else if (left != null || !mayBeGone) {
+            } else if (left != null || !mayBeMissing) {
                 expected.add(batch);
             }
         }
@@ -435,12 +435,12 @@ final class LogModel {
     }
 
     private boolean isLost(ModelBatch batch, Version version, boolean powerCut) {
-        return compacts && powerCut && batch.nextOffset() > version.promised;
+        return compacts && powerCut && batch.nextOffset() > version.durableOffset;
     }
 
     /// The offset below which no record of this version may be lost.
     private long endAtLeast(Version version, boolean powerCut) {
-        long safe = powerCut ? version.promised : version.certain;
+        long safe = powerCut ? version.durableOffset : version.writtenOffset;
         if (!compacts) {
             return safe;
         }
@@ -452,7 +452,7 @@ final class LogModel {
         return Math.min(safe, last);
     }
 
-    private @Nullable String areWrong(LogOffsets offsets, Version version, boolean powerCut) {
+    private @Nullable String checkOffsets(LogOffsets offsets, Version version, boolean powerCut) {
         long foundStart = offsets.logStartOffset();
         long foundEnd = offsets.logEndOffset();
         long endAtLeast = endAtLeast(version, powerCut);
@@ -464,11 +464,11 @@ final class LogModel {
                 : null;
     }
 
-    private @Nullable String differs(
+    private @Nullable String mismatch(
             Version version, List<ModelBatch> found, LogOffsets offsets, boolean powerCut) {
-        String wrong = areWrong(offsets, version, powerCut);
-        if (wrong != null) {
-            return wrong;
+        String problem = checkOffsets(offsets, version, powerCut);
+        if (problem != null) {
+            return problem;
         }
         long foundStart = offsets.logStartOffset();
         long foundEnd = offsets.logEndOffset();
@@ -494,27 +494,27 @@ final class LogModel {
     }
 
     /// Returns the producer state derived from the batches that remain after cleaning.
-    ModelProducers producersOfWhatIsLeft() {
+    ModelProducers producersOfRemainingBatches() {
         return new ModelProducers(current.batches);
     }
 
     /// Whether no earlier version can reappear and no record can be lost.
     boolean isSettled() {
-        return earlier.isEmpty() && current.promised >= end;
+        return earlier.isEmpty() && current.durableOffset >= end;
     }
 
     /// Whether `found` matches the leader epochs of the records in the log. With offset gaps, an
     /// epoch may have no records, or may start at a later record.
-    boolean areEpochs(List<EpochEntry> found) {
+    boolean matchesEpochs(List<EpochEntry> found) {
         for (long from = start; from <= Math.max(start, startReached); from++) {
-            if (epochs(from).equals(found) || (compacts && areEpochsOfWhatIsLeft(found))) {
+            if (epochs(from).equals(found) || (compacts && matchesEpochsOfRemainingBatches(found))) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean areEpochsOfWhatIsLeft(List<EpochEntry> found) {
+    private boolean matchesEpochsOfRemainingBatches(List<EpochEntry> found) {
         for (ModelBatch batch : within(current.batches, startReached(), end)) {
             int epoch = -1;
             for (EpochEntry entry : found) {

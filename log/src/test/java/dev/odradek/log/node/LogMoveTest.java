@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LogMoveTest {
     private final MovingNode node = new MovingNode(1);
 
-    private void finish() {
+    private void awaitMove() {
         assertThat(node.tasks.runUntil(() -> node.directories.moves().count() == 0, 60_000))
                 .as("the move completes")
                 .isTrue();
@@ -56,21 +56,21 @@ final class LogMoveTest {
     }
 
     @Test
-    void aLogMovesWhileItIsAppendedTo() throws IOException {
+    void movesLogDuringAppends() throws IOException {
         startWith(30);
         assertThat(node.move(B)).isEqualTo(ErrorCode.NONE);
         node.append(3);
-        assertThat(node.place()).isEqualTo(A);
+        assertThat(node.logDirectory()).isEqualTo(A);
         assertThat(node.future(B)).extracting(FutureLog::offsetLag).isEqualTo(33L);
-        node.answers = false;
+        node.controllerResponds = false;
         node.tasks.runForMs(1_000);
         assertThat(node.future(B)).extracting(FutureLog::offsetLag).isEqualTo(0L);
-        assertThat(node.told).containsExactly(id(B));
+        assertThat(node.reportedAssignments).containsExactly(id(B));
         // The move keeps copying until the controller acknowledges the new assignment.
         node.append(5);
         node.directories.moves().resume(ORDERS);
         node.tasks.runForMs(1_000);
-        assertThat(node.place()).isEqualTo(A);
+        assertThat(node.logDirectory()).isEqualTo(A);
         List<String> expected = TestNode.values(node.log());
         PartitionLog before = node.log();
         List<ActiveProducer> producers = before.activeProducers();
@@ -80,13 +80,13 @@ final class LogMoveTest {
         assertThat(node.names(A)).containsExactly("orders-0");
         node.tasks.runDue();
         // The reported assignment is reverted.
-        assertThat(node.told).containsExactly(id(B), id(A));
-        node.answers = true;
+        assertThat(node.reportedAssignments).containsExactly(id(B), id(A));
+        node.controllerResponds = true;
         node.move(B);
         node.beforeSwap = () -> node.append(2);
-        finish();
+        awaitMove();
 
-        assertThat(node.place()).isEqualTo(B);
+        assertThat(node.logDirectory()).isEqualTo(B);
         assertThat(node.future(B)).isNull();
         assertThat(node.log().logEndOffset()).isEqualTo(40);
         assertThat(node.log().highWatermark()).isEqualTo(40);
@@ -104,17 +104,17 @@ final class LogMoveTest {
 
         node.directories.close(1);
         PartitionLog again = node.start();
-        assertThat(node.place()).isEqualTo(B);
+        assertThat(node.logDirectory()).isEqualTo(B);
         assertThat(again.logEndOffset()).isEqualTo(44);
     }
 
     /// Retries of batches that were acknowledged before the move are recognized as duplicates after
     /// it.
     @Test
-    void theLastBatchesOfAProducerMoveAlong() {
+    void movePreservesRecentProducerBatches() {
         startWith(10);
         node.move(B);
-        finish();
+        awaitMove();
         for (int offset = 5; offset < 10; offset++) {
             var outcome =
                     node.log()
@@ -128,7 +128,7 @@ final class LogMoveTest {
     }
 
     @Test
-    void anOpenTransactionMovesAlong() {
+    void movePreservesOpenTransaction() {
         startWith(10);
         node.log()
                 .appendAsLeader(
@@ -137,8 +137,8 @@ final class LogMoveTest {
                         AppendOrigin.REPLICATION);
         node.log().highWatermark(11);
         node.move(B);
-        finish();
-        assertThat(node.place()).isEqualTo(B);
+        awaitMove();
+        assertThat(node.logDirectory()).isEqualTo(B);
         assertThat(node.log().lastStableOffset()).isEqualTo(10);
 
         node.log()
@@ -149,13 +149,13 @@ final class LogMoveTest {
     }
 
     @Test
-    void checkpointsOfTheOldDirectoryForgetTheLog() throws IOException {
+    void moveRemovesLogFromSourceCheckpoints() throws IOException {
         startWith(10);
         node.directories.checkpoints().writeRecoveryPoints();
         node.directories.checkpoints().writeHighWatermarks();
         node.beforeSwap = () -> node.log().deleteRecordsBefore(3);
         node.move(B);
-        finish();
+        awaitMove();
         for (OffsetCheckpoint kind : OffsetCheckpoint.values()) {
             assertThat(kind.read(node.mount, A)).as("%s", kind).doesNotContainKey(ORDERS);
         }
@@ -165,12 +165,12 @@ final class LogMoveTest {
     }
 
     @Test
-    void readsThatWereBegunBeforeTheSwapAreFinished() throws IOException {
+    void readsStartedBeforeSwapComplete() throws IOException {
         startWith(10);
         var slice = (LogSlice) node.log().read(0, 1_000, ReadBound.HIGH_WATERMARK, true);
         PartitionLog before = node.log();
         node.move(B);
-        finish();
+        awaitMove();
 
         var bytes = io.netty.buffer.Unpooled.buffer();
         slice.readInto(bytes);
@@ -183,9 +183,9 @@ final class LogMoveTest {
     }
 
     @Test
-    void whatIsTruncatedMeanwhileIsNotInTheCopy() throws IOException {
+    void futureLogFollowsTruncation() throws IOException {
         startWith(20);
-        node.answers = false;
+        node.controllerResponds = false;
         node.move(B);
         node.tasks.runForMs(1_000);
         node.log().truncateTo(12);
@@ -197,9 +197,9 @@ final class LogMoveTest {
         node.tasks.runForMs(1_000);
         List<String> expected = TestNode.values(node.log());
         accept();
-        finish();
+        awaitMove();
 
-        assertThat(node.place()).isEqualTo(B);
+        assertThat(node.logDirectory()).isEqualTo(B);
         assertThat(node.log().logStartOffset()).isEqualTo(100);
         assertThat(TestNode.values(node.log())).isEqualTo(expected).hasSize(3);
         assertThat(node.log().latestEpoch()).isEqualTo(2);
@@ -207,13 +207,13 @@ final class LogMoveTest {
 
     /// Requests the move again, now with a controller that responds.
     private void accept() {
-        node.answers = true;
+        node.controllerResponds = true;
         node.move(A);
         node.move(B);
     }
 
     @Test
-    void theStartOfTheLogMovesAlong() throws IOException {
+    void movePreservesLogStartOffset() throws IOException {
         node.start();
         PartitionLog log = node.log();
         for (int i = 0; i < 4; i++) {
@@ -224,7 +224,7 @@ final class LogMoveTest {
         log.deleteRecordsBefore(4);
         node.beforeSwap = () -> log.deleteRecordsBefore(7);
         node.move(B);
-        finish();
+        awaitMove();
 
         assertThat(node.log().logStartOffset()).isEqualTo(7);
         assertThat(node.log().logEndOffset()).isEqualTo(12);
@@ -234,16 +234,16 @@ final class LogMoveTest {
     }
 
     @Test
-    void anEmptyLogMoves() throws IOException {
+    void movesEmptyLog() throws IOException {
         node.start();
         node.move(B);
-        finish();
-        assertThat(node.place()).isEqualTo(B);
+        awaitMove();
+        assertThat(node.logDirectory()).isEqualTo(B);
         node.append(1);
         node.log().deleteRecordsBefore(1);
         node.log().maintenance().applyRetention();
         node.move(C);
-        finish();
+        awaitMove();
         assertThat(node.log().logStartOffset()).isEqualTo(1);
         assertThat(TestNode.values(node.log())).isEmpty();
         node.append(1);
@@ -251,7 +251,7 @@ final class LogMoveTest {
     }
 
     @Test
-    void nothingIsCleanedWhileALogMovesAndItStaysClean() throws IOException {
+    void pausesCleaningDuringMoveAndKeepsLogCompacted() throws IOException {
         node.config = CleanedLog.COMPACT.with(CleanedLog.COMPACT.segments().withSegmentBytes(300));
         PartitionLog log = node.start();
         for (int i = 0; i < 6; i++) {
@@ -266,7 +266,7 @@ final class LogMoveTest {
                     log, batch().at(SimClock.WALL_START_MS).pairs("a=" + "y".repeat(200) + i));
         }
         Map<String, String> table = CleanedLog.table(log);
-        node.answers = false;
+        node.controllerResponds = false;
         node.move(B);
         node.tasks.runForMs(1_000);
         assertThat(cleaner.cleanOne()).isFalse();
@@ -275,15 +275,15 @@ final class LogMoveTest {
         // either.
         node.directories.abandon();
         node.disk.cutPower();
-        node.answers = true;
+        node.controllerResponds = true;
         log = node.start();
         assertThat(CleanedLog.pairs(log)).isEqualTo(pairs);
         cleaner = node.directories.cleaner();
         cleaner.start(new CleanerLimits(true, 0, 1 << 20, 0.9, 1 << 16, Double.MAX_VALUE, 15_000));
         assertThat(cleaner.cleanOne()).isFalse();
-        finish();
+        awaitMove();
 
-        assertThat(node.place()).isEqualTo(B);
+        assertThat(node.logDirectory()).isEqualTo(B);
         assertThat(CleanedLog.pairs(node.log())).isEqualTo(pairs);
         node.directories.abandon();
         node.disk.cutPower();
@@ -297,18 +297,18 @@ final class LogMoveTest {
     }
 
     @Test
-    void askingForAnotherDirectoryGivesTheFirstMoveUp() {
+    void newDestinationCancelsEarlierMove() {
         startWith(10);
-        node.answers = false;
+        node.controllerResponds = false;
         node.move(B);
         node.tasks.runForMs(1_000);
         assertThat(node.move(B)).isEqualTo(ErrorCode.NONE);
         assertThat(node.names(B)).hasSize(1);
-        node.answers = true;
+        node.controllerResponds = true;
         assertThat(node.move(C)).isEqualTo(ErrorCode.NONE);
-        finish();
+        awaitMove();
         node.tasks.runForMs(120_000);
-        assertThat(node.place()).isEqualTo(C);
+        assertThat(node.logDirectory()).isEqualTo(C);
         assertThat(node.names(A)).isEmpty();
         assertThat(node.names(B)).isEmpty();
         assertThat(node.assigned).isEqualTo(id(C));
@@ -316,17 +316,17 @@ final class LogMoveTest {
 
     /// A broker reassigns the replica like this when the source directory has free space again.
     @Test
-    void theClusterKnowsWhereTheLogLiesThoughItWasToldOtherwiseBeforeTheSwap() {
+    void reportsDestinationEvenIfReassignedBeforeSwap() {
         startWith(10);
         node.beforeSwap = () -> node.assigned = id(A);
         node.move(B);
-        finish();
-        assertThat(node.place()).isEqualTo(B);
+        awaitMove();
+        assertThat(node.logDirectory()).isEqualTo(B);
         assertThat(node.assigned).isEqualTo(id(B));
     }
 
     @Test
-    void directoriesAreRefusedAsKafkaDoes() {
+    void rejectsInvalidDestinationsLikeKafka() {
         startWith(1);
         var moves = node.directories.moves();
         node.directories.cordon(List.of(C));
@@ -334,14 +334,14 @@ final class LogMoveTest {
         assertThat(moves.validateDestination("a")).isEqualTo(ErrorCode.LOG_DIR_NOT_FOUND);
         assertThat(moves.validateDestination("/c")).isEqualTo(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
         assertThat(moves.validateDestination("/b")).isEqualTo(ErrorCode.NONE);
-        var hurt =
+        var failing =
                 node.directories.create(
                         new dev.odradek.wire.TopicPartition("orders", 1),
                         MovingNode.TOPIC,
                         node.config,
                         id(C));
         node.disk.fail(DiskCall.WRITE, in(C), 1, DiskError.INPUT_OUTPUT);
-        assertThatThrownBy(() -> MovingNode.append(hurt, 1, 0))
+        assertThatThrownBy(() -> MovingNode.append(failing, 1, 0))
                 .isInstanceOf(LogFailureException.class);
         node.tasks.runForMs(100);
         assertThat(moves.validateDestination("/c")).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
@@ -357,16 +357,16 @@ final class LogMoveTest {
     }
 
     @Test
-    void aLogThatIsNotThereYetIsMadeWhereItWasAskedFor() {
+    void createsNewLogInPreferredDirectory() {
         node.open();
         node.directories.moves().prefer(ORDERS, C.toString());
-        assertThat(node.host().directory().getParent()).isEqualTo(C);
+        assertThat(node.createLog().directory().getParent()).isEqualTo(C);
     }
 
     @Test
-    void aTopicThatIsDeletedTakesItsCopyAlong() {
+    void topicDeletionDeletesFutureLog() {
         startWith(10);
-        node.answers = false;
+        node.controllerResponds = false;
         node.move(B);
         node.tasks.runForMs(1_000);
         assertThat(node.directories.delete(ORDERS)).isTrue();
@@ -374,13 +374,13 @@ final class LogMoveTest {
         assertThat(node.names(A)).isEmpty();
         assertThat(node.names(B)).isEmpty();
         assertThat(node.directories.moves().count()).isZero();
-        assertThat(node.told).containsExactly(id(B));
+        assertThat(node.reportedAssignments).containsExactly(id(B));
     }
 
     @Test
-    void aDestinationThatFailsLeavesTheLogWhereItIs() throws IOException {
+    void destinationFailureLeavesLogInSource() throws IOException {
         startWith(10);
-        node.answers = false;
+        node.controllerResponds = false;
         node.move(B);
         node.tasks.runForMs(1_000);
         node.disk.fail(DiskCall.WRITE, in(B), 1, DiskError.INPUT_OUTPUT);
@@ -388,23 +388,23 @@ final class LogMoveTest {
         node.tasks.runForMs(5_000);
         assertThat(node.directories.offlineCount()).isEqualTo(1);
         assertThat(node.directories.moves().count()).isZero();
-        assertThat(node.told).containsExactly(id(B), id(A));
+        assertThat(node.reportedAssignments).containsExactly(id(B), id(A));
         node.append(1);
         assertThat(TestNode.values(node.log())).hasSize(21);
 
         // After a restart, the directory is online again and the move resumes.
         node.directories.close(1);
-        node.answers = true;
+        node.controllerResponds = true;
         node.start();
-        finish();
-        assertThat(node.place()).isEqualTo(B);
+        awaitMove();
+        assertThat(node.logDirectory()).isEqualTo(B);
         assertThat(TestNode.values(node.log())).hasSize(21);
     }
 
     @Test
-    void aSourceThatFailsLeavesTheCopyForWhenItIsBack() throws IOException {
+    void sourceFailureKeepsFutureLogUntilRestart() throws IOException {
         startWith(10);
-        node.answers = false;
+        node.controllerResponds = false;
         node.move(B);
         node.tasks.runForMs(1_000);
         node.assigned = id(B);
@@ -414,7 +414,7 @@ final class LogMoveTest {
         assertThat(node.directories.get(ORDERS)).isNull();
         // B had been reported to the controller. The replica is now reported in A, which is
         // offline.
-        assertThat(node.told).containsExactly(id(B), id(A));
+        assertThat(node.reportedAssignments).containsExactly(id(B), id(A));
         assertThat(node.future(B)).extracting(FutureLog::offsetLag).isEqualTo(-1L);
         assertThatThrownBy(
                         () -> node.directories.create(ORDERS, MovingNode.TOPIC, node.config, id(B)))
@@ -422,32 +422,32 @@ final class LogMoveTest {
         assertThat(node.names(B)).hasSize(1);
 
         node.directories.close(1);
-        node.answers = true;
+        node.controllerResponds = true;
         node.start();
-        assertThat(node.place()).isEqualTo(A);
-        finish();
-        assertThat(node.place()).isEqualTo(B);
+        assertThat(node.logDirectory()).isEqualTo(A);
+        awaitMove();
+        assertThat(node.logDirectory()).isEqualTo(B);
         assertThat(TestNode.values(node.log())).hasSize(10);
     }
 
     @Test
-    void aFullDestinationDoesNotHurtAndIsWaitedFor() throws IOException {
+    void moveWaitsForFullDestinationWithoutFailing() throws IOException {
         startWith(10);
         node.disk.fail(DiskCall.WRITE, in(B), 2, DiskError.NO_SPACE);
         node.move(B);
         node.tasks.runForMs(500);
         node.append(5);
-        finish();
-        assertThat(node.place()).isEqualTo(B);
+        awaitMove();
+        assertThat(node.logDirectory()).isEqualTo(B);
         assertThat(TestNode.values(node.log())).hasSize(15);
         assertThat(node.directories.offlineCount()).isZero();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aRestartGoesOnWithTheMove(boolean clean) throws IOException {
+    void resumesMoveAfterRestart(boolean clean) throws IOException {
         startWith(30);
-        node.answers = false;
+        node.controllerResponds = false;
         node.move(B);
         node.tasks.runForMs(1_000);
         String copy = node.names(B).getFirst();
@@ -456,24 +456,24 @@ final class LogMoveTest {
         } else {
             node.disk.kill();
         }
-        node.answers = true;
+        node.controllerResponds = true;
         node.start();
-        assertThat(node.place()).isEqualTo(A);
+        assertThat(node.logDirectory()).isEqualTo(A);
         assertThat(node.names(B)).containsExactly(copy);
         assertThat(node.future(B)).extracting(FutureLog::offsetLag).isEqualTo(0L);
         node.append(3);
-        finish();
-        assertThat(node.place()).isEqualTo(B);
+        awaitMove();
+        assertThat(node.logDirectory()).isEqualTo(B);
         assertThat(TestNode.values(node.log())).hasSize(33);
     }
 
     /// Records that the source log lost in a power loss, and has overwritten since, must not remain
     /// in the future log.
     @Test
-    void aCopyThatKnowsMoreThanTheLogIsCut() throws IOException {
+    void truncatesDivergedFutureLog() throws IOException {
         startWith(10);
         node.log().maintenance().flush();
-        node.answers = false;
+        node.controllerResponds = false;
         node.move(B);
         node.tasks.runForMs(100);
         node.append(5);
@@ -485,10 +485,10 @@ final class LogMoveTest {
         PartitionLog log = node.directories.create(ORDERS, MovingNode.TOPIC, node.config, id(A));
         log.truncateTo(11);
         MovingNode.append(log, 2, 3);
-        node.answers = true;
+        node.controllerResponds = true;
         node.directories.moves().resume(ORDERS);
-        finish();
-        assertThat(node.place()).isEqualTo(B);
+        awaitMove();
+        assertThat(node.logDirectory()).isEqualTo(B);
         long end = node.log().logEndOffset();
         assertThat(TestNode.values(node.log()).getLast())
                 .isEqualTo("value " + (end - 1) + " of epoch 3");
@@ -498,9 +498,9 @@ final class LogMoveTest {
     }
 
     /// Stops the node with a complete future log of ten records in B, and deletes the source log.
-    private void leaveACopyAlone() throws IOException {
+    private void leaveOrphanedFutureLog() throws IOException {
         startWith(10);
-        node.answers = false;
+        node.controllerResponds = false;
         node.move(B);
         node.tasks.runForMs(1_000);
         node.directories.close(1);
@@ -509,24 +509,24 @@ final class LogMoveTest {
     }
 
     @Test
-    void aCopyWithoutItsLogIsSetAsideUnlessTheClusterHasTheReplicaThere() throws IOException {
-        leaveACopyAlone();
+    void orphanedFutureLogBecomesStrayIfAssignedElsewhere() throws IOException {
+        leaveOrphanedFutureLog();
         node.start();
-        assertThat(node.place()).isEqualTo(A);
+        assertThat(node.logDirectory()).isEqualTo(A);
         assertThat(node.names(B)).singleElement().asString().endsWith("-stray");
     }
 
     @Test
-    void aCopyWithoutItsLogIsTheLogWhereTheClusterKnowsNoPlaceOfIt() throws IOException {
-        leaveACopyAlone();
+    void orphanedFutureLogIsPromotedIfAssignmentIsUnknown() throws IOException {
+        leaveOrphanedFutureLog();
         node.assigned = Uuid.ZERO;
         node.start();
-        assertThat(node.place()).isEqualTo(B);
+        assertThat(node.logDirectory()).isEqualTo(B);
         assertThat(TestNode.values(node.log())).hasSize(10);
     }
 
     @Test
-    void aCopyThatCannotBeMadeLeavesNothing() throws IOException {
+    void failedFutureLogCreationLeavesNoFiles() throws IOException {
         startWith(10);
         node.disk.fail(
                 DiskCall.WRITE,
@@ -536,15 +536,15 @@ final class LogMoveTest {
         assertThat(node.move(B)).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
         assertThat(node.names(B)).isEmpty();
         assertThat(node.move(B)).isEqualTo(ErrorCode.NONE);
-        finish();
-        assertThat(node.place()).isEqualTo(B);
+        awaitMove();
+        assertThat(node.logDirectory()).isEqualTo(B);
         assertThat(TestNode.values(node.log())).hasSize(10);
     }
 
     /// Crashes at each disk call in turn.
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aCrashAnywhereLosesNothingAndTheMoveEndsAfterIt(boolean powerCut) throws IOException {
+    void crashAtAnyPointLosesNoDataAndMoveCompletes(boolean powerCut) throws IOException {
         int crashes = 0;
         for (int nth = 1; ; nth++) {
             var each = new MovingNode(100 + nth);
@@ -571,7 +571,7 @@ final class LogMoveTest {
             } else {
                 each.disk.kill();
             }
-            each.disk.crashNever();
+            each.disk.cancelCrash();
             each.start();
             assertThat(TestNode.values(each.log())).as("crash %d", nth).isEqualTo(expected);
             assertThat(each.log().activeProducers()).as("crash %d", nth).hasSize(1);
@@ -582,7 +582,7 @@ final class LogMoveTest {
                     .as("crash %d", nth)
                     .isTrue();
             each.tasks.runForMs(120_000);
-            assertThat(each.place()).as("crash %d", nth).isEqualTo(B);
+            assertThat(each.logDirectory()).as("crash %d", nth).isEqualTo(B);
             assertThat(TestNode.values(each.log())).as("crash %d", nth).hasSize(13);
             assertThat(each.names(A)).as("crash %d", nth).isEmpty();
             assertThat(each.names(B)).as("crash %d", nth).containsExactly("orders-0");
@@ -594,7 +594,7 @@ final class LogMoveTest {
     /// accept appends.
     @ParameterizedTest
     @ValueSource(strings = {"/a", "/b"})
-    void aDiskThatFailsAnywhereLosesNothing(String directory) throws IOException {
+    void diskFailureAtAnyPointLosesNoData(String directory) throws IOException {
         for (DiskCall call :
                 List.of(
                         DiskCall.RENAME,
@@ -604,26 +604,26 @@ final class LogMoveTest {
                         DiskCall.OPEN)) {
             for (DiskError error : List.of(DiskError.INPUT_OUTPUT, DiskError.NO_DESCRIPTORS)) {
                 for (int nth = 1;
-                        nth <= 40 && strike(Path.of(directory), call, error, nth, 1);
+                        nth <= 40 && failCall(Path.of(directory), call, error, nth, 1);
                         nth++) {
-                    strike(Path.of(directory), call, error, nth, 3);
+                    failCall(Path.of(directory), call, error, nth, 3);
                 }
             }
         }
     }
 
     /// @return whether the move made `nth` such calls, so that one of them failed
-    private static boolean strike(
+    private static boolean failCall(
             Path directory, DiskCall call, DiskError error, int nth, int times) throws IOException {
-        String how = times + " " + call + " " + error + " " + nth + " in " + directory;
+        String scenario = times + " " + call + " " + error + " " + nth + " in " + directory;
         var each = new MovingNode(100 + nth);
         each.start();
         each.append(12);
         each.log().maintenance().flush();
         List<String> expected = TestNode.values(each.log());
         var calls = new AtomicInteger();
-        each.disk.onCall((made, path) -> {
-            if (made == call && in(directory).test(path)) {
+        each.disk.onCall((actualCall, path) -> {
+            if (actualCall == call && in(directory).test(path)) {
                 calls.incrementAndGet();
             }
         });
@@ -632,26 +632,26 @@ final class LogMoveTest {
         }
         each.move(B);
         each.tasks.runUntil(() -> each.directories.moves().count() == 0, 5_000);
-        each.disk.failNever();
-        boolean struck = calls.get() >= nth;
+        each.disk.cancelFailures();
+        boolean failed = calls.get() >= nth;
         PartitionLog now = each.directories.get(ORDERS);
         if (now != null && now.failure() == null) {
-            assertThat(TestNode.values(now)).as(how).isEqualTo(expected);
+            assertThat(TestNode.values(now)).as(scenario).isEqualTo(expected);
             MovingNode.append(now, 1, 0);
             expected = TestNode.values(now);
         }
         each.directories.close(1);
         each.start();
-        assertThat(TestNode.values(each.log())).as(how).isEqualTo(expected);
+        assertThat(TestNode.values(each.log())).as(scenario).isEqualTo(expected);
         each.move(B);
         each.tasks.runUntil(() -> each.directories.moves().count() == 0, 60_000);
-        assertThat(TestNode.values(each.log())).as(how).isEqualTo(expected);
-        return struck;
+        assertThat(TestNode.values(each.log())).as(scenario).isEqualTo(expected);
+        return failed;
     }
 
     /// Runs appends, truncations, restarts and moves in random order.
     @Test
-    void whateverHappensOnTheWayTheRecordsStayTheSame() {
+    void randomOperationsPreserveRecords() {
         Seeds.forEach(
                 30,
                 seed -> {

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("NullAway.Init") // the log is set once the node has started
 final class LogSchedule {
     private static final int STEPS_MIN = 20;
-    private static final int STEPS_MORE = 60;
+    private static final int STEPS_EXTRA_MAX = 60;
     private static final long[] PLAIN_PRODUCERS = {-1, -1, 1, 2, 3};
     private static final long[] TRANSACTIONAL_PRODUCERS = {11, 12};
     private static final int KEYS = 6;
@@ -67,11 +67,11 @@ final class LogSchedule {
     private boolean syncFails;
     private boolean failed;
     // Whether a deletion or creation of the log is in progress.
-    private boolean maybeGone;
+    private boolean mayBeMissing;
     // Whether the log and its topic ID are durable, so that they survive a power loss.
-    private boolean rooted;
-    private int topicsMade;
-    private int batchesMade;
+    private boolean logIsDurable;
+    private int topicsCreated;
+    private int batchesCreated;
 
     LogSchedule(long seed) {
         random = new SplittableRandom(seed);
@@ -117,10 +117,10 @@ final class LogSchedule {
     }
 
     void run() {
-        node.makeDirectory();
-        maybeGone = true;
+        node.createDirectory();
+        mayBeMissing = true;
         start(false);
-        int steps = STEPS_MIN + random.nextInt(STEPS_MORE);
+        int steps = STEPS_MIN + random.nextInt(STEPS_EXTRA_MAX);
         for (int i = 0; i < steps; i++) {
             step();
         }
@@ -170,7 +170,7 @@ final class LogSchedule {
             case 57 -> restart(false);
             case 58, 59 -> restart(true);
             case 60, 61 -> disk.crashIn(1 + random.nextInt(40));
-            case 62 -> orderFault();
+            case 62 -> injectFault();
             case 63 -> {
                 if (random.nextInt(4) == 0) {
                     attempt("drop", this::drop);
@@ -186,9 +186,9 @@ final class LogSchedule {
         try {
             action.run();
             if (log.failure() == null) {
-                rooted |= log.recoveryPoint() > 0;
+                logIsDurable |= log.recoveryPoint() > 0;
                 if (log.recoveryPoint() > model.start()) {
-                    model.promised(log.recoveryPoint());
+                    model.markDurable(log.recoveryPoint());
                 }
                 if (random.nextInt(6) == 0) {
                     checkContent();
@@ -242,8 +242,8 @@ final class LogSchedule {
                         });
         model.done();
         if (config.flush().messages() == 1) {
-            model.promised(log.committableOffset());
-            rooted |= log.committableOffset() > 0;
+            model.markDurable(log.committableOffset());
+            logIsDurable |= log.committableOffset() > 0;
         }
     }
 
@@ -286,7 +286,7 @@ final class LogSchedule {
                     known != null
                             && known.lastBatch != null
                             && known.lastBatch.baseOffset() < model.startReached();
-            if (known != null && known.openFrom < 0 && (forgotten || random.nextInt(12) == 0)) {
+            if (known != null && known.transactionFirstOffset < 0 && (forgotten || random.nextInt(12) == 0)) {
                 producerEpoch++;
                 sequence = 0;
             }
@@ -294,11 +294,11 @@ final class LogSchedule {
         int count = 1 + random.nextInt(3);
         var records = new ArrayList<ModelBatch.Entry>();
         long maxTimestamp = -1;
-        batchesMade++;
+        batchesCreated++;
         for (int i = 0; i < count; i++) {
             long timestamp = node.clock.wallMs() - 5_000 + random.nextInt(10_000);
             maxTimestamp = Math.max(maxTimestamp, timestamp);
-            String value = "v" + batchesMade + "." + i + "x".repeat(random.nextInt(60));
+            String value = "v" + batchesCreated + "." + i + "x".repeat(random.nextInt(60));
             if (config.compaction().enabled()) {
                 boolean tombstone = random.nextInt(5) == 0;
                 String key = "k" + random.nextInt(KEYS);
@@ -324,7 +324,7 @@ final class LogSchedule {
 
     private void endTransaction() {
         for (ModelProducers.Producer producer : model.producers().byId.values()) {
-            if (producer.openFrom >= 0) {
+            if (producer.transactionFirstOffset >= 0) {
                 var marker =
                         new EndTxnMarker(
                                 random.nextBoolean(),
@@ -353,8 +353,8 @@ final class LogSchedule {
 
     private void flush() {
         log.maintenance().flush();
-        model.promised(model.end());
-        rooted = true;
+        model.markDurable(model.end());
+        logIsDurable = true;
     }
 
     private void raiseHighWatermark() {
@@ -395,9 +395,9 @@ final class LogSchedule {
             cleanings++;
         }
         if (log.failure() == null) {
-            String wrong = model.cleaned(content());
+            String problem = model.cleaned(content());
             COMPACTION_CORRECT.check(
-                    wrong == null, "%s after %d cleanings %s", log, cleanings, wrong);
+                    problem == null, "%s after %d cleanings %s", log, cleanings, problem);
             checkCleanedOffset();
         }
     }
@@ -409,7 +409,7 @@ final class LogSchedule {
                         .get(SimulatedNode.ORDERS);
         if (cleanedUpTo != null) {
             // Deleted records were no longer cleaned, and a crash may have brought them back.
-            String dirty = ModelCleaning.isDirty(model.startReached(), cleanedUpTo, content());
+            String dirty = ModelCleaning.findDuplicateKey(model.startReached(), cleanedUpTo, content());
             COMPACTION_CORRECT.check(dirty == null, "%s", dirty);
         }
     }
@@ -487,21 +487,21 @@ final class LogSchedule {
     }
 
     private void drop() {
-        maybeGone = true;
+        mayBeMissing = true;
         node.directories.delete(SimulatedNode.ORDERS);
         model.dropped();
         create();
     }
 
     private void create() {
-        maybeGone = true;
-        rooted = false;
-        topicsMade++;
-        log = node.directories.create(SimulatedNode.ORDERS, new Uuid(7, topicsMade), config);
-        maybeGone = false;
+        mayBeMissing = true;
+        logIsDurable = false;
+        topicsCreated++;
+        log = node.directories.create(SimulatedNode.ORDERS, new Uuid(7, topicsCreated), config);
+        mayBeMissing = false;
     }
 
-    private void orderFault() {
+    private void injectFault() {
         DiskCall[] calls = {DiskCall.WRITE, DiskCall.WRITE, DiskCall.FORCE, DiskCall.TRUNCATE};
         DiskCall call = calls[random.nextInt(calls.length)];
         boolean full = call == DiskCall.WRITE && random.nextBoolean();
@@ -526,8 +526,8 @@ final class LogSchedule {
         node.directories.close(epoch);
         boolean clean = !faulty;
         if (clean) {
-            rooted = true;
-            model.promised(model.end());
+            logIsDurable = true;
+            model.markDurable(model.end());
             model.checkpointedHighWatermark();
             model.checkpointedStart();
         }
@@ -547,7 +547,7 @@ final class LogSchedule {
     /// Checks that a startup from the manifest of a clean shutdown yields the same state as one
     /// that opens every file.
     private void checkManifest() {
-        String resumed = foundState();
+        String resumed = loadedState();
         node.directories.close(0);
         end(false);
         disk.note("=== without a manifest");
@@ -557,12 +557,12 @@ final class LogSchedule {
             throw new AssertionError(e);
         }
         log = Objects.requireNonNull(node.boot(), "the log after a clean shutdown");
-        assertThat(foundState()).as("state loaded without the manifest").isEqualTo(resumed);
+        assertThat(loadedState()).as("state loaded without the manifest").isEqualTo(resumed);
         model.checkpointedHighWatermark();
         model.checkpointedStart();
     }
 
-    private String foundState() {
+    private String loadedState() {
         try {
             return ManifestTest.facts(log) + ", " + log.recoveryPoint() + ", " + content();
         } catch (java.io.IOException e) {
@@ -602,9 +602,9 @@ final class LogSchedule {
             }
             try {
                 PartitionLog found = node.boot();
-                disk.crashNever();
-                if (found == null || !isOfThisTopic(found)) {
-                    FLUSHED_LOG_KEPT.check(maybeGone || (powerCut && !rooted), "the log is lost");
+                disk.cancelCrash();
+                if (found == null || !matchesTopicId(found)) {
+                    FLUSHED_LOG_KEPT.check(mayBeMissing || (powerCut && !logIsDurable), "the log is lost");
                     if (found != null) {
                         node.directories.markStray(SimulatedNode.ORDERS);
                     }
@@ -612,9 +612,9 @@ final class LogSchedule {
                     create();
                 } else {
                     log = found;
-                    maybeGone = false;
-                    rooted |= powerCut;
-                    found(powerCut);
+                    mayBeMissing = false;
+                    logIsDurable |= powerCut;
+                    checkRecovered(powerCut);
                 }
                 return;
             } catch (NodeCrashed e) {
@@ -627,13 +627,13 @@ final class LogSchedule {
 
     /// Matches the topic ID as the broker does: an empty log may lose its topic ID in a crash right
     /// after its creation.
-    private boolean isOfThisTopic(PartitionLog found) {
-        var topicId = new Uuid(7, topicsMade);
+    private boolean matchesTopicId(PartitionLog found) {
+        var topicId = new Uuid(7, topicsCreated);
         boolean blank = found.topicId().equals(Uuid.ZERO) && found.logEndOffset() == 0;
         return blank ? found.assignTopicId(topicId) : found.topicId().equals(topicId);
     }
 
-    private void found(boolean powerCut) {
+    private void checkRecovered(boolean powerCut) {
         model.recovered(
                 content(),
                 log.offsets(),
@@ -654,7 +654,7 @@ final class LogSchedule {
         var producers =
                 new TreeSet<>(log.activeProducers().stream().map(Object::toString).toList());
         var epochs = epochs();
-        boolean cut = rooted && model.isSettled() && random.nextBoolean();
+        boolean cut = logIsDurable && model.isSettled() && random.nextBoolean();
         end(cut);
         disk.note("=== second recovery");
         log = Objects.requireNonNull(node.boot(), "the log after a second recovery");
@@ -713,7 +713,7 @@ final class LogSchedule {
 
     private void checkEpochs() {
         List<EpochEntry> epochs = epochs();
-        assertThat(model.areEpochs(epochs))
+        assertThat(model.matchesEpochs(epochs))
                 .as("leader epochs %s, from the batches %s", epochs, model.epochs(model.start()))
                 .isTrue();
     }
@@ -729,7 +729,7 @@ final class LogSchedule {
         var expected = model.producers().byId;
         // Replaying a cleaned log yields less producer state than a snapshot taken before the
         // cleaning.
-        var left = model.producersOfWhatIsLeft().byId;
+        var left = model.producersOfRemainingBatches().byId;
         var seen = new TreeSet<Long>();
         for (ActiveProducer found : log.activeProducers()) {
             seen.add(found.producerId());
@@ -739,7 +739,7 @@ final class LogSchedule {
                 continue;
             }
             ModelProducers.Producer now = left.getOrDefault(found.producerId(), producer);
-            if (model.areProducersForgotten() && !isLeft(producer, left)) {
+            if (model.areProducersForgotten() && !lastBatchRemains(producer, left)) {
                 continue;
             }
             assertThat((int) found.epoch()).as("epoch: %s", found).isIn(producer.epoch, now.epoch);
@@ -754,14 +754,14 @@ final class LogSchedule {
                         .as("coordinator epoch: %s", found)
                         .isIn(producer.coordinatorEpoch, now.coordinatorEpoch);
             }
-            if (producer.openFrom < 0 || producer.openFrom >= model.startReached()) {
+            if (producer.transactionFirstOffset < 0 || producer.transactionFirstOffset >= model.startReached()) {
                 assertThat(found.transactionFirstOffset())
                         .as("open transaction: %s", found)
-                        .isEqualTo(producer.openFrom);
+                        .isEqualTo(producer.transactionFirstOffset);
             }
         }
         for (ModelProducers.Producer producer : expected.values()) {
-            boolean known = !model.areProducersForgotten() || isLeft(producer, left);
+            boolean known = !model.areProducersForgotten() || lastBatchRemains(producer, left);
             if (known && producer.lastOffset >= model.startReached()) {
                 assertThat(seen).as("producers").contains(producer.id);
             }
@@ -769,7 +769,7 @@ final class LogSchedule {
     }
 
     /// Whether the producer's last batch remains in the log, possibly as an empty batch.
-    private static boolean isLeft(
+    private static boolean lastBatchRemains(
             ModelProducers.Producer producer, Map<Long, ModelProducers.Producer> left) {
         ModelProducers.Producer found = left.get(producer.id);
         return found != null && found.lastOffset == producer.lastOffset;
@@ -835,7 +835,7 @@ final class LogSchedule {
     /// Checks that a `read_committed` consumer reading from the log start offset receives every
     /// aborted transaction.
     private void checkAborted() {
-        var told = new TreeSet<String>();
+        var reported = new TreeSet<String>();
         long next = model.start();
         long stable = log.lastStableOffset();
         while (next < stable) {
@@ -853,19 +853,19 @@ final class LogSchedule {
                 slice.release();
             }
             slice.abortedTransactions()
-                    .forEach(one -> told.add(one.producerId() + " until " + one.lastOffset()));
+                    .forEach(one -> reported.add(one.producerId() + " until " + one.lastOffset()));
             next = ModelBatch.read(bytes).getLast().nextOffset();
         }
         var possible = new TreeSet<String>();
         for (ModelProducers.Aborted aborted : model.producers().aborted) {
             possible.add(aborted.producerId() + " until " + aborted.markerOffset());
         }
-        for (ModelProducers.Aborted aborted : model.producersOfWhatIsLeft().aborted) {
+        for (ModelProducers.Aborted aborted : model.producersOfRemainingBatches().aborted) {
             String text = aborted.producerId() + " until " + aborted.markerOffset();
             if (aborted.lastDataOffset() >= model.start() && aborted.markerOffset() < stable) {
-                assertThat(told).as("aborted transactions").contains(text);
+                assertThat(reported).as("aborted transactions").contains(text);
             }
         }
-        assertThat(possible).as("all aborted transactions").containsAll(told);
+        assertThat(possible).as("all aborted transactions").containsAll(reported);
     }
 }

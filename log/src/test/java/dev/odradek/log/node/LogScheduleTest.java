@@ -13,7 +13,7 @@ final class LogScheduleTest {
     private static final int TRACE_LINES = 400;
 
     @Test
-    void whatIsFoundAfterACrashIsWhatTheModelAllows() {
+    void recoveredStateMatchesModel() {
         Seeds.forEach(
                 400,
                 seed -> {
@@ -28,7 +28,7 @@ final class LogScheduleTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void aSeedReplaysToTheSameTrace(long seed) {
+    void sameSeedProducesSameTrace(long seed) {
         assertThat(traceHash(seed)).isEqualTo(traceHash(seed)).isNotEqualTo(traceHash(seed + 1));
     }
 

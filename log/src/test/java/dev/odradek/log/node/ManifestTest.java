@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// ignore the manifest.
 final class ManifestTest {
     private static final String MANIFEST = ".odradek-manifest";
-    private static final String MARK = ".kafka_cleanshutdown";
+    private static final String MARKER = ".kafka_cleanshutdown";
 
     @TempDir private Path path;
     private TestNode node;
@@ -55,7 +55,7 @@ final class ManifestTest {
     }
 
     @Test
-    void nothingIsOpenedThatNobodyAsksFor() throws IOException {
+    void opensSegmentsLazily() throws IOException {
         fill();
         String before = facts(log);
         List<String> values = TestNode.values(log);
@@ -70,7 +70,7 @@ final class ManifestTest {
     }
 
     @Test
-    void aStartByTheManifestFindsWhatAStartWithoutFinds() throws IOException {
+    void startupWithAndWithoutManifestYieldsSameState() throws IOException {
         fill();
         log = node.restart();
         String resumed = facts(log);
@@ -87,7 +87,7 @@ final class ManifestTest {
     }
 
     @Test
-    void whatIsAppendedAfterwardsIsIndexedBehindTheRest() throws IOException {
+    void indexesAppendsAfterManifestStartup() throws IOException {
         fill();
         log = node.restart();
         for (int i = 0; i < 30; i++) {
@@ -105,11 +105,11 @@ final class ManifestTest {
         }
         log = node.restart();
         assertThat(TestNode.values(log)).isEqualTo(values);
-        assertThat(KafkaLog.dumpComplaints(node.partitionPath(), "--index-sanity-check")).isEmpty();
+        assertThat(KafkaLog.dumpLogErrors(node.partitionPath(), "--index-sanity-check")).isEmpty();
     }
 
     @Test
-    void aProducerGoesOnWhereItWas() throws IOException {
+    void restoresProducerState() throws IOException {
         append(batch().producer(7, 0, 0).of("a", "b"));
         log = node.restart();
 
@@ -122,7 +122,7 @@ final class ManifestTest {
     }
 
     @Test
-    void aStopWithoutAnythingNewLeavesAManifestToo() throws IOException {
+    void writesManifestAgainWithoutNewAppends() throws IOException {
         fill();
         String before = facts(log);
         log = node.restart();
@@ -133,15 +133,15 @@ final class ManifestTest {
     }
 
     @Test
-    void afterAStopOfAnotherBrokerItSaysNothing() throws IOException {
+    void ignoresManifestAfterShutdownOfAnotherBroker() throws IOException {
         fill();
         node.stop();
         assertThat(path.resolve(MANIFEST)).exists();
-        byte[] mark = Files.readAllBytes(path.resolve(MARK));
+        byte[] marker = Files.readAllBytes(path.resolve(MARKER));
         // Kafka deletes the marker, appends, and writes a new marker with the same content.
-        Files.delete(path.resolve(MARK));
+        Files.delete(path.resolve(MARKER));
         appendByKafka("by Kafka");
-        Files.write(path.resolve(MARK), mark);
+        Files.write(path.resolve(MARKER), marker);
 
         log = node.start();
 
@@ -149,12 +149,12 @@ final class ManifestTest {
     }
 
     @Test
-    void inACopyOfTheDirectoryItSaysNothing() throws IOException {
+    void ignoresManifestInCopiedDirectory() throws IOException {
         fill();
         node.stop();
-        Path mark = path.resolve(MARK);
-        Files.copy(mark, path.resolve("copy"), StandardCopyOption.COPY_ATTRIBUTES);
-        Files.move(path.resolve("copy"), mark, StandardCopyOption.REPLACE_EXISTING);
+        Path marker = path.resolve(MARKER);
+        Files.copy(marker, path.resolve("copy"), StandardCopyOption.COPY_ATTRIBUTES);
+        Files.move(path.resolve("copy"), marker, StandardCopyOption.REPLACE_EXISTING);
 
         log = node.start();
 
@@ -162,7 +162,7 @@ final class ManifestTest {
     }
 
     @Test
-    void ofALogWhoseSegmentHasChangedItSaysNothing() throws IOException {
+    void ignoresManifestEntryIfSegmentChanged() throws IOException {
         fill();
         node.stop();
         Path last = segments(".log").getLast();
@@ -176,7 +176,7 @@ final class ManifestTest {
     }
 
     @Test
-    void ofALogThatLostAFileItSaysNothing() throws IOException {
+    void ignoresManifestEntryIfFileIsMissing() throws IOException {
         fill();
         List<String> values = TestNode.values(log);
         node.stop();
@@ -189,7 +189,7 @@ final class ManifestTest {
     }
 
     @Test
-    void anIndexThatWasCutShortIsBuiltAgain() throws IOException {
+    void rebuildsTruncatedIndex() throws IOException {
         fill();
         List<String> values = TestNode.values(log);
         node.stop();
@@ -205,7 +205,7 @@ final class ManifestTest {
     }
 
     @Test
-    void aLogWhoseDirectoryIsGoneIsGone() throws IOException {
+    void doesNotRestoreLogWithoutDirectory() throws IOException {
         fill();
         node.stop();
         node.disk.deleteTree(node.partitionPath());
@@ -216,7 +216,7 @@ final class ManifestTest {
     }
 
     @Test
-    void aDamagedManifestIsPassedOver() throws IOException {
+    void ignoresCorruptManifest() throws IOException {
         fill();
         List<String> values = TestNode.values(log);
         node.stop();
@@ -230,7 +230,7 @@ final class ManifestTest {
     }
 
     @Test
-    void afterACrashThereIsNone() throws IOException {
+    void doesNotUseManifestAfterCrash() throws IOException {
         fill();
         log = node.restart();
         append(batch().of("later"));
@@ -242,7 +242,7 @@ final class ManifestTest {
     }
 
     @Test
-    void aLogThatNobodyUsedHasNoFileButThatOfItsTopic() throws IOException {
+    void unusedLogHasOnlyPartitionMetadataFile() throws IOException {
         String before = facts(log);
         assertThat(names()).containsExactly("partition.metadata");
 
@@ -263,7 +263,7 @@ final class ManifestTest {
     }
 
     @Test
-    void inALogThatNobodyUsedKafkaGoesOn() throws IOException {
+    void kafkaAppendsToUnusedLog() throws IOException {
         node.stop();
         appendByKafka("by Kafka");
 
@@ -273,7 +273,7 @@ final class ManifestTest {
     }
 
     @Test
-    void whatWaitsForItsDeletionIsDeletedByTheNextStart() throws IOException {
+    void startupCompletesPendingSegmentDeletions() throws IOException {
         fill();
         log.deleteRecordsBefore(log.logEndOffset() - 1);
         assertThat(log.maintenance().applyRetention()).isPositive();
@@ -285,7 +285,7 @@ final class ManifestTest {
     }
 
     @Test
-    void manyLogsAreClosedTogetherAndFoundUnopened() throws IOException {
+    void restoresManyLogsWithoutOpeningFiles() throws IOException {
         var logs = new ArrayList<PartitionLog>();
         for (int i = 0; i < 40; i++) {
             var id = new dev.odradek.wire.TopicPartition("many", i);

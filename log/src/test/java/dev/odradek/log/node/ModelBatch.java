@@ -49,7 +49,7 @@ record ModelBatch(
     }
 
     /// Whether this batch is `original`, or a possible result of cleaning it.
-    boolean isLeftOf(ModelBatch original) {
+    boolean isRemainderOf(ModelBatch original) {
         long latest = -1;
         for (Entry entry : records) {
             latest = Math.max(latest, entry.timestampMs());

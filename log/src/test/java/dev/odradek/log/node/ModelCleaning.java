@@ -29,7 +29,7 @@ final class ModelCleaning {
         nowMs = wallMs;
     }
 
-    boolean isUnderWay() {
+    boolean isInProgress() {
         return bound > 0;
     }
 
@@ -61,7 +61,7 @@ final class ModelCleaning {
     ///
     /// @param before the batches before the cleaning, limited to the offset range of the log that
     ///   was found
-    @Nullable String wrong(List<ModelBatch> before, List<ModelBatch> found) {
+    @Nullable String findProblem(List<ModelBatch> before, List<ModelBatch> found) {
         Map<Long, ModelBatch> left = new HashMap<>();
         found.forEach(batch -> left.put(batch.baseOffset(), batch));
         if (left.size() != found.size()) {
@@ -74,43 +74,43 @@ final class ModelCleaning {
             }
         }
         for (ModelBatch batch : before) {
-            ModelBatch rest = left.remove(batch.baseOffset());
-            String wrong = wrong(batch, rest, before, newest);
-            if (wrong != null) {
-                return wrong;
+            ModelBatch remainder = left.remove(batch.baseOffset());
+            String problem = findProblem(batch, remainder, before, newest);
+            if (problem != null) {
+                return problem;
             }
-            if (rest != null && rest.transactional() && !rest.control()) {
+            if (remainder != null && remainder.transactional() && !remainder.control()) {
                 ModelBatch marker = markerOf(batch, before);
                 if (marker != null && !found.contains(marker)) {
-                    return "contains " + rest + " without its marker " + marker;
+                    return "contains " + remainder + " without its marker " + marker;
                 }
             }
         }
         return left.isEmpty() ? null : "contains unexpected batches: " + left.values();
     }
 
-    private @Nullable String wrong(
+    private @Nullable String findProblem(
             ModelBatch batch,
-            @Nullable ModelBatch rest,
+            @Nullable ModelBatch remainder,
             List<ModelBatch> before,
             Map<String, Long> newest) {
-        if (batch.equals(rest)) {
+        if (batch.equals(remainder)) {
             return null;
         }
         if (batch.nextOffset() > bound) {
-            return "has " + rest + " instead of " + batch + ", which was not cleanable";
+            return "has " + remainder + " instead of " + batch + ", which was not cleanable";
         }
-        if (rest != null && !rest.isLeftOf(batch)) {
-            return "has " + rest + " instead of " + batch;
+        if (remainder != null && !remainder.isRemainderOf(batch)) {
+            return "has " + remainder + " instead of " + batch;
         }
         if (batch.control() || isAborted(batch, before)) {
             return null;
         }
-        Set<ModelBatch.Entry> gone = new HashSet<>(batch.records());
-        if (rest != null) {
-            rest.records().forEach(gone::remove);
+        Set<ModelBatch.Entry> removed = new HashSet<>(batch.records());
+        if (remainder != null) {
+            remainder.records().forEach(removed::remove);
         }
-        for (ModelBatch.Entry entry : gone) {
+        for (ModelBatch.Entry entry : removed) {
             Long newer = newest.get(entry.key());
             boolean superseded = newer != null && newer > entry.offset();
             boolean expired =
@@ -144,7 +144,7 @@ final class ModelCleaning {
     }
 
     /// Describes a key that occurs twice in `[from, until)`, or returns null if the range is clean.
-    static @Nullable String isDirty(long from, long until, List<ModelBatch> found) {
+    static @Nullable String findDuplicateKey(long from, long until, List<ModelBatch> found) {
         Map<String, ModelBatch.Entry> seen = new HashMap<>();
         for (ModelBatch batch : found) {
             if (batch.control() || isAborted(batch, found)) {

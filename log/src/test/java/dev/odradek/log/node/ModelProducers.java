@@ -14,7 +14,7 @@ final class ModelProducers {
         long lastTimestampMs = -1;
         int coordinatorEpoch = -1;
         // First offset of the open transaction, or -1 if no transaction is open.
-        long openFrom = -1;
+        long transactionFirstOffset = -1;
         // Last offset of the producer's last batch or marker, and the offset of its last marker.
         long lastOffset = -1;
         long lastMarkerOffset = -1;
@@ -28,7 +28,7 @@ final class ModelProducers {
 
         @Override
         public String toString() {
-            return "p" + id + "/" + epoch + "#" + lastSequence + " open " + openFrom;
+            return "p" + id + "/" + epoch + "#" + lastSequence + " open " + transactionFirstOffset;
         }
     }
 
@@ -42,10 +42,10 @@ final class ModelProducers {
     final List<Aborted> aborted = new ArrayList<>();
 
     ModelProducers(List<ModelBatch> batches) {
-        batches.forEach(this::follow);
+        batches.forEach(this::apply);
     }
 
-    private void follow(ModelBatch batch) {
+    private void apply(ModelBatch batch) {
         if (batch.producerId() < 0) {
             return;
         }
@@ -62,23 +62,23 @@ final class ModelProducers {
         }
         if (marker == null) {
             producer.lastSequence = batch.lastSequence();
-            if (batch.transactional() && producer.openFrom < 0) {
-                producer.openFrom = batch.baseOffset();
+            if (batch.transactional() && producer.transactionFirstOffset < 0) {
+                producer.transactionFirstOffset = batch.baseOffset();
             }
             producer.lastBatch = batch;
             if (!batch.records().isEmpty()) {
                 producer.lastRecordOffset = batch.records().getLast().offset();
             }
         } else {
-            if (producer.openFrom >= 0 && !marker.committed()) {
+            if (producer.transactionFirstOffset >= 0 && !marker.committed()) {
                 aborted.add(
                         new Aborted(
                                 producer.id,
-                                producer.openFrom,
+                                producer.transactionFirstOffset,
                                 producer.lastRecordOffset,
                                 batch.baseOffset()));
             }
-            producer.openFrom = -1;
+            producer.transactionFirstOffset = -1;
             producer.lastRecordOffset = -1;
             producer.coordinatorEpoch = marker.coordinatorEpoch();
             producer.lastMarkerOffset = batch.baseOffset();

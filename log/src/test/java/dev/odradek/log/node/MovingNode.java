@@ -47,13 +47,13 @@ final class MovingNode {
     LogDirectories directories;
 
     /// The directory assignments reported to the controller, in order.
-    final List<Uuid> told = new ArrayList<>();
+    final List<Uuid> reportedAssignments = new ArrayList<>();
 
     /// The directory that the cluster metadata assigns to the replica.
     Uuid assigned = id(A);
 
     /// Whether the controller acknowledges assignments.
-    boolean answers = true;
+    boolean controllerResponds = true;
 
     /// Runs just before a swap, while appends are blocked.
     Runnable beforeSwap = () -> {};
@@ -94,8 +94,8 @@ final class MovingNode {
                         new ReplicaMoveHandler() {
                             @Override
                             public void assign(PartitionLog moved, Uuid to, Runnable done) {
-                                told.add(to);
-                                if (answers) {
+                                reportedAssignments.add(to);
+                                if (controllerResponds) {
                                     assigned = to;
                                     done.run();
                                 }
@@ -114,10 +114,10 @@ final class MovingNode {
     /// Opens the directories and creates the log, as a broker does after it loads the metadata.
     PartitionLog start() {
         open();
-        return host();
+        return createLog();
     }
 
-    PartitionLog host() {
+    PartitionLog createLog() {
         PartitionLog log = directories.create(ORDERS, TOPIC, config, assigned);
         log.highWatermark(log.logEndOffset());
         if (!id(Objects.requireNonNull(log.directory().getParent())).equals(assigned)) {
@@ -131,7 +131,7 @@ final class MovingNode {
         return Objects.requireNonNull(directories.get(ORDERS));
     }
 
-    Path place() {
+    Path logDirectory() {
         return Objects.requireNonNull(log().directory().getParent());
     }
 

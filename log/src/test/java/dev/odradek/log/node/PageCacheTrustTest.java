@@ -41,7 +41,7 @@ final class PageCacheTrustTest {
     @BeforeEach
     void start() {
         node = new SimulatedNode(new SplittableRandom(1), MetadataOrder.JOURNALLED, CONFIG);
-        node.makeDirectory();
+        node.createDirectory();
         node.boot();
         PartitionLog log = node.directories.create(SimulatedNode.ORDERS, new Uuid(1, 2), CONFIG);
         for (int i = 0; i < BATCHES; i++) {
@@ -61,14 +61,14 @@ final class PageCacheTrustTest {
                 .toList();
     }
 
-    private void damageFirstSegment() throws IOException {
+    private void corruptFirstSegment() throws IOException {
         Path first = segments().getFirst();
         node.disk.flipBit(first, node.disk.mount().sizeBytes(first) * 8 - 1);
     }
 
     @Test
-    void sealedSegmentsAreTakenAsTheyAre() throws IOException {
-        damageFirstSegment();
+    void trustsSealedSegments() throws IOException {
+        corruptFirstSegment();
 
         PartitionLog log = killAndBoot();
 
@@ -80,15 +80,15 @@ final class PageCacheTrustTest {
     }
 
     @Test
-    void aKernelThatCannotTellMakesEverythingRead() throws IOException {
-        damageFirstSegment();
-        node.disk.tellsIncarnation(false);
+    void checksAllSegmentsIfIncarnationIsUnknown() throws IOException {
+        corruptFirstSegment();
+        node.disk.reportsIncarnation(false);
 
         assertThat(killAndBoot().logEndOffset()).isLessThan(BATCHES);
     }
 
     @Test
-    void afterAFailedFlushEverythingIsRead() throws IOException {
+    void checksAllSegmentsAfterFailedFlush() throws IOException {
         PartitionLog log = Objects.requireNonNull(node.directories.get(SimulatedNode.ORDERS));
         node.disk.fail(
                 DiskCall.FORCE,
@@ -100,7 +100,7 @@ final class PageCacheTrustTest {
         } catch (LogFailureException e) {
             assertThat(log.failure()).contains("flush failed");
         }
-        damageFirstSegment();
+        corruptFirstSegment();
 
         assertThat(killAndBoot().logEndOffset()).isLessThan(BATCHES);
     }
@@ -109,7 +109,7 @@ final class PageCacheTrustTest {
     /// failure.
     @ParameterizedTest
     @ValueSource(strings = {"writes failed", "", "\0\0\0\0", "bo"})
-    void aMarkThatIsNoneSaysThatWritesFailed(String mark) throws IOException {
+    void invalidMarkImpliesFailedWrites(String mark) throws IOException {
         Path file = SimulatedNode.DIRECTORY.resolve(".odradek-page-cache");
         try (var written = node.disk.mount().open(file, Disk.Access.WRITE)) {
             written.truncate(0);
@@ -124,8 +124,8 @@ final class PageCacheTrustTest {
 
     /// The process could crash between two writes of the mark.
     @Test
-    void aMarkThatIsTrueIsNotWrittenAgain() throws IOException {
-        damageFirstSegment();
+    void doesNotRewriteValidMark() throws IOException {
+        corruptFirstSegment();
         node.disk.fail(
                 DiskCall.WRITE,
                 path -> path.endsWith(".odradek-page-cache"),
@@ -137,7 +137,7 @@ final class PageCacheTrustTest {
     }
 
     @Test
-    void aTornTailIsCut() throws IOException {
+    void truncatesTornTail() throws IOException {
         Path last = segments().getLast();
         Disk mount = node.disk.mount();
         try (var file = mount.open(last, Disk.Access.UPDATE)) {
@@ -156,7 +156,7 @@ final class PageCacheTrustTest {
     }
 
     @Test
-    void whatWasNotFlushedIsFlushedInTheBackground() {
+    void flushesUnflushedDataInBackground() {
         PartitionLog log = killAndBoot();
         assertThat(log.recoveryPoint()).isLessThan(BATCHES);
 

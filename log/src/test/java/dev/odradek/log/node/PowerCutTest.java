@@ -44,7 +44,7 @@ final class PowerCutTest {
 
     private static SimulatedNode node(long seed, MetadataOrder order, LogConfig config) {
         var node = new SimulatedNode(new SplittableRandom(seed), order, config);
-        node.makeDirectory();
+        node.createDirectory();
         node.boot();
         return node;
     }
@@ -72,7 +72,7 @@ final class PowerCutTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-    void aCleanStopIsOneAfterAPowerCutToo(long seed) throws IOException {
+    void cleanShutdownSurvivesPowerLoss(long seed) throws IOException {
         SimulatedNode node = node(seed);
         PartitionLog log = create(node);
         append(log, 0, 5);
@@ -101,7 +101,7 @@ final class PowerCutTest {
 
     @ParameterizedTest
     @EnumSource
-    void whatWasFlushedOfANewLogIsThereAndKnowsItsTopic(MetadataOrder order) {
+    void flushedNewLogKeepsRecordsAndTopicId(MetadataOrder order) {
         for (long seed = 1; seed <= 50; seed++) {
             SimulatedNode node = node(seed, order, CONFIG);
             PartitionLog log = create(node);
@@ -117,7 +117,7 @@ final class PowerCutTest {
 
     @ParameterizedTest
     @EnumSource
-    void theFirstRecordOfANewLogThatIsAcknowledgedAsFlushedIsThere(MetadataOrder order) {
+    void firstAcknowledgedRecordOfNewLogSurvives(MetadataOrder order) {
         LogConfig flushing = CONFIG.with(new FlushConfig(1, Long.MAX_VALUE));
         for (long seed = 1; seed <= 50; seed++) {
             SimulatedNode node = node(seed, order, flushing);
@@ -136,7 +136,7 @@ final class PowerCutTest {
 
     @ParameterizedTest
     @EnumSource
-    void aNewLogThatWasNeverFlushedIsThereOrGoneAndKeepsNobodyFromStarting(MetadataOrder order) {
+    void unflushedNewLogDoesNotPreventStartup(MetadataOrder order) {
         for (long seed = 1; seed <= 100; seed++) {
             SimulatedNode node = node(seed, order, CONFIG);
             append(create(node), 0, (int) (seed % 3));
@@ -161,7 +161,7 @@ final class PowerCutTest {
     /// The second power loss occurs before a log without a topic ID could be marked as stray.
     @ParameterizedTest
     @EnumSource
-    void norDoesASecondPowerCut(MetadataOrder order) {
+    void unflushedNewLogIsUnchangedBySecondPowerLoss(MetadataOrder order) {
         for (long seed = 1; seed <= 100; seed++) {
             SimulatedNode node = node(seed, order, CONFIG);
             append(create(node), 0, 3);
@@ -180,7 +180,7 @@ final class PowerCutTest {
 
     @ParameterizedTest
     @EnumSource
-    void whatStartsOverSomewhereElseKnowsItsTopicThereToo(MetadataOrder order) {
+    void fullyTruncatedLogKeepsTopicIdAndStartOffset(MetadataOrder order) {
         for (long seed = 1; seed <= 50; seed++) {
             SimulatedNode node = node(seed, order, CONFIG);
             PartitionLog log = create(node);
@@ -195,7 +195,7 @@ final class PowerCutTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-    void whatWasTruncatedDoesNotComeBackBehindNewerRecords(long seed) throws IOException {
+    void truncatedRecordsDoNotReappearAfterNewerOnes(long seed) throws IOException {
         SimulatedNode node = node(seed);
         PartitionLog log = create(node);
         append(log, 0, 12);
@@ -212,7 +212,7 @@ final class PowerCutTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-    void beforeWhatATruncationHasMadeDurableThereIsNoHole(long seed) throws IOException {
+    void truncationLeavesNoGapBeforeItsOffset(long seed) throws IOException {
         SimulatedNode node = node(seed);
         PartitionLog log = create(node);
         append(log, 0, 12);
@@ -230,7 +230,7 @@ final class PowerCutTest {
     /// Cleaning empties the first segment. When the log is opened, its topic is not yet known to be
     /// compacted, and its recovery point was never checkpointed.
     @Test
-    void whatCleaningLeftOutIsNotTakenForAHole() throws IOException {
+    void compactionGapsAreNotTreatedAsDataLoss() throws IOException {
         SimulatedNode node = node(1);
         PartitionLog log =
                 node.directories.create(
@@ -256,7 +256,7 @@ final class PowerCutTest {
     }
 
     @Test
-    void aFlushThatWasAskedForBeforeATruncationFlushesNothingBehindIt() {
+    void flushScheduledBeforeTruncationDoesNotPassLogEnd() {
         SimulatedNode node = node(1);
         PartitionLog log = create(node);
         append(log, 0, 12);
@@ -268,7 +268,7 @@ final class PowerCutTest {
     }
 
     @Test
-    void afterAFailedFlushNoLaterOneSucceeds() {
+    void flushKeepsFailingAfterFailedFlush() {
         SimulatedNode node = node(1);
         PartitionLog log = create(node);
         append(log, 0, 2);
@@ -284,7 +284,7 @@ final class PowerCutTest {
     }
 
     /// Creates a log with twelve committed, flushed records, and writes its checkpoints.
-    private static PartitionLog flushedAndNoted(SimulatedNode node) {
+    private static PartitionLog flushedAndCheckpointed(SimulatedNode node) {
         PartitionLog log = create(node);
         append(log, 0, 12);
         log.highWatermark(12);
@@ -295,9 +295,9 @@ final class PowerCutTest {
     }
 
     @Test
-    void aNewLogInheritsNothingFromADroppedOneOfItsName() throws IOException {
+    void recreatedLogInheritsNoCheckpoints() throws IOException {
         SimulatedNode node = node(1);
-        flushedAndNoted(node);
+        flushedAndCheckpointed(node);
         node.directories.delete(SimulatedNode.ORDERS);
 
         append(create(node), 1, 9);
@@ -310,7 +310,7 @@ final class PowerCutTest {
     }
 
     @Test
-    void aLogThatWasTruncatedBelowItsStartStartsThere() {
+    void truncationBelowLogStartOffsetLowersIt() {
         SimulatedNode node = node(1);
         PartitionLog log = create(node);
         append(log, 0, 12);
@@ -329,7 +329,7 @@ final class PowerCutTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-    void deletedRecordsThatWereNeverFlushedTakeNothingWithThem(long seed) {
+    void deletingUnflushedRecordsLosesNoLaterRecords(long seed) {
         SimulatedNode node = node(seed);
         PartitionLog log = create(node);
         append(log, 0, 12);
@@ -344,7 +344,7 @@ final class PowerCutTest {
     }
 
     @Test
-    void whatWasCutOffDoesNotCountAsFlushedLater() throws IOException {
+    void truncationLowersCheckpointedRecoveryPoint() throws IOException {
         SimulatedNode node = node(1);
         PartitionLog log = create(node);
         append(log, 0, 12);
@@ -361,9 +361,9 @@ final class PowerCutTest {
 
     /// A follower truncates, appends, and crashes before any flush or checkpoint.
     @Test
-    void whatIsWrittenInPlaceOfFlushedRecordsDoesNotCountAsFlushed() {
+    void recordsRewrittenAfterTruncationAreNotConsideredFlushed() {
         SimulatedNode node = node(1);
-        PartitionLog log = flushedAndNoted(node);
+        PartitionLog log = flushedAndCheckpointed(node);
         log.truncateTo(2);
         append(log, 1, 5);
 
@@ -378,7 +378,7 @@ final class PowerCutTest {
     /// Without its leader epochs, a follower could not find where its log diverges from the
     /// leader's.
     @Test
-    void theLatestEpochIsReadFromTheRecordsWhereItsFileIsLost() throws IOException {
+    void recoversLatestEpochFromRecordsIfCheckpointIsLost() throws IOException {
         SimulatedNode node = node(1);
         PartitionLog log = create(node);
         append(log, 3, 12);

@@ -34,10 +34,10 @@ class RenameByCopyTest {
     void fill() throws IOException {
         from = directory.resolve("orders-0");
         to = directory.resolve("orders-0.00000000000000000000000000000002-stray");
-        make(from);
+        createPartition(from);
     }
 
-    private static void make(Path partition) throws IOException {
+    private static void createPartition(Path partition) throws IOException {
         Files.createDirectories(partition);
         Files.write(partition.resolve("0.log"), new byte[3 << 20]);
         Files.writeString(partition.resolve("0.index"), "index");
@@ -56,19 +56,19 @@ class RenameByCopyTest {
     }
 
     @Test
-    void whereverItDiesOneOfTheTwoIsThereAndWhole() throws IOException {
-        Map<String, Long> whole = content(from);
-        int deaths = 0;
+    void crashAtAnyPointLeavesExactlyOneCompleteDirectory() throws IOException {
+        Map<String, Long> expected = content(from);
+        int crashes = 0;
         boolean done = false;
         while (!done) {
-            var dying = new HaltingDisk();
-            dying.dieAfter(deaths);
+            var crashing = new HaltingDisk();
+            crashing.dieAfter(crashes);
             try {
-                new RenameByCopy(dying).rename(from, directory.resolve(COPY), to);
+                new RenameByCopy(crashing).rename(from, directory.resolve(COPY), to);
                 done = true;
             } catch (IOException e) {
-                assertThat(dying.isDead()).as(e.toString()).isTrue();
-                deaths++;
+                assertThat(crashing.isDead()).as(e.toString()).isTrue();
+                crashes++;
             }
             // Recover as the next startup does.
             if (Files.exists(directory.resolve(RenameByCopy.INTENT_FILE))) {
@@ -77,22 +77,22 @@ class RenameByCopyTest {
             disk.deleteTree(directory.resolve(COPY));
 
             assertThat(Files.exists(from))
-                    .as("after " + dying.changes)
+                    .as("after " + crashing.changes)
                     .isNotEqualTo(Files.exists(to));
-            assertThat(content(Files.exists(from) ? from : to)).isEqualTo(whole);
+            assertThat(content(Files.exists(from) ? from : to)).isEqualTo(expected);
             assertThat(disk.list(directory)).hasSize(1);
             if (!done && Files.exists(to)) {
                 disk.rename(to, from);
             }
         }
-        assertThat(deaths).isGreaterThan(10);
+        assertThat(crashes).isGreaterThan(10);
         assertThat(Files.exists(to)).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "\n", ".\n", "..\n", "../orders-0\n", "\0\0\0", "meta.properties"})
-    void aDamagedNoteTakesNothingAway(String note) throws IOException {
-        Files.writeString(directory.resolve(RenameByCopy.INTENT_FILE), note);
+    void corruptIntentFileDeletesNothing(String intent) throws IOException {
+        Files.writeString(directory.resolve(RenameByCopy.INTENT_FILE), intent);
 
         assertThatThrownBy(() -> new RenameByCopy(disk).finish(directory))
                 .hasMessageContaining("is corrupt")
@@ -102,7 +102,7 @@ class RenameByCopyTest {
     }
 
     @Test
-    void aRenameByHalfIsSaidToBeOne() {
+    void reportsIncompleteRename() {
         // Everything up to the write of the intent file succeeds.
         var failing = new HaltingDisk();
         failing.failAfter(1);
@@ -114,7 +114,7 @@ class RenameByCopyTest {
     }
 
     @Test
-    void aTopicOfAnImageIsDeletedAndItsNameIsFree() throws IOException {
+    void deletesAndRecreatesLogThatCannotBeRenamed() throws IOException {
         disk.deleteTree(from);
         try (var node = new TestNode(directory, disk)) {
             node.start().appendAsLeader(batch().of("a"), 0, AppendOrigin.CLIENT);
@@ -131,13 +131,13 @@ class RenameByCopyTest {
     }
 
     @Test
-    void aStrayLogOfAnImageKeepsItsFiles() throws IOException {
+    void strayLogThatCannotBeRenamedKeepsItsFiles() throws IOException {
         disk.deleteTree(from);
         try (var node = new TestNode(directory, disk)) {
             node.start().appendAsLeader(batch().of("a"), 0, AppendOrigin.CLIENT);
             node.restart();
             disk.unmovable = node.partitionPath();
-            Map<String, Long> whole = content(node.partitionPath());
+            Map<String, Long> expected = content(node.partitionPath());
 
             assertThat(node.directories.markStray(TestNode.ORDERS)).isTrue();
 
@@ -147,7 +147,7 @@ class RenameByCopyTest {
                             .filter(name -> name.endsWith("-stray"))
                             .findFirst()
                             .orElseThrow();
-            assertThat(content(directory.resolve(stray))).isEqualTo(whole);
+            assertThat(content(directory.resolve(stray))).isEqualTo(expected);
         }
     }
 }

@@ -45,7 +45,7 @@ public final class SimulatedNode {
     }
 
     /// Creates the log directory durably, as if it had existed long before the broker starts.
-    public void makeDirectory() {
+    public void createDirectory() {
         try {
             Disk mount = disk.mount();
             mount.createDirectories(DIRECTORY);

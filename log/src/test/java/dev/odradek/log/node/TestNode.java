@@ -63,7 +63,7 @@ public final class TestNode implements AutoCloseable {
             };
 
     /// Advances both clocks.
-    public void pass(long ms) {
+    public void advanceMs(long ms) {
         monotonicAheadMs.addAndGet(ms);
         wallMs.addAndGet(ms);
     }

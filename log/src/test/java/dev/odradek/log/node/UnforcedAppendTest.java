@@ -43,7 +43,7 @@ final class UnforcedAppendTest {
 
     private void start(long seed, MetadataOrder order) {
         node = new SimulatedNode(new SplittableRandom(seed), order, CONFIG);
-        node.makeDirectory();
+        node.createDirectory();
         node.boot();
         log = node.directories.create(SimulatedNode.ORDERS, new Uuid(1, 2), CONFIG);
     }
@@ -104,7 +104,7 @@ final class UnforcedAppendTest {
 
     @ParameterizedTest
     @EnumSource
-    void powerCutAfterARollKeepsTheTimestampsOfTheRolledSegment(MetadataOrder order)
+    void powerLossAfterRollKeepsTimestampsOfRolledSegment(MetadataOrder order)
             throws IOException {
         for (long seed = 1; seed <= 50; seed++) {
             start(seed, order);
@@ -128,7 +128,7 @@ final class UnforcedAppendTest {
     }
 
     @Test
-    void powerCutInRetentionAfterARollKeepsTheFlushedEndOffset() {
+    void powerLossDuringRetentionAfterRollKeepsFlushedEndOffset() {
         for (long seed = 1; seed <= 30; seed++) {
             start(seed, MetadataOrder.ANY);
             append(0, 0);
@@ -167,7 +167,7 @@ final class UnforcedAppendTest {
     }
 
     @Test
-    void rejectsAppendsUntilAWholeBatchOfAFailedWriteIsDurablyRemoved() throws IOException {
+    void rejectsAppendsUntilCompleteBatchOfFailedWriteIsDurablyRemoved() throws IOException {
         start(1, MetadataOrder.JOURNALLED);
         append(0, 0);
         ByteBuf two = Unpooled.wrappedBuffer(batch().of("a"), batch().of("b"));

@@ -45,9 +45,9 @@ final class WriteBackSchedule {
         node = new SimulatedNode(random.split(), MetadataOrder.JOURNALLED, config);
         flushed = new long[GroupFlush.LOGS_MIN + random.nextInt(4)];
         node.disk.reportsFailedWrites(random.nextInt(3) > 0);
-        node.disk.tellsIncarnation(random.nextInt(4) > 0);
+        node.disk.reportsIncarnation(random.nextInt(4) > 0);
         node.trustsPageCache = random.nextInt(4) > 0;
-        node.makeDirectory();
+        node.createDirectory();
     }
 
     /// @return the number of directory failures
@@ -59,7 +59,7 @@ final class WriteBackSchedule {
         }
         for (int i = 0; i < STEPS; i++) {
             step();
-            note();
+            recordRecoveryPoints();
         }
         restart(true);
         return failures;
@@ -72,11 +72,11 @@ final class WriteBackSchedule {
     private void step() throws IOException {
         switch (random.nextInt(17)) {
             case 0, 1 -> node.disk.failWriteBack();
-            case 2, 3 -> node.disk.syncByNeighbour();
+            case 2, 3 -> node.disk.syncFromOtherProcess();
             case 4, 5, 6, 7 -> node.writeBack().round();
             case 8 -> restart(random.nextBoolean());
             case 9 -> stop();
-            case 10 -> dieOfAFailure();
+            case 10 -> crashAfterFailedWrite();
             default -> append(random.nextInt(4) == 0 ? 1 : flushed.length);
         }
         if (node.directories.offlineCount() > 0) {
@@ -86,7 +86,7 @@ final class WriteBackSchedule {
     }
 
     /// Fails a writeback, and crashes the process before it can record the failure.
-    private void dieOfAFailure() throws IOException {
+    private void crashAfterFailedWrite() throws IOException {
         node.disk.failWriteBack();
         node.disk.fail(
                 DiskCall.OPEN,
@@ -94,7 +94,7 @@ final class WriteBackSchedule {
                 1,
                 DiskError.INPUT_OUTPUT);
         node.writeBack().round();
-        node.disk.failNever();
+        node.disk.cancelFailures();
         restart(false);
     }
 
@@ -110,7 +110,7 @@ final class WriteBackSchedule {
     }
 
     /// Records the recovery points. All records below them must survive.
-    private void note() {
+    private void recordRecoveryPoints() {
         for (int i = 0; i < flushed.length; i++) {
             PartitionLog log = node.directories.get(partition(i));
             if (log != null) {

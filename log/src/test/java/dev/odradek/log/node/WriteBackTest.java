@@ -29,7 +29,7 @@ final class WriteBackTest {
     @BeforeEach
     void start() {
         node = new SimulatedNode(new SplittableRandom(1), MetadataOrder.JOURNALLED, CONFIG);
-        node.makeDirectory();
+        node.createDirectory();
         node.boot();
     }
 
@@ -65,7 +65,7 @@ final class WriteBackTest {
     }
 
     @Test
-    void aRoundFlushesWhatWasWrittenAndNothingElse() {
+    void roundFlushesOnlyDirtyLogs() {
         List<PartitionLog> logs = logs(3);
         append(logs.get(0));
         append(logs.get(0));
@@ -110,7 +110,7 @@ final class WriteBackTest {
     }
 
     @Test
-    void aLogThatBeganAnewIsFlushedAgain() {
+    void flushesLogAfterFullTruncation() {
         PartitionLog log = logs(1).getFirst();
         append(log);
         log.truncateFullyAndStartAt(1);
@@ -123,7 +123,7 @@ final class WriteBackTest {
     }
 
     @Test
-    void manyLogsAreFlushedByOneCallAndSurviveAPowerCut() {
+    void flushesManyLogsWithFileSystemSync() {
         List<PartitionLog> logs = logs(40);
         logs.forEach(WriteBackTest::append);
 
@@ -142,7 +142,7 @@ final class WriteBackTest {
     }
 
     @Test
-    void manyNewLogsAreMadeDurableByOneCallAndLeaveTheStopNothingToDo() {
+    void oneSyncMakesManyNewLogsDurableBeforeShutdown() {
         node.disk.keepTrace();
         logs(40);
         assertThat(calls("FORCE") + calls("SYNC_DIRECTORY")).as("syncs for new logs").isZero();
@@ -165,7 +165,7 @@ final class WriteBackTest {
     }
 
     @Test
-    void aNewLogThatNoRoundHasSeenIsMadeDurableByTheStop() {
+    void shutdownMakesUnflushedNewLogDurable() {
         logs(1);
         node.directories.close(1);
         node.disk.cutPower();
@@ -177,7 +177,7 @@ final class WriteBackTest {
     }
 
     @Test
-    void whereTheWholeCannotBeFlushedTheFailureOfOneLogIsThatOfTheDirectory() {
+    void failedFallbackFlushOfOneLogFailsDirectory() {
         List<PartitionLog> logs = logs(20);
         logs.forEach(WriteBackTest::append);
         node.disk.fail(DiskCall.SYNC_FILE_SYSTEM, path -> true, 1, DiskError.INPUT_OUTPUT);
@@ -190,13 +190,13 @@ final class WriteBackTest {
     }
 
     @Test
-    void aBugInOneFlushKeepsNoOtherLogFromItsOwnAndIsTriedAgain() {
+    void unexpectedErrorInOneFlushIsIsolatedAndRetried() {
         List<PartitionLog> logs = logs(3);
         logs.forEach(WriteBackTest::append);
-        Path hurt = logs.getFirst().directory();
+        Path failing = logs.getFirst().directory();
         boolean[] broken = {true};
         node.disk.onCall((call, path) -> {
-            if (broken[0] && call == DiskCall.FORCE && path.startsWith(hurt)) {
+            if (broken[0] && call == DiskCall.FORCE && path.startsWith(failing)) {
                 throw new NoClassDefFoundError("a part of the JDK");
             }
         });
@@ -210,7 +210,7 @@ final class WriteBackTest {
     }
 
     @Test
-    void appendsWaitForTheirFlushWhileTooMuchIsUnflushedIfTheyAreToldTo() {
+    void appendsAwaitOverdueFlushIfConfigured() {
         bootWith(new FlushWindow(1_000, true));
         PartitionLog log = logs(1).getFirst();
         append(log);
@@ -232,7 +232,7 @@ final class WriteBackTest {
     }
 
     @Test
-    void roundsComeAfterAWriteHoweverLongNothingWasWritten() {
+    void schedulesRoundAfterWriteFollowingIdlePeriod() {
         bootWith(FlushWindow.ofMs(1_000));
         PartitionLog log = logs(1).getFirst();
         node.directories.startMaintenance();
@@ -247,7 +247,7 @@ final class WriteBackTest {
     }
 
     @Test
-    void byDefaultAppendsDoNotWaitForALateFlush() {
+    void appendsDoNotAwaitOverdueFlushByDefault() {
         bootWith(FlushWindow.ofMs(1_000));
         PartitionLog log = logs(1).getFirst();
         append(log);

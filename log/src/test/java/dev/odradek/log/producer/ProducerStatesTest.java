@@ -26,11 +26,11 @@ final class ProducerStatesTest {
         return new ProducerStates(new RealDisk(), path, new ProducerSettings(1_000, verifies));
     }
 
-    private static ProducerDecision take(ProducerStates states, ByteBuf records) {
-        return take(states, records, VerificationGuard.NONE);
+    private static ProducerDecision append(ProducerStates states, ByteBuf records) {
+        return append(states, records, VerificationGuard.NONE);
     }
 
-    private static ProducerDecision take(
+    private static ProducerDecision append(
             ProducerStates states, ByteBuf records, VerificationGuard guard) {
         ProducerDecision decision = states.check(records, AppendOrigin.CLIENT, guard, 0);
         if (decision instanceof ProducerDecision.Accepted(ProducerUpdate update)) {
@@ -40,74 +40,74 @@ final class ProducerStatesTest {
         return decision;
     }
 
-    private static void assertRefused(ProducerDecision decision, ErrorCode error) {
+    private static void assertRejected(ProducerDecision decision, ErrorCode error) {
         assertThat(decision)
                 .isInstanceOfSatisfying(
                         ProducerDecision.Rejected.class,
-                        refused -> assertThat(refused.rejection().error()).isEqualTo(error));
+                        rejected -> assertThat(rejected.rejection().error()).isEqualTo(error));
     }
 
     @Test
-    void sequencesWrapAfterTheLargest() {
+    void sequenceWrapsAfterMaxValue() {
         ProducerStates states = states(false);
         int last = Integer.MAX_VALUE;
-        take(states, batch().producer(1, 0, last - 1).of("a", "b", "c"));
+        append(states, batch().producer(1, 0, last - 1).of("a", "b", "c"));
         assertThat(states.entry(1)).isNotNull();
-        assertThat(take(states, batch().offset(3).producer(1, 0, 1).of("d")))
+        assertThat(append(states, batch().offset(3).producer(1, 0, 1).of("d")))
                 .isInstanceOf(ProducerDecision.Accepted.class);
 
         ProducerStates exact = states(false);
-        take(exact, batch().producer(1, 0, last).of("a"));
-        assertThat(take(exact, batch().offset(1).producer(1, 0, 0).of("b")))
+        append(exact, batch().producer(1, 0, last).of("a"));
+        assertThat(append(exact, batch().offset(1).producer(1, 0, 0).of("b")))
                 .isInstanceOf(ProducerDecision.Accepted.class);
-        assertThat(take(exact, batch().offset(1).producer(1, 0, last).of("a")))
+        assertThat(append(exact, batch().offset(1).producer(1, 0, last).of("a")))
                 .isEqualTo(new ProducerDecision.Duplicate(new SequenceRange(last, 0, 0, 1000)));
     }
 
     @Test
-    void theLastTenBatchesAreKnown() {
+    void detectsDuplicatesOfLastTenBatches() {
         ProducerStates states = states(false);
         for (int i = 0; i < 12; i++) {
-            take(states, batch().offset(i).producer(1, 0, i).of("x"));
+            append(states, batch().offset(i).producer(1, 0, i).of("x"));
         }
-        assertThat(take(states, batch().producer(1, 0, 2).of("x")))
+        assertThat(append(states, batch().producer(1, 0, 2).of("x")))
                 .isInstanceOf(ProducerDecision.Duplicate.class);
-        assertRefused(
-                take(states, batch().producer(1, 0, 1).of("x")),
+        assertRejected(
+                append(states, batch().producer(1, 0, 1).of("x")),
                 ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
     }
 
     @Test
-    void aNewEpochStartsWithSequenceZero() {
+    void newEpochMustStartAtSequenceZero() {
         ProducerStates states = states(false);
-        take(states, batch().producer(1, 0, 0).of("a"));
-        assertRefused(
-                take(states, batch().offset(1).producer(1, 1, 1).of("b")),
+        append(states, batch().producer(1, 0, 0).of("a"));
+        assertRejected(
+                append(states, batch().offset(1).producer(1, 1, 1).of("b")),
                 ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
-        assertThat(take(states, batch().offset(1).producer(1, 1, 0).of("b")))
+        assertThat(append(states, batch().offset(1).producer(1, 1, 0).of("b")))
                 .isInstanceOf(ProducerDecision.Accepted.class);
-        assertRefused(
-                take(states, batch().offset(2).producer(1, 0, 1).of("c")),
+        assertRejected(
+                append(states, batch().offset(2).producer(1, 0, 1).of("c")),
                 ErrorCode.INVALID_PRODUCER_EPOCH);
     }
 
     @Test
-    void anUnknownProducerMayStartAnywhere() {
-        assertThat(take(states(false), batch().producer(1, 4, 4711).of("a")))
+    void unknownProducerMayStartAtAnySequence() {
+        assertThat(append(states(false), batch().producer(1, 4, 4711).of("a")))
                 .isInstanceOf(ProducerDecision.Accepted.class);
     }
 
     @Test
-    void aTransactionBeginsOnlyWithTheGuardOfItsVerification() {
+    void transactionRequiresMatchingVerificationGuard() {
         ProducerStates states = states(true);
         ByteBuf first = batch().producer(1, 0, 0).transactional().of("a");
-        assertRefused(take(states, first), ErrorCode.INVALID_TXN_STATE);
-        VerificationGuard guard = asked(states.startVerification(1, (short) 0, 0, true, 0));
-        assertRefused(take(states, first, new VerificationGuard()), ErrorCode.INVALID_TXN_STATE);
-        assertThat(take(states, first, guard)).isInstanceOf(ProducerDecision.Accepted.class);
+        assertRejected(append(states, first), ErrorCode.INVALID_TXN_STATE);
+        VerificationGuard guard = guardOf(states.startVerification(1, (short) 0, 0, true, 0));
+        assertRejected(append(states, first, new VerificationGuard()), ErrorCode.INVALID_TXN_STATE);
+        assertThat(append(states, first, guard)).isInstanceOf(ProducerDecision.Accepted.class);
 
         // The transaction is now open, and the guard has been consumed.
-        assertThat(take(states, batch().offset(1).producer(1, 0, 1).transactional().of("b")))
+        assertThat(append(states, batch().offset(1).producer(1, 0, 1).transactional().of("b")))
                 .isInstanceOf(ProducerDecision.Accepted.class);
         states.apply(
                 accepted(
@@ -116,40 +116,40 @@ final class ProducerStatesTest {
                                 AppendOrigin.COORDINATOR,
                                 VerificationGuard.NONE,
                                 0)));
-        assertRefused(
-                take(states, batch().offset(3).producer(1, 0, 2).transactional().of("c"), guard),
+        assertRejected(
+                append(states, batch().offset(3).producer(1, 0, 2).transactional().of("c"), guard),
                 ErrorCode.INVALID_TXN_STATE);
     }
 
     @Test
-    void aProducerThatWasReplacedIsNotVerified() {
+    void verificationRejectsFencedProducer() {
         ProducerStates states = states(true);
-        take(states, batch().producer(1, 3, 0).of("a"));
+        append(states, batch().producer(1, 3, 0).of("a"));
 
         assertThat(states.startVerification(1, (short) 2, 0, true, 0))
                 .isInstanceOfSatisfying(
                         VerificationStart.Rejected.class,
-                        refused ->
-                                assertThat(refused.rejection().error())
+                        rejected ->
+                                assertThat(rejected.rejection().error())
                                         .isEqualTo(ErrorCode.INVALID_PRODUCER_EPOCH));
     }
 
     @Test
-    void settingsThatChangeHoldFromTheNextLookOn() {
+    void appliesDynamicSettingChanges() {
         var settings = new ProducerSettings(1_000, true);
         var states = new ProducerStates(new RealDisk(), path, settings);
-        take(states, batch().at(500).producer(1, 0, 0).of("a"));
+        append(states, batch().at(500).producer(1, 0, 0).of("a"));
         settings.change(2_000, false);
 
         states.expire(1_600);
         assertThat(states.entry(1)).isNotNull();
-        assertThat(take(states, batch().offset(1).producer(2, 0, 0).transactional().of("b")))
+        assertThat(append(states, batch().offset(1).producer(2, 0, 0).transactional().of("b")))
                 .isInstanceOf(ProducerDecision.Accepted.class);
         states.expire(2_500);
         assertThat(states.entry(1)).isNull();
     }
 
-    private static VerificationGuard asked(VerificationStart start) {
+    private static VerificationGuard guardOf(VerificationStart start) {
         return ((VerificationStart.Required) start).guard();
     }
 
@@ -158,10 +158,10 @@ final class ProducerStatesTest {
     }
 
     @Test
-    void snapshotsAreExchangedWithKafka() throws IOException {
+    void snapshotsAreCompatibleWithKafka() throws IOException {
         ProducerStates states = states(false);
-        take(states, batch().at(500).producer(1, 3, 5).of("a", "b"));
-        take(states, batch().at(600).offset(2).producer(2, 0, 0).transactional().of("c"));
+        append(states, batch().at(500).producer(1, 3, 5).of("a", "b"));
+        append(states, batch().at(600).offset(2).producer(2, 0, 0).transactional().of("c"));
         Path file = states.snapshot(true);
         assertThat(file).isNotNull().hasFileName("00000000000000000003.snapshot");
         assertThat(states.snapshot(true)).isNull();
@@ -185,7 +185,7 @@ final class ProducerStatesTest {
         again.reload(0, 3, 1_000);
         assertThat(again.endOffset()).isEqualTo(3);
         assertThat(again.firstUnstableOffset()).isEqualTo(2);
-        assertThat(take(again, batch().at(500).producer(1, 3, 5).of("a", "b")))
+        assertThat(append(again, batch().at(500).producer(1, 3, 5).of("a", "b")))
                 .isInstanceOf(ProducerDecision.Duplicate.class);
     }
 
@@ -200,10 +200,10 @@ final class ProducerStatesTest {
     }
 
     @Test
-    void eachOfTheLastTenBatchesIsStillKnownFromASnapshotAndKafkaTakesTheLast() throws IOException {
+    void snapshotRestoresLastTenBatchesAndKafkaReadsTheLast() throws IOException {
         ProducerStates states = states(false);
         for (int sequence = 0; sequence < 11; sequence++) {
-            take(
+            append(
                     states,
                     batch().at(500 + sequence).offset(sequence).producer(1, 3, sequence).of("a"));
         }
@@ -214,12 +214,12 @@ final class ProducerStatesTest {
         again.setSnapshots(List.of(11L));
         again.reload(0, 11, 1_000);
         for (int sequence = 1; sequence < 11; sequence++) {
-            assertThat(take(again, batch().at(900).producer(1, 3, sequence).of("a")))
+            assertThat(append(again, batch().at(900).producer(1, 3, sequence).of("a")))
                     .isEqualTo(
                             new ProducerDecision.Duplicate(
                                     new SequenceRange(sequence, sequence, 0, 500 + sequence)));
         }
-        assertThat(take(again, batch().at(900).producer(1, 3, 0).of("a")))
+        assertThat(append(again, batch().at(900).producer(1, 3, 0).of("a")))
                 .isInstanceOf(ProducerDecision.Rejected.class);
 
         ProducerStateManager kafka = kafka();
@@ -233,10 +233,10 @@ final class ProducerStatesTest {
     }
 
     @Test
-    void kafkaDoesNotExpireTheNewestBatchAlone() throws IOException {
+    void kafkaExpiresAllSnapshotEntriesOfProducerTogether() throws IOException {
         ProducerStates states = states(false);
-        take(states, batch().at(900).producer(1, 3, 0).of("a"));
-        take(states, batch().at(500).offset(1).producer(1, 3, 1).of("b"));
+        append(states, batch().at(900).producer(1, 3, 0).of("a"));
+        append(states, batch().at(500).offset(1).producer(1, 3, 1).of("b"));
         states.snapshot(true);
 
         ProducerStateManager kafka = kafka();
@@ -245,10 +245,10 @@ final class ProducerStatesTest {
     }
 
     @Test
-    void expiredProducersAreLeftOutOfWhatIsLoadedButNotOpenTransactions() throws IOException {
+    void reloadSkipsExpiredProducersWithoutOpenTransaction() throws IOException {
         ProducerStates states = states(false);
-        take(states, batch().at(500).producer(1, 3, 5).of("a", "b"));
-        take(states, batch().at(500).offset(2).producer(2, 0, 0).transactional().of("c"));
+        append(states, batch().at(500).producer(1, 3, 5).of("a", "b"));
+        append(states, batch().at(500).offset(2).producer(2, 0, 0).transactional().of("c"));
         states.snapshot(true);
         ProducerStates again = states(false);
         again.setSnapshots(List.of(3L));
@@ -258,11 +258,11 @@ final class ProducerStatesTest {
     }
 
     @Test
-    void aDamagedSnapshotGivesWayToTheOneBefore() throws IOException {
+    void fallsBackToPreviousSnapshotIfCorrupt() throws IOException {
         ProducerStates states = states(false);
-        take(states, batch().at(500).producer(1, 0, 0).of("a"));
+        append(states, batch().at(500).producer(1, 0, 0).of("a"));
         states.snapshot(true);
-        take(states, batch().at(500).offset(1).producer(1, 0, 1).of("b"));
+        append(states, batch().at(500).offset(1).producer(1, 0, 1).of("b"));
         Path newest = states.snapshot(true);
         assertThat(newest).isNotNull();
         byte[] content = Files.readAllBytes(newest);

@@ -14,14 +14,14 @@ final class RetentionTest {
                     new Candidate(30, 100, 3_000, true));
 
     @Test
-    void segmentsBeforeTheStartGo() {
+    void deletesSegmentsBelowLogStartOffset() {
         assertThat(new Retention(9, 30).beforeStart(SEGMENTS).count()).isZero();
         assertThat(new Retention(10, 30).beforeStart(SEGMENTS).count()).isEqualTo(1);
         assertThat(new Retention(30, 30).beforeStart(SEGMENTS).count()).isEqualTo(2);
     }
 
     @Test
-    void theSizeThatIsLeftIsNeverBelowTheBound() {
+    void retainedSizeNeverFallsBelowLimit() {
         var retention = new Retention(0, 30);
         assertThat(retention.bySize(SEGMENTS, 201, 300).count()).isZero();
         assertThat(retention.bySize(SEGMENTS, 200, 300).count()).isEqualTo(1);
@@ -30,7 +30,7 @@ final class RetentionTest {
     }
 
     @Test
-    void ageIsThatOfTheYoungestRecord() {
+    void segmentAgeIsThatOfNewestRecord() {
         var retention = new Retention(0, 30);
         assertThat(retention.byTime(SEGMENTS, 1_000, 2_000).count()).isZero();
         assertThat(retention.byTime(SEGMENTS, 1_000, 2_001).count()).isEqualTo(1);
@@ -39,13 +39,13 @@ final class RetentionTest {
     }
 
     @Test
-    void whatReachesTheHighWatermarkStays() {
+    void keepsSegmentsThatExtendPastHighWatermark() {
         assertThat(new Retention(0, 19).byTime(SEGMENTS, 1, 10_000).count()).isEqualTo(1);
         assertThat(new Retention(0, 9).bySize(SEGMENTS, 0, 300).count()).isZero();
     }
 
     @Test
-    void anEmptyActiveSegmentStays() {
+    void keepsEmptyActiveSegment() {
         var empty = List.of(new Candidate(10, 0, 1, true));
         assertThat(new Retention(10, 10).byTime(empty, 1, 10_000).count()).isZero();
     }

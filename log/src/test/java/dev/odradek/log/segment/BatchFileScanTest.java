@@ -31,7 +31,7 @@ final class BatchFileScanTest {
     }
 
     @Test
-    void batchesShorterAndLongerThanTheChunkAreWalked() throws IOException {
+    void scansBatchesSmallerAndLargerThanChunk() throws IOException {
         ByteBuf[] batches = new ByteBuf[40];
         for (int i = 0; i < batches.length; i++) {
             batches[i] = Batches.batch().offset(i).ofSize(1, i * 37);
@@ -56,11 +56,11 @@ final class BatchFileScanTest {
     }
 
     @Test
-    void aLengthThatLiesCostsNothingAndEndsTheWalk() throws IOException {
+    void oversizedBatchLengthEndsScanAsCutOff() throws IOException {
         ByteBuf good = Batches.batch().of("a");
-        ByteBuf lies = Batches.batch().of("b");
-        lies.setInt(8, Integer.MAX_VALUE - 100);
-        try (DiskFile file = file(good, lies);
+        ByteBuf oversized = Batches.batch().of("b");
+        oversized.setInt(8, Integer.MAX_VALUE - 100);
+        try (DiskFile file = file(good, oversized);
                 var scan = new BatchFileScan(file, 0, (int) file.sizeBytes(), 4096)) {
             assertThat(scan.nextWhole()).isTrue();
             assertThat(scan.nextWhole()).isFalse();
@@ -70,7 +70,7 @@ final class BatchFileScanTest {
     }
 
     @Test
-    void zerosBehindTheLastBatchAreNoBatch() throws IOException {
+    void trailingZerosEndScanAsMalformed() throws IOException {
         ByteBuf zeros = io.netty.buffer.Unpooled.buffer().writeZero(1000);
         try (DiskFile file = file(Batches.batch().of("a"), zeros);
                 var scan = new BatchFileScan(file, 0, (int) file.sizeBytes(), 4096)) {
@@ -81,7 +81,7 @@ final class BatchFileScanTest {
     }
 
     @Test
-    void aWrongCrcEndsTheWalkBeforeTheBatch() throws IOException {
+    void crcMismatchEndsScanBeforeBatch() throws IOException {
         ByteBuf good = Batches.batch().of("a");
         ByteBuf bad = Batches.batch().of("b");
         bad.setByte(bad.writerIndex() - 2, 'z');

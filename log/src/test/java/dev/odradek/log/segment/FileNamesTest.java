@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class FileNamesTest {
     @Test
-    void everyNameIsReadAsItWasWritten() {
+    void segmentFileNamesRoundTrip() {
         for (long offset : new long[] {0, 1, 4711, Integer.MAX_VALUE + 1L, Long.MAX_VALUE}) {
             for (Kind kind : Kind.values()) {
                 for (Suffix suffix : Suffix.values()) {
@@ -40,12 +40,12 @@ final class FileNamesTest {
                 "leader-epoch-checkpoint",
                 "partition.metadata"
             })
-    void otherNamesAreNone(String name) {
+    void rejectsOtherFileNames(String name) {
         assertThat(SegmentFiles.parse(name)).isNull();
     }
 
     @Test
-    void directoriesAreReadAsTheyWereWritten() {
+    void directoryNamesRoundTrip() {
         var partition = new TopicPartition("my-topic.a_b", 17);
         assertThat(PartitionDirectoryName.parse(PartitionDirectoryName.name(partition)))
                 .isEqualTo(new PartitionDirectoryName(partition, Purpose.CURRENT));
@@ -58,7 +58,7 @@ final class FileNamesTest {
     }
 
     @Test
-    void theLongestTopicsDirectoryStaysWithin255Characters() {
+    void longestDirectoryNameFitsIn255Characters() {
         var partition = new TopicPartition("t".repeat(249), 1_000_000);
         assertThat(PartitionDirectoryName.name(partition, Purpose.DELETE, 1, 2)).hasSize(255);
     }
@@ -74,7 +74,7 @@ final class FileNamesTest {
                 "topic-0-delete",
                 "topic-0.-delete"
             })
-    void otherDirectoriesAreNone(String name) {
+    void rejectsOtherDirectoryNames(String name) {
         assertThat(PartitionDirectoryName.parse(name)).isNull();
     }
 }

@@ -19,14 +19,14 @@ class StoppedBrokerTest {
     @BeforeEach
     void beginShutdown() {
         cluster.create("old", 3, 3);
-        cluster.beat(3, request -> request.wantShutDown(true));
+        cluster.heartbeat(3, request -> request.wantShutDown(true));
         assertThat(cluster.broker(3).isShuttingDown()).isTrue();
     }
 
     private void completeShutdown() {
-        cluster.beat(1, _ -> {});
-        cluster.beat(2, _ -> {});
-        assertThat(cluster.beat(3, request -> request.wantShutDown(true)).shouldShutDown())
+        cluster.heartbeat(1, _ -> {});
+        cluster.heartbeat(2, _ -> {});
+        assertThat(cluster.heartbeat(3, request -> request.wantShutDown(true)).shouldShutDown())
                 .isTrue();
     }
 
@@ -37,7 +37,7 @@ class StoppedBrokerTest {
     }
 
     @Test
-    void getsNoReplicasWhileItShutsDown() {
+    void getsNoReplicasDuringControlledShutdown() {
         assertThat(cluster.create("new", 1, 3).errorCode())
                 .isEqualTo(ErrorCode.INVALID_REPLICATION_FACTOR.code());
     }
@@ -60,7 +60,7 @@ class StoppedBrokerTest {
                         .count(4)
                         .assignments(null);
         var response =
-                cluster.ask(
+                cluster.call(
                         Apis.CREATE_PARTITIONS,
                         new CreatePartitionsRequest().topics(List.of(topic)));
 
@@ -69,7 +69,7 @@ class StoppedBrokerTest {
     }
 
     @Test
-    void countsForTheNextControllerToo() {
+    void remainsUsableAfterControllerFailover() {
         completeShutdown();
         cluster.loseLeadership(2);
         cluster.lead(3);
@@ -79,7 +79,7 @@ class StoppedBrokerTest {
     }
 
     @Test
-    void countsWhenItsSessionExpiresDuringTheShutdown() {
+    void isUsableAfterSessionExpiresDuringShutdown() {
         cluster.advanceWith(10_000, 1, 2);
 
         assertThat(cluster.create("new", 1, 3).errorCode()).isZero();
@@ -96,9 +96,9 @@ class StoppedBrokerTest {
     }
 
     @Test
-    void noLongerCountsOnceUnregistered() {
+    void isNotUsableOnceUnregistered() {
         completeShutdown();
-        cluster.ask(Apis.UNREGISTER_BROKER, new UnregisterBrokerRequest().brokerId(3));
+        cluster.call(Apis.UNREGISTER_BROKER, new UnregisterBrokerRequest().brokerId(3));
 
         assertThat(cluster.create("new", 1, 3).errorCode())
                 .isEqualTo(ErrorCode.INVALID_REPLICATION_FACTOR.code());

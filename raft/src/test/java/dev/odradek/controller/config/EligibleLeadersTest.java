@@ -36,7 +36,7 @@ class EligibleLeadersTest {
     }
 
     private void fence(int broker) {
-        cluster.beat(broker, q -> q.wantFence(true));
+        cluster.heartbeat(broker, q -> q.wantFence(true));
     }
 
     private void fenceFollowers() {
@@ -45,7 +45,7 @@ class EligibleLeadersTest {
     }
 
     @Test
-    void theyStayWhenTheMinimumChangesWhileNobodyLeads() {
+    void keepsElrWhenMinIsrChangesOnLeaderlessPartition() {
         fenceFollowers();
         fence(leader);
         assertThat(cluster.partition("t", 0).hasLeader()).isFalse();
@@ -56,16 +56,16 @@ class EligibleLeadersTest {
         setMinIsr(ConfigResource.Type.BROKER, "", 2);
 
         assertThat(cluster.partition("t", 0).elr()).isEqualTo(eligible);
-        cluster.beat(first, _ -> {});
+        cluster.heartbeat(first, _ -> {});
         assertThat(cluster.partition("t", 0).hasLeader()).isFalse();
-        cluster.beat(second, _ -> {});
+        cluster.heartbeat(second, _ -> {});
         assertThat(cluster.partition("t", 0).leader()).isEqualTo(second);
         // The new leader can now commit alone, so the other eligible replica may fall behind.
         assertThat(cluster.partition("t", 0).elr()).isEmpty();
     }
 
     @Test
-    void theyGoWhereALowerMinimumLetsTheLeaderCommitWithoutThem() {
+    void clearsElrWhenLowerMinIsrLetsLeaderCommitAlone() {
         fenceFollowers();
         assertThat(cluster.partition("t", 0).elr()).containsExactly(second);
 
@@ -77,7 +77,7 @@ class EligibleLeadersTest {
     }
 
     @Test
-    void aLowerMinimumForTheWholeClusterTakesThemOnlyWhereItHolds() {
+    void lowerClusterMinIsrClearsElrOnlyForTopicsWithoutOverride() {
         setMinIsr(ConfigResource.Type.BROKER, "", 2);
         cluster.create("u", 2, 3);
         fenceFollowers();
@@ -92,7 +92,7 @@ class EligibleLeadersTest {
 
     /// Simulates a replaced disk: the broker reports its previous epoch but starts with empty logs.
     @Test
-    void oneWithoutTheDirectoryOfItsReplicaIsNotEligibleWhileAnotherIs() {
+    void removesReplicaWithMissingDirectoryFromElr() {
         fenceFollowers();
         long secondEpoch = cluster.broker(second).epoch();
         assertThat(cluster.partition("t", 0).elr()).containsExactly(second);
@@ -105,7 +105,7 @@ class EligibleLeadersTest {
 
     /// The replica's files may reappear in another directory.
     @Test
-    void theLastOneStaysEligibleWithoutTheDirectoryOfItsReplica() {
+    void keepsLastEligibleReplicaWithMissingDirectory() {
         fenceFollowers();
         cluster.restart(second, -1);
         fence(second);
@@ -119,7 +119,7 @@ class EligibleLeadersTest {
     }
 
     @Test
-    void oneThatLostItsMemoryIsNotElectedWhileAnotherHasEverything() {
+    void prefersEligibleReplicaOverUncleanlyRestartedLeader() {
         fenceFollowers();
         fence(leader);
         long secondEpoch = cluster.broker(second).epoch();
@@ -134,7 +134,7 @@ class EligibleLeadersTest {
     }
 
     @Test
-    void theEndOfTheFeatureLeavesThemWhereNobodyLeads() {
+    void disablingFeatureKeepsElrOfLeaderlessPartitions() {
         fenceFollowers();
         cluster.create("led", 1, 1);
         fence(leader);
@@ -145,12 +145,12 @@ class EligibleLeadersTest {
                                 .feature("eligible.leader.replicas.version")
                                 .maxVersionLevel((short) 0)
                                 .upgradeType((byte) 2));
-        assertThat(cluster.ask(Apis.UPDATE_FEATURES, request).errorCode()).isZero();
+        assertThat(cluster.call(Apis.UPDATE_FEATURES, request).errorCode()).isZero();
 
         // The first broker to return is not eligible.
-        cluster.beat(first, _ -> {});
+        cluster.heartbeat(first, _ -> {});
         assertThat(cluster.partition("t", 0).hasLeader()).isFalse();
-        cluster.beat(second, _ -> {});
+        cluster.heartbeat(second, _ -> {});
 
         assertThat(cluster.partition("t", 0).leader()).isEqualTo(second);
         assertThat(cluster.partition("t", 0).isr()).containsExactly(second);

@@ -20,7 +20,7 @@ class FeatureControlTest {
 
     private final TestCluster cluster = TestCluster.at(MetadataVersion.V3_9_IV0).brokers(1, 2);
 
-    private static UpdateFeaturesRequest.FeatureUpdateKey raised(String feature, int level) {
+    private static UpdateFeaturesRequest.FeatureUpdateKey upgrade(String feature, int level) {
         return new UpdateFeaturesRequest.FeatureUpdateKey()
                 .feature(feature)
                 .maxVersionLevel((short) level)
@@ -32,7 +32,7 @@ class FeatureControlTest {
         for (var update : updates) {
             request.featureUpdates().add(update);
         }
-        return cluster.ask(Apis.UPDATE_FEATURES, request);
+        return cluster.call(Apis.UPDATE_FEATURES, request);
     }
 
     private void registerController(int id, MetadataVersion newest) {
@@ -46,7 +46,7 @@ class FeatureControlTest {
                                 .name(MetadataVersion.FEATURE_NAME)
                                 .minSupportedVersion(MetadataVersion.MINIMUM.level())
                                 .maxSupportedVersion(newest.level()));
-        assertThat(cluster.ask(Apis.CONTROLLER_REGISTRATION, request).errorCode()).isZero();
+        assertThat(cluster.call(Apis.CONTROLLER_REGISTRATION, request).errorCode()).isZero();
     }
 
     @Test
@@ -58,45 +58,45 @@ class FeatureControlTest {
     }
 
     @Test
-    void metadataVersionRisesOnlyWhenEveryControllerIsKnownToSupportIt() {
+    void upgradesMetadataVersionOnlyIfAllControllersSupportIt() {
         int newest = MetadataVersion.LATEST_PRODUCTION.level();
         cluster.log.voters = Set.of(TestCluster.CONTROLLER, 10);
 
-        assertThat(update(raised(MetadataVersion.FEATURE_NAME, newest)).errorMessage())
+        assertThat(update(upgrade(MetadataVersion.FEATURE_NAME, newest)).errorMessage())
                 .endsWith("controller 10 has not registered, and may not support this feature");
 
         registerController(10, MetadataVersion.V4_0_IV0);
-        assertThat(update(raised(MetadataVersion.FEATURE_NAME, newest)).errorMessage())
+        assertThat(update(upgrade(MetadataVersion.FEATURE_NAME, newest)).errorMessage())
                 .contains("Controller 10 only supports versions");
         assertThat(
                         update(
-                                        raised(
+                                        upgrade(
                                                 MetadataVersion.FEATURE_NAME,
                                                 MetadataVersion.V4_0_IV0.level()))
                                 .errorCode())
                 .isZero();
 
         registerController(10, MetadataVersion.LATEST_PRODUCTION);
-        assertThat(update(raised(MetadataVersion.FEATURE_NAME, newest)).errorCode()).isZero();
+        assertThat(update(upgrade(MetadataVersion.FEATURE_NAME, newest)).errorCode()).isZero();
         assertThat(cluster.image().features().metadataVersion())
                 .contains(MetadataVersion.LATEST_PRODUCTION);
     }
 
     @Test
-    void theQuorumRaisesKraftVersionBeforeTheOtherFeaturesChange() {
+    void upgradesKraftVersionBeforeOtherFeatures() {
         String kraft = Feature.KRAFT_VERSION.featureName();
         int newest = MetadataVersion.LATEST_PRODUCTION.level();
         cluster.log.kraftVersion = 0;
         cluster.log.kraftUpgrade = new ApiError(ErrorCode.INVALID_UPDATE_VERSION, "not yet");
 
-        var refused = update(raised(kraft, 1), raised(MetadataVersion.FEATURE_NAME, newest));
+        var rejected = update(upgrade(kraft, 1), upgrade(MetadataVersion.FEATURE_NAME, newest));
 
-        assertThat(refused.errorCode()).isEqualTo(INVALID);
-        assertThat(refused.errorMessage()).endsWith("not yet");
+        assertThat(rejected.errorCode()).isEqualTo(INVALID);
+        assertThat(rejected.errorMessage()).endsWith("not yet");
         assertThat(cluster.image().features().metadataVersion()).contains(MetadataVersion.V3_9_IV0);
 
         cluster.log.kraftUpgrade = ApiError.NONE;
-        var done = update(raised(kraft, 1), raised(MetadataVersion.FEATURE_NAME, newest));
+        var done = update(upgrade(kraft, 1), upgrade(MetadataVersion.FEATURE_NAME, newest));
 
         assertThat(done.errorCode()).isZero();
         assertThat(cluster.log.kraftVersion).isEqualTo((short) 1);
@@ -105,8 +105,8 @@ class FeatureControlTest {
     }
 
     @Test
-    void kraftVersionNeverFalls() {
-        var lowered = raised(Feature.KRAFT_VERSION.featureName(), 0).upgradeType((byte) 3);
+    void rejectsKraftVersionDowngrade() {
+        var lowered = upgrade(Feature.KRAFT_VERSION.featureName(), 0).upgradeType((byte) 3);
 
         assertThat(update(lowered).errorMessage())
                 .endsWith("Can't downgrade the version of this feature.");

@@ -43,7 +43,7 @@ class QuotaControlTest {
     private List<Short> alter(boolean validateOnly, EntryData... entries) {
         var request = new AlterClientQuotasRequest().validateOnly(validateOnly);
         request.entries().addAll(List.of(entries));
-        return cluster.ask(Apis.ALTER_CLIENT_QUOTAS, request).entries().stream()
+        return cluster.call(Apis.ALTER_CLIENT_QUOTAS, request).entries().stream()
                 .map(e -> e.errorCode())
                 .toList();
     }
@@ -69,7 +69,7 @@ class QuotaControlTest {
     }
 
     @Test
-    void quotasAreSetChangedAndRemoved() {
+    void setsChangesAndRemovesQuotas() {
         var both = set(of("user", "ann"), "producer_byte_rate", 1000);
         assertThat(alter(set(both, "request_percentage", 12.5))).isZero();
         assertThat(alter(set(of("user", null), "producer_byte_rate", 5))).isZero();
@@ -86,7 +86,7 @@ class QuotaControlTest {
     }
 
     @Test
-    void eachEntityStandsOrFallsByItself() {
+    void invalidEntityDoesNotAffectOthers() {
         var bad = set(of("user", "bad"), "producer_byte_rate", 1);
         var good = set(of("user", "good"), "producer_byte_rate", 1);
 
@@ -106,7 +106,7 @@ class QuotaControlTest {
     }
 
     @Test
-    void whatKafkaRefusesIsRefused() {
+    void rejectsInvalidEntitiesKeysAndValues() {
         String rate = "producer_byte_rate";
         String connections = "connection_creation_rate";
 

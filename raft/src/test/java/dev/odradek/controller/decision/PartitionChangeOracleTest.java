@@ -25,7 +25,7 @@ class PartitionChangeOracleTest {
 
     private final SplittableRandom random = new SplittableRandom(42);
 
-    private List<Integer> some(List<Integer> from) {
+    private List<Integer> randomSubset(List<Integer> from) {
         return from.stream().filter(_ -> random.nextInt(3) > 0).toList();
     }
 
@@ -35,19 +35,19 @@ class PartitionChangeOracleTest {
 
     private PartitionRegistration partition(boolean elrEnabled) {
         var replicas = broker(1);
-        var isr = some(replicas);
+        var isr = randomSubset(replicas);
         if (isr.isEmpty() && !elrEnabled) {
             isr = List.of(replicas.getFirst());
         }
         var outside = new ArrayList<>(replicas);
         outside.removeAll(isr);
-        List<Integer> elr = elrEnabled ? some(outside) : List.of();
-        List<Integer> removing = random.nextInt(4) == 0 ? some(replicas) : List.of();
+        List<Integer> elr = elrEnabled ? randomSubset(outside) : List.of();
+        List<Integer> removing = random.nextInt(4) == 0 ? randomSubset(replicas) : List.of();
         List<Integer> adding = List.of();
         if (random.nextInt(4) == 0) {
             var rest = new ArrayList<>(replicas);
             rest.removeAll(removing);
-            adding = some(rest);
+            adding = randomSubset(rest);
         }
         int leader =
                 isr.isEmpty() || random.nextInt(5) == 0 ? -1 : isr.get(random.nextInt(isr.size()));
@@ -99,8 +99,8 @@ class PartitionChangeOracleTest {
                 .build();
     }
 
-    private static List<Integer> orElse(@Nullable List<Integer> changed, List<Integer> was) {
-        return changed == null ? was : changed;
+    private static List<Integer> orElse(@Nullable List<Integer> changed, List<Integer> before) {
+        return changed == null ? before : changed;
     }
 
     private static @Nullable Set<Integer> set(@Nullable List<Integer> list) {
@@ -108,25 +108,25 @@ class PartitionChangeOracleTest {
     }
 
     @Test
-    void theRecordIsTheOneThatKafkaMakes() {
+    void buildsSameRecordAsKafka() {
         for (int round = 0; round < 60_000; round++) {
             var versions = MetadataVersion.values();
             var version = versions[random.nextInt(versions.length)];
             boolean elr = version.isElrSupported() && random.nextBoolean();
             int minIsr = random.nextInt(1, 4);
-            var was = partition(elr);
-            var alive = new HashSet<>(some(List.of(0, 1, 2, 3, 4, 5)));
+            var before = partition(elr);
+            var alive = new HashSet<>(randomSubset(List.of(0, 1, 2, 3, 4, 5)));
             IntPredicate acceptable = alive::contains;
             var ours =
                     new PartitionChange(
                             TOPIC,
                             0,
-                            was,
+                            before,
                             new PartitionChange.Rules(
                                     version, elr, minIsr, acceptable, id -> new Uuid(7, id)));
             var theirs =
                     new PartitionChangeBuilder(
-                                    kafka(was),
+                                    kafka(before),
                                     kafka(TOPIC),
                                     0,
                                     acceptable,
@@ -135,39 +135,39 @@ class PartitionChangeOracleTest {
                                     minIsr,
                                     elr)
                             .setDefaultDirProvider(id -> new org.apache.kafka.common.Uuid(7, id));
-            wish(was, ours, theirs);
+            applyRandomChanges(before, ours, theirs);
 
             var record = ours.record();
             var expected = theirs.build();
 
-            String about = "round " + round + ": " + was + " alive " + alive + " " + version;
-            if (expected.isPresent() && keepsWhoIsNoReplica(was, expected.get().message())) {
+            String description = "round " + round + ": " + before + " alive " + alive + " " + version;
+            if (expected.isPresent() && referencesNonReplica(before, expected.get().message())) {
                 continue;
             }
-            assertThat(record.isPresent()).as(about).isEqualTo(expected.isPresent());
+            assertThat(record.isPresent()).as(description).isEqualTo(expected.isPresent());
             if (record.isPresent()) {
                 var a = (PartitionChangeRecord) record.get().message();
                 var b =
                         (org.apache.kafka.common.metadata.PartitionChangeRecord)
                                 expected.get().message();
-                assertThat(record.get().version()).as(about).isEqualTo(expected.get().version());
-                assertThat(a.leader()).as(about).isEqualTo(b.leader());
-                assertThat(a.isr()).as(about).isEqualTo(b.isr());
-                assertThat(a.replicas()).as(about).isEqualTo(b.replicas());
-                assertThat(a.removingReplicas()).as(about).isEqualTo(b.removingReplicas());
-                assertThat(a.addingReplicas()).as(about).isEqualTo(b.addingReplicas());
-                assertThat(a.leaderRecoveryState()).as(about).isEqualTo(b.leaderRecoveryState());
+                assertThat(record.get().version()).as(description).isEqualTo(expected.get().version());
+                assertThat(a.leader()).as(description).isEqualTo(b.leader());
+                assertThat(a.isr()).as(description).isEqualTo(b.isr());
+                assertThat(a.replicas()).as(description).isEqualTo(b.replicas());
+                assertThat(a.removingReplicas()).as(description).isEqualTo(b.removingReplicas());
+                assertThat(a.addingReplicas()).as(description).isEqualTo(b.addingReplicas());
+                assertThat(a.leaderRecoveryState()).as(description).isEqualTo(b.leaderRecoveryState());
                 // Kafka keeps the ELR even when the new leader can commit alone.
                 boolean commitsAlone =
-                        minIsr == 1 && List.of(a.leader()).equals(orElse(a.isr(), was.isr()));
-                if (!commitsAlone || !orElse(a.eligibleLeaderReplicas(), was.elr()).isEmpty()) {
+                        minIsr == 1 && List.of(a.leader()).equals(orElse(a.isr(), before.isr()));
+                if (!commitsAlone || !orElse(a.eligibleLeaderReplicas(), before.elr()).isEmpty()) {
                     assertThat(set(a.eligibleLeaderReplicas()))
-                            .as(about)
+                            .as(description)
                             .isEqualTo(set(b.eligibleLeaderReplicas()));
                 }
-                assertThat(a.lastKnownElr()).as(about).isEqualTo(b.lastKnownElr());
+                assertThat(a.lastKnownElr()).as(description).isEqualTo(b.lastKnownElr());
                 assertThat(String.valueOf(a.directories()))
-                        .as(about)
+                        .as(description)
                         .isEqualTo(String.valueOf(b.directories()));
             }
         }
@@ -176,17 +176,17 @@ class PartitionChangeOracleTest {
     /// Whether Kafka's record elects a broker that is not a replica, or keeps a broker in the ELR
     /// after a reassignment removed its replica. The latter leaves the partition leaderless
     /// permanently.
-    private static boolean keepsWhoIsNoReplica(PartitionRegistration was, ApiMessage message) {
+    private static boolean referencesNonReplica(PartitionRegistration before, ApiMessage message) {
         var change = (org.apache.kafka.common.metadata.PartitionChangeRecord) message;
-        var kept = new HashSet<>(orElse(change.eligibleLeaderReplicas(), was.elr()));
+        var kept = new HashSet<>(orElse(change.eligibleLeaderReplicas(), before.elr()));
         if (change.leader() >= 0) {
             kept.add(change.leader());
         }
-        return !orElse(change.replicas(), was.replicas()).containsAll(kept);
+        return !orElse(change.replicas(), before.replicas()).containsAll(kept);
     }
 
-    private void wish(
-            PartitionRegistration was, PartitionChange ours, PartitionChangeBuilder theirs) {
+    private void applyRandomChanges(
+            PartitionRegistration before, PartitionChange ours, PartitionChangeBuilder theirs) {
         switch (random.nextInt(3)) {
             case 0 -> {}
             case 1 -> {
@@ -199,15 +199,15 @@ class PartitionChangeOracleTest {
             }
         }
         if (random.nextBoolean()) {
-            var isr = some(was.replicas());
+            var isr = randomSubset(before.replicas());
             ours.isr(isr);
             theirs.setTargetIsr(isr);
         }
         if (random.nextInt(4) == 0) {
             var replicas = broker(1);
-            var removing = some(replicas);
+            var removing = randomSubset(replicas);
             var adding = new ArrayList<>(replicas);
-            adding.removeAll(was.replicas());
+            adding.removeAll(before.replicas());
             // Kafka never completes a reassignment that both adds and removes a replica.
             adding.removeAll(removing);
             ours.replicas(replicas, removing, adding);
@@ -219,7 +219,7 @@ class PartitionChangeOracleTest {
             theirs.setUncleanShutdownReplicas(List.of(lost));
         }
         if (random.nextInt(4) == 0) {
-            int broker = was.replicas().getFirst();
+            int broker = before.replicas().getFirst();
             ours.directory(broker, new Uuid(8, 8));
             theirs.setDirectory(broker, new org.apache.kafka.common.Uuid(8, 8));
         }

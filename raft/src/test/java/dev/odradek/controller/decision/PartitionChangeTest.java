@@ -18,8 +18,8 @@ class PartitionChangeTest {
     /// Broker 1 is in the ISR, and broker 4 is in the ELR and is being removed. If broker 4 stayed
     /// eligible, no replica could be elected after broker 1 failed, not even the last known leader.
     @Test
-    void whoIsNoReplicaAnyMoreIsNotEligible() {
-        var was =
+    void removedReplicaLeavesElr() {
+        var before =
                 new PartitionRegistration(
                         List.of(1, 4),
                         List.of(DIRECTORY, DIRECTORY),
@@ -33,7 +33,7 @@ class PartitionChangeTest {
                         List.of(4),
                         List.of());
 
-        PartitionChangeRecord record = change(was);
+        PartitionChangeRecord record = change(before);
 
         assertThat(record.replicas()).containsExactly(1);
         assertThat(record.eligibleLeaderReplicas()).isEmpty();
@@ -42,8 +42,8 @@ class PartitionChangeTest {
     /// A reassignment from 1, 2, 3 to 4, 5, 6 is redirected to 1, 2, 4. The replication factor is
     /// unchanged, so the reassignment completes although broker 2 is down.
     @Test
-    void aReassignmentThatWasRedirectedWaitsForWhomItAddsAlone() {
-        var was =
+    void redirectedReassignmentWaitsOnlyForAddedReplicas() {
+        var before =
                 new PartitionRegistration(
                         List.of(1, 2, 4, 3, 5, 6),
                         Collections.nCopies(6, DIRECTORY),
@@ -57,17 +57,17 @@ class PartitionChangeTest {
                         List.of(),
                         List.of());
 
-        PartitionChangeRecord record = change(was);
+        PartitionChangeRecord record = change(before);
 
         assertThat(record.replicas()).containsExactly(1, 2, 4);
         assertThat(record.isr()).containsExactly(1, 4);
     }
 
-    private static PartitionChangeRecord change(PartitionRegistration was) {
+    private static PartitionChangeRecord change(PartitionRegistration before) {
         var rules =
                 new PartitionChange.Rules(
                         MetadataVersion.LATEST_PRODUCTION, true, 2, _ -> true, _ -> DIRECTORY);
-        var change = new PartitionChange(TOPIC, 0, was, rules).record().orElseThrow();
+        var change = new PartitionChange(TOPIC, 0, before, rules).record().orElseThrow();
         return (PartitionChangeRecord) change.message();
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class PartitionIndexTest {
     @Test
-    void whatIsKeptStepByStepIsWhatTheWholeImageGives() {
+    void incrementalIndexMatchesRebuiltIndex() {
         for (long seed = 0; seed < 20; seed++) {
             var random = new RandomMetadata(seed);
             var history = new ClusterHistory();

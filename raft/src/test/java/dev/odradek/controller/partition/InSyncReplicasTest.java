@@ -23,7 +23,7 @@ class InSyncReplicasTest {
     /// Requests, as the leader, that all replicas join the ISR.
     private short expand() {
         var topic = Objects.requireNonNull(cluster.image().topics().topic("t"));
-        return cluster.expand(topic.id(), 0, cluster.partition("t", 0))
+        return cluster.expandIsr(topic.id(), 0, cluster.partition("t", 0))
                 .topics()
                 .getFirst()
                 .partitions()
@@ -32,26 +32,26 @@ class InSyncReplicasTest {
     }
 
     @Test
-    void aFencedReplicaStaysOutUntilItIsBack() {
-        cluster.beat(3, q -> q.wantFence(true));
+    void rejectsFencedReplicaUntilUnfenced() {
+        cluster.heartbeat(3, q -> q.wantFence(true));
 
         assertThat(expand()).isEqualTo(ErrorCode.INELIGIBLE_REPLICA.code());
         assertThat(cluster.partition("t", 0).isr()).containsExactly(1, 2);
 
-        cluster.beat(3, _ -> {});
+        cluster.heartbeat(3, _ -> {});
         assertThat(expand()).isZero();
         assertThat(cluster.partition("t", 0).isr()).containsExactly(1, 2, 3);
     }
 
     @Test
-    void aReplicaThatIsLeavingStaysOut() {
-        cluster.beat(3, q -> q.wantShutDown(true));
+    void rejectsReplicaInControlledShutdown() {
+        cluster.heartbeat(3, q -> q.wantShutDown(true));
 
         assertThat(expand()).isEqualTo(ErrorCode.INELIGIBLE_REPLICA.code());
     }
 
     @Test
-    void aReplicaThatHasRestartedSinceItWasInSyncStaysOut() {
+    void rejectsReplicaWithStaleBrokerEpoch() {
         long before = cluster.broker(3).epoch();
         cluster.restart(3, -1);
         long now = cluster.epochs.getOrDefault(3, -1L);
@@ -64,7 +64,7 @@ class InSyncReplicasTest {
     }
 
     @Test
-    void theOldLeaderIsToldWhenItsAnswerEndsAReassignmentThatTakesItAway() {
+    void returnsNewLeaderElectedWhenExpansionCompletesReassignment() {
         cluster.reassign("t", List.of(4, 2, 3));
         assertThat(cluster.partition("t", 0).replicas()).containsExactly(4, 2, 3, 1);
 

@@ -17,17 +17,17 @@ class PreferredLeaderTest {
     private final TestCluster cluster = TestCluster.fresh().brokers(1, 2);
 
     /// Moves leadership of all partitions to broker 2 by fencing and unfencing the preferred
-    /// replica, broker 1. Broker 1 then rejoins the ISR of the first `back` partitions.
-    private static void lead2(TestCluster cluster, int partitions, int back) {
+    /// replica, broker 1. Broker 1 then rejoins the ISR of the first `rejoined` partitions.
+    private static void moveLeadershipToBroker2(TestCluster cluster, int partitions, int rejoined) {
         var assignments =
                 IntStream.range(0, partitions)
                         .mapToObj(id -> assignment(id, 1, 2))
                         .toArray(CreatableReplicaAssignment[]::new);
         var topicId = cluster.create(assigned("t", assignments)).topicId();
-        cluster.beat(1, q -> q.wantFence(true));
-        cluster.beat(1, _ -> {});
-        for (int id = 0; id < back; id++) {
-            cluster.expand(topicId, id, cluster.partition("t", id));
+        cluster.heartbeat(1, q -> q.wantFence(true));
+        cluster.heartbeat(1, _ -> {});
+        for (int id = 0; id < rejoined; id++) {
+            cluster.expandIsr(topicId, id, cluster.partition("t", id));
         }
         assertThat(ledBy(cluster, 2)).isEqualTo(partitions);
     }
@@ -38,8 +38,8 @@ class PreferredLeaderTest {
     }
 
     @Test
-    void itLeadsAgainAtTheNextCheckWhereItIsInSync() {
-        lead2(cluster, 2, 1);
+    void periodicCheckElectsPreferredReplicaInIsr() {
+        moveLeadershipToBroker2(cluster, 2, 1);
         int epoch = cluster.partition("t", 0).leaderEpoch();
 
         cluster.advanceWith(LEADER_IMBALANCE_CHECK_MS - 1, 1, 2);
@@ -53,9 +53,9 @@ class PreferredLeaderTest {
     }
 
     @Test
-    void oneCheckIsEnoughForMoreThanItMovesInOneGo() {
+    void oneCheckElectsMoreThanOneBatchOfPartitions() {
         int partitions = PartitionControl.ELECTIONS_MAX + 1;
-        lead2(cluster, partitions, partitions);
+        moveLeadershipToBroker2(cluster, partitions, partitions);
 
         cluster.advanceWith(LEADER_IMBALANCE_CHECK_MS, 1, 2);
 
@@ -63,9 +63,9 @@ class PreferredLeaderTest {
     }
 
     @Test
-    void itDoesNotLeadAgainByItselfWhereThatIsDisabled() {
+    void doesNotElectWhenAutoRebalanceIsDisabled() {
         var disabled = TestCluster.withoutLeaderRebalance().brokers(1, 2);
-        lead2(disabled, 1, 1);
+        moveLeadershipToBroker2(disabled, 1, 1);
 
         disabled.advanceWith(3 * LEADER_IMBALANCE_CHECK_MS, 1, 2);
 
@@ -73,8 +73,8 @@ class PreferredLeaderTest {
     }
 
     @Test
-    void itLeadsAgainAtOnceWhenAskedToWhereItIsInSync() {
-        lead2(cluster, 2, 1);
+    void electsPreferredReplicaInIsrOnRequest() {
+        moveLeadershipToBroker2(cluster, 2, 1);
 
         assertThat(cluster.elect(0, "t", 0)).isZero();
         assertThat(cluster.partition("t", 0).leader()).isEqualTo(1);

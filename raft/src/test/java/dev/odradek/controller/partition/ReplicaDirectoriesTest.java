@@ -29,8 +29,8 @@ class ReplicaDirectoriesTest {
     void createTopic() {
         var request = cluster.registration(3, new Uuid(50, 3));
         request.logDirs().add(SECOND);
-        cluster.epochs.put(3, cluster.ask(Apis.BROKER_REGISTRATION, request).brokerEpoch());
-        cluster.beat(3, _ -> {});
+        cluster.epochs.put(3, cluster.call(Apis.BROKER_REGISTRATION, request).brokerEpoch());
+        cluster.heartbeat(3, _ -> {});
         topicId = cluster.create(assigned("t", assignment(0, 3, 1))).topicId();
         assertThat(cluster.partition("t", 0).directories())
                 .containsExactly(DirectoryId.UNASSIGNED, TestCluster.directory(1));
@@ -49,7 +49,7 @@ class ReplicaDirectoriesTest {
                         .brokerId(broker)
                         .brokerEpoch(cluster.epochs.getOrDefault(broker, -1L));
         request.directories().add(wanted);
-        return cluster.ask(Apis.ASSIGN_REPLICAS_TO_DIRS, request);
+        return cluster.call(Apis.ASSIGN_REPLICAS_TO_DIRS, request);
     }
 
     private static List<Short> codes(AssignReplicasToDirsResponse response) {
@@ -59,7 +59,7 @@ class ReplicaDirectoriesTest {
     }
 
     @Test
-    void theReplicaIsKnownToBeWhereItsBrokerSays() {
+    void recordsAssignedDirectory() {
         assertThat(codes(assign(3, SECOND, topicId, 0))).containsExactly((short) 0);
 
         var partition = cluster.partition("t", 0);
@@ -68,11 +68,11 @@ class ReplicaDirectoriesTest {
     }
 
     @Test
-    void onlyTheReplicasInADirectoryThatFailsAreLost() {
+    void directoryFailureAffectsOnlyItsReplicas() {
         cluster.create(assigned("u", assignment(0, 3, 1)));
         assign(3, SECOND, topicId, 0);
 
-        cluster.beat(3, q -> q.offlineLogDirs().add(SECOND));
+        cluster.heartbeat(3, q -> q.offlineLogDirs().add(SECOND));
 
         assertThat(cluster.partition("t", 0).leader()).isEqualTo(1);
         assertThat(cluster.partition("t", 0).isr()).containsExactly(1);
@@ -80,7 +80,7 @@ class ReplicaDirectoriesTest {
     }
 
     @Test
-    void aReplicaInADirectoryThatIsGoneNeitherLeadsNorIsInSync() {
+    void replicaInLostDirectoryLosesLeadershipAndLeavesIsr() {
         assertThat(codes(assign(3, DirectoryId.LOST, topicId, 0))).containsExactly((short) 0);
 
         var partition = cluster.partition("t", 0);
@@ -91,7 +91,7 @@ class ReplicaDirectoriesTest {
     }
 
     @Test
-    void whatABrokerDoesNotHaveIsRefused() {
+    void rejectsUnknownReplicasAndStaleBrokerEpoch() {
         assertThat(codes(assign(2, TestCluster.directory(2), topicId, 0, 7)))
                 .containsExactly(
                         ErrorCode.NOT_LEADER_OR_FOLLOWER.code(),

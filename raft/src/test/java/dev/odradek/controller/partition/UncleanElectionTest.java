@@ -25,8 +25,8 @@ class UncleanElectionTest {
     @BeforeEach
     void loseTheLeader() {
         topicId = cluster.create(assigned("t", assignment(0, 1, 2))).topicId();
-        cluster.beat(2, q -> q.wantFence(true));
-        cluster.beat(1, q -> q.wantFence(true));
+        cluster.heartbeat(2, q -> q.wantFence(true));
+        cluster.heartbeat(1, q -> q.wantFence(true));
         assertThat(cluster.partition("t", 0).hasLeader()).isFalse();
     }
 
@@ -42,31 +42,31 @@ class UncleanElectionTest {
     }
 
     @Test
-    void nobodyLeadsWhileItIsNotAllowed() {
+    void staysLeaderlessWhenTopicDisablesUncleanElection() {
         enable(ConfigResource.Type.BROKER, "", true);
         enable(ConfigResource.Type.TOPIC, "t", false);
 
         cluster.advanceWith(2 * UNCLEAN_ELECTION_CHECK_MS, 2);
         assertThat(cluster.partition("t", 0).hasLeader()).isFalse();
 
-        cluster.beat(1, _ -> {});
+        cluster.heartbeat(1, _ -> {});
         assertThat(cluster.partition("t", 0).leader()).isEqualTo(1);
         assertThat(cluster.partition("t", 0).leaderRecoveryState())
                 .isEqualTo(LeaderRecoveryState.RECOVERED);
     }
 
     @Test
-    void whoComesBackLeadsAtOnceWhereTheClusterAllowsIt() {
+    void electsUnfencedReplicaImmediatelyWhenEnabledForCluster() {
         enable(ConfigResource.Type.BROKER, "", true);
 
-        cluster.beat(2, _ -> {});
+        cluster.heartbeat(2, _ -> {});
 
         assertLedUncleanlyBy2();
     }
 
     @Test
-    void whoIsThereLeadsAtTheNextCheckAfterTheTopicAllowsIt() {
-        cluster.beat(2, _ -> {});
+    void electsAtNextCheckAfterTopicEnablesUncleanElection() {
+        cluster.heartbeat(2, _ -> {});
         enable(ConfigResource.Type.TOPIC, "t", true);
 
         cluster.advanceWith(UNCLEAN_ELECTION_CHECK_MS, 2);
@@ -75,10 +75,10 @@ class UncleanElectionTest {
     }
 
     @Test
-    void whoIsThereLeadsAtOnceWhenAskedTo() {
+    void electsImmediatelyOnRequest() {
         assertThat(cluster.elect(1, "t", 0))
                 .isEqualTo(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE.code());
-        cluster.beat(2, _ -> {});
+        cluster.heartbeat(2, _ -> {});
         assertThat(cluster.elect(0, "t", 0))
                 .isEqualTo(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE.code());
 
@@ -89,13 +89,13 @@ class UncleanElectionTest {
     }
 
     @Test
-    void itIsRecoveredWhenItsLeaderSaysSo() {
-        cluster.beat(2, _ -> {});
+    void alterPartitionMarksLeaderRecovered() {
+        cluster.heartbeat(2, _ -> {});
         cluster.elect(1, "t", 0);
-        cluster.beat(1, _ -> {});
+        cluster.heartbeat(1, _ -> {});
         assertLedUncleanlyBy2();
 
-        cluster.expand(topicId, 0, cluster.partition("t", 0));
+        cluster.expandIsr(topicId, 0, cluster.partition("t", 0));
 
         assertThat(cluster.partition("t", 0).isr()).containsExactlyInAnyOrder(1, 2);
         assertThat(cluster.partition("t", 0).leaderRecoveryState())

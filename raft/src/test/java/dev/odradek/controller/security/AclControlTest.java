@@ -36,7 +36,7 @@ class AclControlTest {
     private List<AclCreationResult> create(AclCreation... entries) {
         var request = new CreateAclsRequest();
         request.creations().addAll(List.of(entries));
-        return cluster.ask(Apis.CREATE_ACLS, request).results();
+        return cluster.call(Apis.CREATE_ACLS, request).results();
     }
 
     private DeleteAclsFilterResult delete(PatternType pattern, @Nullable String name) {
@@ -51,7 +51,7 @@ class AclControlTest {
                                 .hostFilter(null)
                                 .operation(AclOperation.ANY.code())
                                 .permissionType(PermissionType.ANY.code()));
-        return cluster.ask(Apis.DELETE_ACLS, request).filterResults().getFirst();
+        return cluster.call(Apis.DELETE_ACLS, request).filterResults().getFirst();
     }
 
     private List<String> described(PatternType pattern, @Nullable String name) {
@@ -71,7 +71,7 @@ class AclControlTest {
     }
 
     @Test
-    void anEntryIsThereOnceHoweverOftenItIsCreated() {
+    void createIsIdempotent() {
         var entry = entry(PatternType.LITERAL, "orders");
         assertThat(create(entry, entry)).allMatch(result -> result.errorCode() == 0);
         assertThat(create(entry)).allMatch(result -> result.errorCode() == 0);
@@ -80,7 +80,7 @@ class AclControlTest {
     }
 
     @Test
-    void eachEntryStandsOrFallsByItself() {
+    void invalidAclDoesNotAffectOthers() {
         List<AclCreationResult> results =
                 create(
                         entry(PatternType.LITERAL, "orders"),
@@ -107,7 +107,7 @@ class AclControlTest {
     }
 
     @Test
-    void aFilterPicksWhatAppliesToAName() {
+    void filtersMatchByPatternTypeAndName() {
         create(
                 entry(PatternType.LITERAL, "orders"),
                 entry(PatternType.LITERAL, "*"),

@@ -39,21 +39,21 @@ class TokenControlTest {
 
     private final TestCluster cluster = TestCluster.fresh();
 
-    private <Q extends Message, R extends Message> R ask(
-            Principal who, Api<Q, R> api, int version, Q request) {
-        var answer = new AtomicReference<@Nullable R>();
+    private <Q extends Message, R extends Message> R call(
+            Principal principal, Api<Q, R> api, int version, Q request) {
+        var response = new AtomicReference<@Nullable R>();
         cluster.controller.submit(
                 api,
-                new ControllerContext((short) version, who, "", true, false),
+                new ControllerContext((short) version, principal, "", true, false),
                 request,
-                answer::set);
+                response::set);
         cluster.settle();
-        return Objects.requireNonNull(answer.get());
+        return Objects.requireNonNull(response.get());
     }
 
     private CreateDelegationTokenResponse create(
-            Principal who, CreateDelegationTokenRequest request) {
-        return ask(who, Apis.CREATE_DELEGATION_TOKEN, 3, request);
+            Principal principal, CreateDelegationTokenRequest request) {
+        return call(principal, Apis.CREATE_DELEGATION_TOKEN, 3, request);
     }
 
     /// Creates a token with Ann as the owner and Ben as a renewer.
@@ -63,28 +63,28 @@ class TokenControlTest {
         return create(ANN, request);
     }
 
-    private RenewDelegationTokenResponse renew(Principal who, byte[] hmac, long periodMs) {
-        return ask(
-                who,
+    private RenewDelegationTokenResponse renew(Principal principal, byte[] hmac, long periodMs) {
+        return call(
+                principal,
                 Apis.RENEW_DELEGATION_TOKEN,
                 2,
                 new RenewDelegationTokenRequest().hmac(hmac).renewPeriodMs(periodMs));
     }
 
-    private ExpireDelegationTokenResponse expire(Principal who, byte[] hmac, long periodMs) {
-        return ask(
-                who,
+    private ExpireDelegationTokenResponse expire(Principal principal, byte[] hmac, long periodMs) {
+        return call(
+                principal,
                 Apis.EXPIRE_DELEGATION_TOKEN,
                 2,
                 new ExpireDelegationTokenRequest().hmac(hmac).expiryTimePeriodMs(periodMs));
     }
 
-    private DelegationToken token(CreateDelegationTokenResponse made) {
-        return Objects.requireNonNull(cluster.image().tokens().get(made.tokenId()));
+    private DelegationToken token(CreateDelegationTokenResponse created) {
+        return Objects.requireNonNull(cluster.image().tokens().get(created.tokenId()));
     }
 
     @Test
-    void aTokenLastsAsLongAsAskedButNoLongerThanTheSettingsSay() {
+    void capsRequestedLifetimeAtConfiguredMaximum() {
         long now = cluster.clock.wallMs();
 
         CreateDelegationTokenResponse usual = create(-1);
@@ -112,7 +112,7 @@ class TokenControlTest {
 
     /// The expected value was computed with `openssl dgst -sha512 -hmac secret`.
     @Test
-    void theHmacIsThatOfKafka() {
+    void hmacMatchesKafka() {
         assertThat(
                         HexFormat.of()
                                 .formatHex(
@@ -121,93 +121,93 @@ class TokenControlTest {
                 .isEqualTo(
                         "1e01f4c13a9658a0c38be0df520af5f61f6c46d0c0af3ce3f424e21690941138"
                                 + "edd849b69e32711d5b5fe08adb5389a1b9e68a2bc16e1d01f389e453c97b45f0");
-        CreateDelegationTokenResponse made = create(-1);
-        assertThat(made.hmac())
+        CreateDelegationTokenResponse created = create(-1);
+        assertThat(created.hmac())
                 .isEqualTo(
-                        Objects.requireNonNull(TestCluster.TOKENS.secret()).hmac(made.tokenId()));
+                        Objects.requireNonNull(TestCluster.TOKENS.secret()).hmac(created.tokenId()));
     }
 
     @Test
-    void aTokenMayBeMadeForSomebodyElse() {
+    void createsTokenForAnotherOwner() {
         var request =
                 new CreateDelegationTokenRequest()
                         .ownerPrincipalType("User")
                         .ownerPrincipalName("cat");
 
-        CreateDelegationTokenResponse made = create(ANN, request);
+        CreateDelegationTokenResponse created = create(ANN, request);
 
-        assertThat(made.principalName()).isEqualTo("cat");
-        assertThat(made.tokenRequesterPrincipalName()).isEqualTo("ann");
-        assertThat(token(made).owner()).isEqualTo("User:cat");
-        assertThat(token(made).requester()).isEqualTo("User:ann");
-        assertThat(renew(CAT, made.hmac(), -1).errorCode()).isZero();
-        assertThat(renew(ANN, made.hmac(), -1).errorCode())
+        assertThat(created.principalName()).isEqualTo("cat");
+        assertThat(created.tokenRequesterPrincipalName()).isEqualTo("ann");
+        assertThat(token(created).owner()).isEqualTo("User:cat");
+        assertThat(token(created).requester()).isEqualTo("User:ann");
+        assertThat(renew(CAT, created.hmac(), -1).errorCode()).isZero();
+        assertThat(renew(ANN, created.hmac(), -1).errorCode())
                 .isEqualTo(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH.code());
     }
 
     @Test
-    void onlyUsersRenewAndOwn() {
+    void rejectsOwnersAndRenewersThatAreNotUsers() {
         var group = new CreateDelegationTokenRequest();
         group.renewers().add(new CreatableRenewers().principalType("Group").principalName("ops"));
         var untyped = new CreateDelegationTokenRequest().ownerPrincipalName("cat");
 
         for (var request : List.of(group, untyped.ownerPrincipalType(null))) {
-            CreateDelegationTokenResponse refused = create(ANN, request);
-            assertThat(refused.errorCode()).isEqualTo(ErrorCode.INVALID_PRINCIPAL_TYPE.code());
-            assertThat(refused.hmac()).isEmpty();
+            CreateDelegationTokenResponse rejected = create(ANN, request);
+            assertThat(rejected.errorCode()).isEqualTo(ErrorCode.INVALID_PRINCIPAL_TYPE.code());
+            assertThat(rejected.hmac()).isEmpty();
         }
         assertThat(cluster.image().tokens()).isEmpty();
     }
 
     @Test
-    void ownersAndRenewersRenewAndNeverPastTheLastMoment() {
-        CreateDelegationTokenResponse made = create(-1);
+    void ownerAndRenewersRenewUpToMaxTimestamp() {
+        CreateDelegationTokenResponse created = create(-1);
         cluster.advance(500);
         long now = cluster.clock.wallMs();
 
-        assertThat(renew(BEN, made.hmac(), -1).expiryTimestampMs()).isEqualTo(now + EXPIRY_MS);
-        assertThat(renew(ANN, made.hmac(), 700).expiryTimestampMs()).isEqualTo(now + 700);
-        assertThat(token(made).expirationTimestampMs()).isEqualTo(now + 700);
-        assertThat(renew(CAT, made.hmac(), -1).errorCode())
+        assertThat(renew(BEN, created.hmac(), -1).expiryTimestampMs()).isEqualTo(now + EXPIRY_MS);
+        assertThat(renew(ANN, created.hmac(), 700).expiryTimestampMs()).isEqualTo(now + 700);
+        assertThat(token(created).expirationTimestampMs()).isEqualTo(now + 700);
+        assertThat(renew(CAT, created.hmac(), -1).errorCode())
                 .isEqualTo(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH.code());
         for (int i = 0; i < 8; i++) {
             cluster.advance(600);
-            assertThat(renew(ANN, made.hmac(), -1).errorCode()).isZero();
+            assertThat(renew(ANN, created.hmac(), -1).errorCode()).isZero();
         }
         cluster.advance(900);
-        assertThat(renew(ANN, made.hmac(), -1).expiryTimestampMs())
-                .isEqualTo(made.maxTimestampMs());
+        assertThat(renew(ANN, created.hmac(), -1).expiryTimestampMs())
+                .isEqualTo(created.maxTimestampMs());
     }
 
     @Test
-    void aTokenEndsWhenItIsTold() {
-        CreateDelegationTokenResponse made = create(-1);
+    void expireChangesExpiryOrDeletesToken() {
+        CreateDelegationTokenResponse created = create(-1);
         long now = cluster.clock.wallMs();
 
-        assertThat(expire(BEN, made.hmac(), 3_000).expiryTimestampMs()).isEqualTo(now + 3_000);
-        assertThat(expire(ANN, made.hmac(), Long.MAX_VALUE).expiryTimestampMs())
-                .isEqualTo(made.maxTimestampMs());
-        assertThat(expire(CAT, made.hmac(), -1).errorCode())
+        assertThat(expire(BEN, created.hmac(), 3_000).expiryTimestampMs()).isEqualTo(now + 3_000);
+        assertThat(expire(ANN, created.hmac(), Long.MAX_VALUE).expiryTimestampMs())
+                .isEqualTo(created.maxTimestampMs());
+        assertThat(expire(CAT, created.hmac(), -1).errorCode())
                 .isEqualTo(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH.code());
-        assertThat(expire(ANN, made.hmac(), -1).expiryTimestampMs()).isEqualTo(now);
+        assertThat(expire(ANN, created.hmac(), -1).expiryTimestampMs()).isEqualTo(now);
 
         assertThat(cluster.image().tokens()).isEmpty();
-        assertThat(expire(ANN, made.hmac(), -1).errorCode())
+        assertThat(expire(ANN, created.hmac(), -1).errorCode())
                 .isEqualTo(ErrorCode.DELEGATION_TOKEN_NOT_FOUND.code());
-        assertThat(renew(ANN, made.hmac(), -1).errorCode())
+        assertThat(renew(ANN, created.hmac(), -1).errorCode())
                 .isEqualTo(ErrorCode.DELEGATION_TOKEN_NOT_FOUND.code());
     }
 
     @Test
-    void anExpiredTokenCannotBeRenewedAndIsRemovedInTime() {
-        CreateDelegationTokenResponse made = create(-1);
+    void expiredTokenCannotBeRenewedAndIsDeletedByNextCheck() {
+        CreateDelegationTokenResponse created = create(-1);
         cluster.advance(EXPIRY_MS);
-        assertThat(renew(ANN, made.hmac(), -1).errorCode()).isZero();
+        assertThat(renew(ANN, created.hmac(), -1).errorCode()).isZero();
         cluster.advance(EXPIRY_MS + 1);
 
-        assertThat(renew(ANN, made.hmac(), -1).errorCode())
+        assertThat(renew(ANN, created.hmac(), -1).errorCode())
                 .isEqualTo(ErrorCode.DELEGATION_TOKEN_EXPIRED.code());
-        assertThat(expire(ANN, made.hmac(), 100).errorCode())
+        assertThat(expire(ANN, created.hmac(), 100).errorCode())
                 .isEqualTo(ErrorCode.DELEGATION_TOKEN_EXPIRED.code());
         assertThat(cluster.image().tokens()).hasSize(1);
 
@@ -216,7 +216,7 @@ class TokenControlTest {
     }
 
     @Test
-    void anotherControllerKnowsTheTokens() {
+    void tokensSurviveControllerFailover() {
         CreateDelegationTokenResponse first = create(-1);
         CreateDelegationTokenResponse second = create(-1);
         cluster.loseLeadership(2);
@@ -229,22 +229,22 @@ class TokenControlTest {
     }
 
     @Test
-    void anOldClusterHasNoTokens() {
+    void rejectsTokenRequestsAtOldMetadataVersion() {
         var old = TestCluster.at(MetadataVersion.V3_6_IV1);
 
         assertThat(
-                        old.ask(Apis.CREATE_DELEGATION_TOKEN, new CreateDelegationTokenRequest())
+                        old.call(Apis.CREATE_DELEGATION_TOKEN, new CreateDelegationTokenRequest())
                                 .errorCode())
                 .isEqualTo(ErrorCode.UNSUPPORTED_VERSION.code());
         assertThat(
-                        old.ask(Apis.RENEW_DELEGATION_TOKEN, new RenewDelegationTokenRequest())
+                        old.call(Apis.RENEW_DELEGATION_TOKEN, new RenewDelegationTokenRequest())
                                 .errorCode())
                 .isEqualTo(ErrorCode.UNSUPPORTED_VERSION.code());
         assertThat(old.image().tokens()).isEmpty();
     }
 
     @Test
-    void thereAreNoTokensWithoutASecret() {
+    void disablesTokensWithoutSecret() {
         var control =
                 new TokenControl(
                         new TokenSettings(TokenSecret.of(""), 1, 1, 1), new SplittableRandom(1));

@@ -17,21 +17,21 @@ import org.junit.jupiter.api.Test;
 class MutationQuotaTest {
     private static final short EXCEEDED = ErrorCode.THROTTLING_QUOTA_EXCEEDED.code();
 
-    private int left;
+    private int remaining;
 
     private final MutationQuota quota =
             new MutationQuota() {
                 @Override
                 public ApiError take(int partitions) {
-                    left -= partitions;
-                    return left >= 0
+                    remaining -= partitions;
+                    return remaining >= 0
                             ? ApiError.NONE
                             : new ApiError(ErrorCode.THROTTLING_QUOTA_EXCEEDED, null);
                 }
 
                 @Override
                 public int throttleTimeMs() {
-                    return left < 0 ? 77 : 0;
+                    return remaining < 0 ? 77 : 0;
                 }
             };
     private final TestCluster cluster = TestCluster.with((_, _) -> quota).brokers(1);
@@ -44,15 +44,15 @@ class MutationQuotaTest {
     }
 
     private void create(int allowed, List<CreateTopicsRequest.CreatableTopic> topics) {
-        left = allowed;
-        cluster.ask(Apis.CREATE_TOPICS, new CreateTopicsRequest().topics(topics));
+        remaining = allowed;
+        cluster.call(Apis.CREATE_TOPICS, new CreateTopicsRequest().topics(topics));
     }
 
     @Test
-    void eachTopicThatIsTooManyIsRefusedAndNoOther() {
-        left = 5;
+    void rejectsOnlyTopicsThatExceedQuota() {
+        remaining = 5;
         var response =
-                cluster.ask(
+                cluster.call(
                         Apis.CREATE_TOPICS,
                         new CreateTopicsRequest()
                                 .topics(List.of(topic("a", 3), topic("b", 2), topic("c", 1))));
@@ -66,11 +66,11 @@ class MutationQuotaTest {
     }
 
     @Test
-    void growthCountsThePartitionsThatAreNew() {
+    void createPartitionsChargesOnlyNewPartitions() {
         create(100, List.of(topic("a", 3), topic("b", 3)));
-        left = 2;
+        remaining = 2;
         var response =
-                cluster.ask(
+                cluster.call(
                         Apis.CREATE_PARTITIONS,
                         new CreatePartitionsRequest()
                                 .topics(
@@ -91,11 +91,11 @@ class MutationQuotaTest {
     }
 
     @Test
-    void deletionCountsThePartitionsOfTheTopic() {
+    void deleteTopicsChargesAllPartitions() {
         create(100, List.of(topic("a", 3), topic("b", 3)));
-        left = 3;
+        remaining = 3;
         var response =
-                cluster.ask(
+                cluster.call(
                         Apis.DELETE_TOPICS,
                         new DeleteTopicsRequest()
                                 .topics(

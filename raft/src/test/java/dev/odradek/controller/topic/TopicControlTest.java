@@ -41,7 +41,7 @@ class TopicControlTest {
     }
 
     @Test
-    void theAnswerTellsIdSizeAndConfigs() {
+    void responseContainsTopicIdCountsAndConfigs() {
         var result = cluster.create("t", 3, 2);
 
         assertThat(result.errorCode()).isZero();
@@ -66,12 +66,12 @@ class TopicControlTest {
 
     private List<Short> addPartitions(CreatePartitionsTopic... topics) {
         var request = new CreatePartitionsRequest().validateOnly(true).topics(List.of(topics));
-        return cluster.ask(Apis.CREATE_PARTITIONS, request).results().stream()
+        return cluster.call(Apis.CREATE_PARTITIONS, request).results().stream()
                 .map(result -> result.errorCode())
                 .toList();
     }
 
-    private static CreatePartitionsTopic growth(String name, int count) {
+    private static CreatePartitionsTopic increaseTo(String name, int count) {
         return new CreatePartitionsTopic().name(name).count(count).assignments(null);
     }
 
@@ -80,9 +80,9 @@ class TopicControlTest {
         cluster.create("a", 1, 1);
         cluster.create("b", 1, 1);
 
-        assertThat(addPartitions(growth("a", 5_001), growth("b", 5_001), growth("absent", 50_000)))
+        assertThat(addPartitions(increaseTo("a", 5_001), increaseTo("b", 5_001), increaseTo("absent", 50_000)))
                 .containsExactly((short) 0, (short) 0, code(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
-        assertThat(addPartitions(growth("a", 5_001), growth("b", 5_002)))
+        assertThat(addPartitions(increaseTo("a", 5_001), increaseTo("b", 5_002)))
                 .containsExactly(
                         code(ErrorCode.POLICY_VIOLATION), code(ErrorCode.POLICY_VIOLATION));
     }
@@ -91,20 +91,20 @@ class TopicControlTest {
     void rejectsManualAssignmentToFullyCordonedBroker() {
         short invalid = code(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
         create(assigned("t", assignment(0, 1)));
-        cluster.beat(2, beat -> beat.cordonedLogDirs(List.of(TestCluster.directory(2))));
+        cluster.heartbeat(2, beat -> beat.cordonedLogDirs(List.of(TestCluster.directory(2))));
         var onCordoned = new CreatePartitionsAssignment().brokerIds(List.of(2));
 
         assertThat(create(assigned("new", assignment(0, 1, 2)))).isEqualTo(invalid);
-        assertThat(addPartitions(growth("t", 2).assignments(List.of(onCordoned))))
+        assertThat(addPartitions(increaseTo("t", 2).assignments(List.of(onCordoned))))
                 .containsExactly(invalid);
         assertThat(cluster.reassign("t", List.of(2))).isEqualTo(invalid);
 
-        cluster.beat(2, beat -> beat.cordonedLogDirs(List.of()));
+        cluster.heartbeat(2, beat -> beat.cordonedLogDirs(List.of()));
         assertThat(cluster.reassign("t", List.of(2))).isZero();
     }
 
     @Test
-    void eachWrongTopicGetsKafkasCode() {
+    void rejectsInvalidTopicsWithKafkaErrorCodes() {
         cluster.create("a.b", 1, 1);
 
         assertThat(create(topic("a.b"))).isEqualTo(code(ErrorCode.TOPIC_ALREADY_EXISTS));
@@ -135,7 +135,7 @@ class TopicControlTest {
     }
 
     @Test
-    void eachWrongAssignmentGetsKafkasCode() {
+    void rejectsInvalidAssignmentsWithKafkaErrorCodes() {
         short invalid = code(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
 
         assertThat(create(assigned("t", assignment(0, 1), assignment(0, 2)))).isEqualTo(invalid);
@@ -154,11 +154,11 @@ class TopicControlTest {
     }
 
     @Test
-    void aTopicThatComesTwiceIsRefusedAndTheOthersAreNot() {
+    void rejectsOnlyDuplicateTopicsInRequest() {
         var request = new CreateTopicsRequest();
         request.topics().addAll(List.of(topic("twice"), topic("once"), topic("twice")));
 
-        var results = cluster.ask(Apis.CREATE_TOPICS, request).topics();
+        var results = cluster.call(Apis.CREATE_TOPICS, request).topics();
 
         assertThat(results).hasSize(2);
         assertThat(results)
@@ -173,13 +173,13 @@ class TopicControlTest {
         var request = new CreateTopicsRequest().validateOnly(true);
         request.topics().add(topic("t"));
 
-        assertThat(cluster.ask(Apis.CREATE_TOPICS, request).topics().getFirst().errorCode())
+        assertThat(cluster.call(Apis.CREATE_TOPICS, request).topics().getFirst().errorCode())
                 .isZero();
         assertThat(cluster.image().topics().topic("t")).isNull();
     }
 
     @Test
-    void replicasAreSpreadOverRacksAndLeadersOverBrokers() {
+    void spreadsReplicasOverRacksAndLeadersOverBrokers() {
         cluster.create("t", 40, 2);
 
         var leaders = new HashMap<Integer, Integer>();
@@ -194,7 +194,7 @@ class TopicControlTest {
     }
 
     @Test
-    void fencedBrokersGetReplicasOnlyWhenNoOthersAreLeftAndNeverLead() {
+    void usesFencedBrokersOnlyAsLastResortAndNeverAsLeaders() {
         cluster.register(5);
         cluster.create("narrow", 8, 4);
         cluster.create("wide", 8, 5);
@@ -207,7 +207,7 @@ class TopicControlTest {
     }
 
     @Test
-    void topicsGrowAndNeverShrink() {
+    void partitionCountCanOnlyIncrease() {
         cluster.create("t", 2, 2);
 
         assertThat(grow("t", 2)).isEqualTo(code(ErrorCode.INVALID_PARTITIONS));
@@ -227,11 +227,11 @@ class TopicControlTest {
                                 .name(name)
                                 .count(count)
                                 .assignments(null));
-        return cluster.ask(Apis.CREATE_PARTITIONS, request).results().getFirst().errorCode();
+        return cluster.call(Apis.CREATE_PARTITIONS, request).results().getFirst().errorCode();
     }
 
     @Test
-    void topicsAreDeletedByNameAndByIdWithTheirConfigs() {
+    void deletesTopicsAndTheirConfigsByNameOrId() {
         var a = cluster.create("a", 1, 1);
         cluster.create("b", 1, 1);
         cluster.alterConfig(ConfigResource.Type.TOPIC, "b", "retention.ms", 0, "5");
@@ -245,7 +245,7 @@ class TopicControlTest {
         request.topics()
                 .add(new DeleteTopicsRequest.DeleteTopicState().name("d").topicId(new Uuid(1, 2)));
 
-        var results = cluster.ask(Apis.DELETE_TOPICS, request).responses();
+        var results = cluster.call(Apis.DELETE_TOPICS, request).responses();
 
         assertThat(results).hasSize(5);
         assertThat(results.stream().map(r -> r.errorCode()))
@@ -260,7 +260,7 @@ class TopicControlTest {
     }
 
     @Test
-    void configsAreSetAppendedAndSubtracted() {
+    void setsAppendsAndSubtractsConfigs() {
         cluster.create("t", 1, 1);
         var topic = ConfigResource.Type.TOPIC;
 
@@ -287,7 +287,7 @@ class TopicControlTest {
     }
 
     @Test
-    void blanksInAConfigAreNoPartOfItsValue() {
+    void trimsWhitespaceInConfigValues() {
         cluster.create("t", 1, 1);
         var topic = ConfigResource.Type.TOPIC;
 
@@ -302,7 +302,7 @@ class TopicControlTest {
     }
 
     @Test
-    void aLeaderChangesItsIsrAndNobodyElseDoes() {
+    void onlyLeaderCanAlterIsr() {
         var result = cluster.create("t", 1, 3);
         var before = Objects.requireNonNull(cluster.image().topics().partition("t", 0));
         int leader = before.leader();
@@ -342,7 +342,7 @@ class TopicControlTest {
                         .brokerId(brokerId)
                         .brokerEpoch(cluster.epochs.getOrDefault(brokerId, -1L));
         request.topics().add(topic);
-        return cluster.ask(Apis.ALTER_PARTITION, request)
+        return cluster.call(Apis.ALTER_PARTITION, request)
                 .topics()
                 .getFirst()
                 .partitions()
@@ -351,55 +351,55 @@ class TopicControlTest {
     }
 
     @Test
-    void aReassignmentRunsUntilItsNewReplicasAreInSync() {
+    void startsListsAndCancelsReassignment() {
         create(assigned("t", assignment(0, 1, 2)));
         var topic = Objects.requireNonNull(cluster.image().topics().topic("t"));
 
         assertThat(cluster.reassign("t", List.of(3, 4))).isZero();
-        var moving = Objects.requireNonNull(cluster.image().topics().partition("t", 0));
-        assertThat(moving.replicas()).containsExactly(3, 4, 1, 2);
-        assertThat(moving.addingReplicas()).containsExactly(3, 4);
-        assertThat(moving.removingReplicas()).containsExactly(1, 2);
+        var reassigning = Objects.requireNonNull(cluster.image().topics().partition("t", 0));
+        assertThat(reassigning.replicas()).containsExactly(3, 4, 1, 2);
+        assertThat(reassigning.addingReplicas()).containsExactly(3, 4);
+        assertThat(reassigning.removingReplicas()).containsExactly(1, 2);
         var ongoing =
-                cluster.ask(
+                cluster.call(
                         Apis.LIST_PARTITION_REASSIGNMENTS,
                         new ListPartitionReassignmentsRequest().topics(null));
         assertThat(ongoing.topics()).hasSize(1);
 
         assertThat(cluster.reassign("t", null)).isZero();
-        var back = Objects.requireNonNull(cluster.image().topics().partition("t", 0));
-        assertThat(back.replicas()).containsExactly(1, 2);
-        assertThat(back.isReassigning()).isFalse();
+        var reverted = Objects.requireNonNull(cluster.image().topics().partition("t", 0));
+        assertThat(reverted.replicas()).containsExactly(1, 2);
+        assertThat(reverted.isReassigning()).isFalse();
         assertThat(cluster.reassign("t", null))
                 .isEqualTo(code(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS));
         assertThat(topic.id()).isNotEqualTo(Uuid.ZERO);
     }
 
     @Test
-    void aCancelledReassignmentTakesLeadershipAndSyncFromTheReplicasItAdded() {
+    void cancelingReassignmentRemovesAddedReplicasFromIsrAndLeadership() {
         Uuid topicId = cluster.create(assigned("t", assignment(0, 1, 2))).topicId();
         cluster.reassign("t", List.of(3, 4));
         int epoch = cluster.partition("t", 0).partitionEpoch();
         assertThat(alterIsr(topicId, 1, epoch, 1, 2, 3)).isZero();
-        cluster.beat(1, q -> q.wantFence(true));
+        cluster.heartbeat(1, q -> q.wantFence(true));
         assertThat(cluster.partition("t", 0).leader()).isEqualTo(3);
 
         assertThat(cluster.reassign("t", null)).isZero();
 
-        var back = cluster.partition("t", 0);
-        assertThat(back.replicas()).containsExactly(1, 2);
-        assertThat(back.isr()).containsExactly(2);
-        assertThat(back.leader()).isEqualTo(2);
+        var reverted = cluster.partition("t", 0);
+        assertThat(reverted.replicas()).containsExactly(1, 2);
+        assertThat(reverted.isr()).containsExactly(2);
+        assertThat(reverted.leader()).isEqualTo(2);
     }
 
     @Test
-    void aReassignmentIsNotCancelledWhileOnlyReplicasItAddedAreInSync() {
+    void rejectsCancellationThatNeedsUncleanElection() {
         Uuid topicId = cluster.create(assigned("t", assignment(0, 1))).topicId();
         cluster.reassign("t", List.of(3, 4));
         int epoch = cluster.partition("t", 0).partitionEpoch();
         assertThat(alterIsr(topicId, 1, epoch, 1, 3)).isZero();
-        cluster.beat(1, q -> q.wantFence(true));
-        cluster.beat(1, _ -> {});
+        cluster.heartbeat(1, q -> q.wantFence(true));
+        cluster.heartbeat(1, _ -> {});
 
         assertThat(cluster.reassign("t", null))
                 .isEqualTo(code(ErrorCode.INVALID_REPLICA_ASSIGNMENT));
@@ -415,18 +415,18 @@ class TopicControlTest {
     /// If the adding and removing lists only compared the last two assignments, the reassignment
     /// would wait for replicas that are being removed.
     @Test
-    void aReassignmentThatTakesThePlaceOfAnotherEndsAndLeadsBackToTheFirstReplicas() {
+    void replacedReassignmentCompletesOrRevertsToOriginalReplicas() {
         create(assigned("t", assignment(0, 1)));
 
         assertThat(cluster.reassign("t", List.of(2, 3))).isZero();
         assertThat(cluster.reassign("t", List.of(3))).isZero();
-        var moving = Objects.requireNonNull(cluster.image().topics().partition("t", 0));
-        assertThat(moving.replicas()).containsExactly(3, 1, 2);
-        assertThat(moving.addingReplicas()).containsExactly(2, 3);
-        assertThat(moving.removingReplicas()).containsExactly(1, 2);
+        var reassigning = Objects.requireNonNull(cluster.image().topics().partition("t", 0));
+        assertThat(reassigning.replicas()).containsExactly(3, 1, 2);
+        assertThat(reassigning.addingReplicas()).containsExactly(2, 3);
+        assertThat(reassigning.removingReplicas()).containsExactly(1, 2);
         assertThat(cluster.reassign("t", null)).isZero();
-        var back = Objects.requireNonNull(cluster.image().topics().partition("t", 0));
-        assertThat(back.replicas()).containsExactly(1);
+        var reverted = Objects.requireNonNull(cluster.image().topics().partition("t", 0));
+        assertThat(reverted.replicas()).containsExactly(1);
 
         assertThat(cluster.reassign("t", List.of(2, 3))).isZero();
         assertThat(cluster.reassign("t", List.of(3))).isZero();
@@ -440,7 +440,7 @@ class TopicControlTest {
     }
 
     @Test
-    void recordsHaveTheVersionsOfTheMetadataVersion() {
+    void recordVersionsFollowMetadataVersion() {
         var old = TestCluster.at(MetadataVersion.MINIMUM).brokers(1);
         old.create("t", 1, 1);
         old.advance(11_000);

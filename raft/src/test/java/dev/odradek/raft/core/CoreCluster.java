@@ -26,8 +26,8 @@ final class CoreCluster {
     final VoterSet voters;
     final RandomGenerator random;
     long nowMs = 1_000;
-    private long repliesMade;
-    private int valuesMade;
+    private long lastReplyId;
+    private int valueCount;
 
     /// A request or response in flight.
     record InFlight(int from, int to, Runnable deliver) {}
@@ -95,7 +95,7 @@ final class CoreCluster {
     void appendOnLeader() {
         Node leader = leader();
         if (leader != null) {
-            leader.log.entries.add(new EntryLog.Entry(leader.core().epoch(), "v" + ++valuesMade));
+            leader.log.entries.add(new EntryLog.Entry(leader.core().epoch(), "v" + ++valueCount));
             leader.step(new RaftEvent.Appended(leader.log.end().offset()));
         }
     }
@@ -188,7 +188,7 @@ final class CoreCluster {
                                     .isTrue();
                         }
                     }
-                    case Effect.SendResponse e -> answer(e);
+                    case Effect.SendResponse e -> respond(e);
                     case Effect.Send e -> send(e);
                     case Effect.AppendVoters _, Effect.AppendKraftVersion _ ->
                             throw new AssertionError("Unexpected voter change: " + effect);
@@ -232,7 +232,7 @@ final class CoreCluster {
                 from.deliverIf(sender, new RaftEvent.RequestFailed(e.to(), e.number(), true));
                 return;
             }
-            long replyTo = ++repliesMade;
+            long replyTo = ++lastReplyId;
             requests.put(replyTo, new InFlightRequest(from, sender, e));
             step(request(replyTo, from.id, e.request()));
         }
@@ -286,7 +286,7 @@ final class CoreCluster {
             };
         }
 
-        private void answer(Effect.SendResponse e) {
+        private void respond(Effect.SendResponse e) {
             InFlightRequest request =
                     java.util.Objects.requireNonNull(requests.remove(e.replyTo()));
             if (e.response() instanceof Effect.Response.Voted voted
@@ -305,9 +305,9 @@ final class CoreCluster {
                             () -> request.from().deliverIf(request.sender(), event)));
         }
 
-        private RaftEvent event(Effect.Send send, Effect.Response reply) {
+        private RaftEvent event(Effect.Send send, Effect.Response response) {
             ErrorCode error =
-                    reply instanceof Effect.Response.Rejected r ? r.error() : ErrorCode.NONE;
+                    response instanceof Effect.Response.Rejected r ? r.error() : ErrorCode.NONE;
             var hint =
                     new RaftEvent.LeaderHint(
                             core().leaderId(), core().epoch(), core().leaderEndpoints());
@@ -318,12 +318,12 @@ final class CoreCluster {
                                 send.number(),
                                 error,
                                 hint,
-                                reply instanceof Effect.Response.Voted v && v.granted());
+                                response instanceof Effect.Response.Voted v && v.granted());
                 case Effect.Request.BeginEpoch _ ->
                         new RaftEvent.BeginEpochResponded(id, send.number(), error, hint);
                 case Effect.Request.EndEpoch _ ->
                         new RaftEvent.EndEpochResponded(id, send.number(), error, hint);
-                case Effect.Request.Fetch _ -> fetchAnswered(send, reply, error, hint);
+                case Effect.Request.Fetch _ -> fetchResponse(send, response, error, hint);
                 case Effect.Request.FetchSnapshot _,
                         Effect.Request.Versions _,
                         Effect.Request.UpdateVoter _,
@@ -333,23 +333,23 @@ final class CoreCluster {
             };
         }
 
-        private RaftEvent fetchAnswered(
+        private RaftEvent fetchResponse(
                 Effect.Send send,
-                Effect.Response reply,
+                Effect.Response response,
                 ErrorCode error,
                 RaftEvent.LeaderHint hint) {
             RecordBytes records = new EntryLog.Entries(List.of());
-            long leaders = -1;
-            switch (reply) {
+            long leaderHighWatermark = -1;
+            switch (response) {
                 case Effect.Response.Read r -> {
-                    leaders = r.highWatermark();
+                    leaderHighWatermark = r.highWatermark();
                     records =
                             new EntryLog.Entries(
                                     List.copyOf(
                                             log.entries.subList(
                                                     (int) r.offset(), log.entries.size())));
                 }
-                case Effect.Response.Empty r -> leaders = r.highWatermark();
+                case Effect.Response.Empty r -> leaderHighWatermark = r.highWatermark();
                 default -> {}
             }
             return new RaftEvent.FetchResponded(
@@ -357,8 +357,8 @@ final class CoreCluster {
                     send.number(),
                     error,
                     hint,
-                    leaders,
-                    reply instanceof Effect.Response.Diverging d ? d.end() : null,
+                    leaderHighWatermark,
+                    response instanceof Effect.Response.Diverging d ? d.end() : null,
                     null,
                     records);
         }

@@ -1,6 +1,6 @@
 package dev.odradek.raft.core;
 
-import static dev.odradek.raft.core.Scripted.at;
+import static dev.odradek.raft.core.ScriptedCore.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.raft.record.OffsetAndEpoch;
@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 class Kip595Test {
     /// KIP-595, "State Machine": a single voter needs no other votes.
     @Test
-    void theSoleVoterLeadsAtOnceInANewEpoch() {
+    void singleVoterBecomesLeaderImmediatelyInNewEpoch() {
         var script =
-                Scripted.voter(
+                ScriptedCore.voter(
                         1, 1, new EntryLog().append(1, 4), new ElectionState(4, 1, null, Set.of()));
 
         assertThat(script.core.isLeader()).isTrue();
@@ -27,8 +27,8 @@ class Kip595Test {
 
     /// Without a quorum-state file, a single voter starts from the last epoch in its log.
     @Test
-    void theSoleVoterNeedsNoStoredState() {
-        var script = Scripted.voter(1, 1, new EntryLog().append(1, 7), null);
+    void singleVoterStartsWithoutQuorumState() {
+        var script = ScriptedCore.voter(1, 1, new EntryLog().append(1, 7), null);
 
         assertThat(script.core.epoch()).isEqualTo(8);
         assertThat(script.core.isLeader()).isTrue();
@@ -37,26 +37,26 @@ class Kip595Test {
     /// In a quorum of several voters, a voter that has lost its election state neither votes nor
     /// becomes a candidate until it has followed an elected leader.
     @Test
-    void aVoterThatLostItsVoteAbstainsUntilItHasFollowedALeader() {
-        var script = Scripted.voter(1, 3, new EntryLog().append(1, 7), null);
+    void voterWithLostStateAbstainsUntilItFollowsLeader() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog().append(1, 7), null);
         assertThat(script.core.isAbstaining()).isTrue();
         script.elapse(60_000);
         assertThat(script.core.roleName()).isEqualTo("unattached");
-        assertThat(script.asksForVote(2, 9, at(9, 8), false)).isFalse();
+        assertThat(script.requestVote(2, 9, at(9, 8), false)).isFalse();
 
         script.beginEpoch(2, 9);
         script.fetched(script.sendTo(2), 0);
 
         assertThat(script.core.isAbstaining()).isFalse();
-        assertThat(script.asksForVote(3, 12, at(9, 8), false)).isTrue();
+        assertThat(script.requestVote(3, 12, at(9, 8), false)).isTrue();
     }
 
     /// If the voter persisted its state, the next startup would treat it as never having voted.
     @Test
-    void aVoterThatLostItsVoteWritesNothingBeforeItHasFollowedALeader() {
-        var script = Scripted.voter(1, 3, new EntryLog().append(1, 7), null);
+    void voterWithLostStatePersistsNothingUntilItFollowsLeader() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog().append(1, 7), null);
         script.elapse(60_000);
-        script.asksForVote(2, 9, at(9, 8), false);
+        script.requestVote(2, 9, at(9, 8), false);
         assertThat(script.persisted()).isNull();
 
         script.beginEpoch(2, 9);
@@ -70,40 +70,40 @@ class Kip595Test {
 
     /// A newly formatted voter has no earlier vote to lose.
     @Test
-    void aVoterWithAnEmptyLogVotes() {
-        var script = Scripted.voter(1, 3, new EntryLog(), null);
+    void voterWithEmptyLogGrantsVote() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), null);
 
-        assertThat(script.asksForVote(2, 1, at(0, 0), false)).isTrue();
+        assertThat(script.requestVote(2, 1, at(0, 0), false)).isTrue();
     }
 
     /// KIP-595, "Fetch": NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH.
     @Test
-    void fetchesAreForTheLeaderOfTheEpochAlone() {
-        var leader = Scripted.leaderOfThree(new EntryLog(), 5);
-        assertThat(fetchInEpoch(leader, 4)).isEqualTo(refused(ErrorCode.FENCED_LEADER_EPOCH));
-        assertThat(fetchInEpoch(leader, 6)).isEqualTo(refused(ErrorCode.UNKNOWN_LEADER_EPOCH));
+    void rejectsFetchUnlessLeaderOfRequestedEpoch() {
+        var leader = ScriptedCore.leaderOfThree(new EntryLog(), 5);
+        assertThat(fetchInEpoch(leader, 4)).isEqualTo(rejected(ErrorCode.FENCED_LEADER_EPOCH));
+        assertThat(fetchInEpoch(leader, 6)).isEqualTo(rejected(ErrorCode.UNKNOWN_LEADER_EPOCH));
 
         leader.beginEpoch(2, 6);
-        assertThat(fetchInEpoch(leader, 6)).isEqualTo(refused(ErrorCode.NOT_LEADER_OR_FOLLOWER));
+        assertThat(fetchInEpoch(leader, 6)).isEqualTo(rejected(ErrorCode.NOT_LEADER_OR_FOLLOWER));
     }
 
-    private static Effect.Response fetchInEpoch(Scripted script, int epoch) {
+    private static Effect.Response fetchInEpoch(ScriptedCore script, int epoch) {
         script.step(new RaftEvent.FetchRequested(1, Replicas.key(2), epoch, 0, 0, -1, 0, 1_000));
-        return script.reply();
+        return script.lastResponse();
     }
 
-    private static Effect.Response refused(ErrorCode error) {
+    private static Effect.Response rejected(ErrorCode error) {
         return new Effect.Response.Rejected(error);
     }
 
     /// KIP-595, "Fetch": the leader returns the diverging epoch and its end offset.
     @Test
-    void aReplicaWithAForeignTailIsToldWhereItParts() {
-        var script = Scripted.leaderOfThree(new EntryLog().append(1, 1, 3), 5);
+    void leaderReturnsDivergingEpoch() {
+        var script = ScriptedCore.leaderOfThree(new EntryLog().append(1, 1, 3), 5);
 
         script.fetchFrom(2, 3, 2);
 
-        assertThat(script.reply()).isEqualTo(new Effect.Response.Diverging(at(2, 1), -1));
+        assertThat(script.lastResponse()).isEqualTo(new Effect.Response.Diverging(at(2, 1), -1));
         assertThat(script.core.voterStates().values())
                 .filteredOn(p -> p.key().id() == 2)
                 .allMatch(p -> p.endOffset() == -1);
@@ -112,8 +112,8 @@ class Kip595Test {
     /// KIP-595, "Fetch": an empty fetch waits in purgatory and completes when the high watermark
     /// advances.
     @Test
-    void aFetchWithNothingToSayWaitsForRecordsOrTheHighWatermark() {
-        var script = Scripted.leaderOfThree(new EntryLog(), 5);
+    void emptyFetchWaitsForRecordsOrNewHighWatermark() {
+        var script = ScriptedCore.leaderOfThree(new EntryLog(), 5);
         script.fetchFrom(2, 1, 5);
         script.step(waitingFetch(7, 3, 1, 1));
         assertThat(script.all(Effect.SendResponse.class)).isEmpty();
@@ -132,8 +132,8 @@ class Kip595Test {
     }
 
     @Test
-    void aWaitingFetchIsAnsweredWhenItsTimeIsUpAndRefusedWhenTheLeaderGoes() {
-        var script = Scripted.leaderOfThree(new EntryLog(), 5);
+    void delayedFetchCompletesOnTimeoutAndFailsOnLeaderChange() {
+        var script = ScriptedCore.leaderOfThree(new EntryLog(), 5);
         script.fetchFrom(2, 1, 5);
         script.step(waitingFetch(7, 2, 1, 1));
         assertThat(script.core.nextTickMs()).isLessThanOrEqualTo(script.nowMs + 500);
@@ -144,7 +144,7 @@ class Kip595Test {
         script.step(waitingFetch(8, 2, 1, 1));
         script.beginEpoch(3, 6);
         assertThat(script.all(Effect.SendResponse.class))
-                .contains(new Effect.SendResponse(8, refused(ErrorCode.NOT_LEADER_OR_FOLLOWER)));
+                .contains(new Effect.SendResponse(8, rejected(ErrorCode.NOT_LEADER_OR_FOLLOWER)));
     }
 
     private static RaftEvent waitingFetch(long replyTo, int from, long offset, long highWatermark) {
@@ -155,8 +155,8 @@ class Kip595Test {
     /// KIP-595, "BeginQuorumEpoch": the leader keeps sending the request to voters that do not
     /// fetch.
     @Test
-    void silentVotersAreToldOfTheirLeader() {
-        var script = Scripted.leaderOfThree(new EntryLog(), 5);
+    void resendsBeginQuorumEpochToVotersThatDoNotFetch() {
+        var script = ScriptedCore.leaderOfThree(new EntryLog(), 5);
         Effect.Send first = script.sendTo(3);
         assertThat(first.request()).isEqualTo(new Effect.Request.BeginEpoch(Replicas.key(3), 5));
         script.step(new RaftEvent.RequestFailed(3, first.number(), true));
@@ -173,8 +173,8 @@ class Kip595Test {
 
     /// KIP-835 / KIP-595, check quorum: a leader resigns if a majority of voters stops fetching.
     @Test
-    void aLeaderWithoutFollowersResigns() {
-        var script = Scripted.leaderOfThree(new EntryLog(), 5);
+    void leaderResignsWithoutFetchesFromMajority() {
+        var script = ScriptedCore.leaderOfThree(new EntryLog(), 5);
         script.elapse(2_000);
         script.fetchFrom(2, 1, 5);
         script.elapse(2_999);
@@ -191,7 +191,7 @@ class Kip595Test {
     /// KIP-595, "EndQuorumEpoch": the first preferred successor starts an election immediately, and
     /// the others back off.
     @Test
-    void thePreferredSuccessorStandsAtOnce() {
+    void preferredSuccessorStartsElectionImmediately() {
         assertThat(afterEndOfEpoch(List.of(Replicas.key(1), Replicas.key(3))).core.roleName())
                 .isEqualTo("prospective");
         var second = afterEndOfEpoch(List.of(Replicas.key(3), Replicas.key(1)));
@@ -199,8 +199,8 @@ class Kip595Test {
         assertThat(second.core.nextTickMs()).isLessThanOrEqualTo(second.nowMs + 1_000);
     }
 
-    private static Scripted afterEndOfEpoch(List<ReplicaKey> preferred) {
-        var script = Scripted.voter(1, 3, new EntryLog(), null);
+    private static ScriptedCore afterEndOfEpoch(List<ReplicaKey> preferred) {
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), null);
         script.beginEpoch(2, 4);
         script.step(
                 new RaftEvent.EndEpochRequested(9, 2, 4, Replicas.voter(2).endpoints(), preferred));
@@ -208,20 +208,20 @@ class Kip595Test {
     }
 
     @Test
-    void aSecondLeaderOfTheEpochIsRefused() {
-        var script = Scripted.voter(1, 3, new EntryLog(), null);
+    void rejectsSecondLeaderInSameEpoch() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), null);
         script.beginEpoch(2, 4);
 
         script.beginEpoch(3, 4);
 
-        assertThat(script.reply()).isEqualTo(refused(ErrorCode.INVALID_REQUEST));
+        assertThat(script.lastResponse()).isEqualTo(rejected(ErrorCode.INVALID_REQUEST));
         assertThat(script.core.leaderId()).isEqualTo(2);
     }
 
     /// A follower adopts the leader's high watermark, up to its own log end offset.
     @Test
-    void aFollowersHighWatermarkFollowsItsLog() {
-        var script = Scripted.voter(1, 3, new EntryLog(), null);
+    void followerHighWatermarkIsCappedAtLogEndOffset() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), null);
         script.beginEpoch(2, 4);
         script.fetched(script.sendTo(2), 9, new EntryLog.Entry(4, "a"), new EntryLog.Entry(4, "b"));
         assertThat(script.all(Effect.Flush.class)).hasSize(1);
@@ -236,8 +236,8 @@ class Kip595Test {
     /// A refused connection shows that the leader is down, so the follower does not wait for the
     /// fetch timeout.
     @Test
-    void aRefusedConnectionToTheLeaderEndsTheWait() {
-        var script = Scripted.voter(1, 3, new EntryLog(), null);
+    void refusedConnectionToLeaderStartsElection() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), null);
         script.beginEpoch(2, 4);
         var fetch = script.sendTo(2);
 
@@ -251,50 +251,50 @@ class Kip595Test {
 
     /// KIP-630, "Fetch": a fetch below the log start offset returns a snapshot ID.
     @Test
-    void aReplicaBelowTheLogsStartIsSentToTheSnapshot() {
+    void fetchBelowLogStartOffsetReturnsSnapshotId() {
         var log = new EntryLog().append(1, 1, 2, 2);
         log.start = 3;
         log.snapshot = at(3, 2);
-        var script = Scripted.leaderOfThree(log, 5);
+        var script = ScriptedCore.leaderOfThree(log, 5);
 
         script.fetchFrom(2, 0, 0);
-        assertThat(script.reply()).isEqualTo(new Effect.Response.Snapshot(at(3, 2), -1));
+        assertThat(script.lastResponse()).isEqualTo(new Effect.Response.Snapshot(at(3, 2), -1));
         script.fetchFrom(2, 3, 1);
-        assertThat(script.reply()).isEqualTo(new Effect.Response.Snapshot(at(3, 2), -1));
+        assertThat(script.lastResponse()).isEqualTo(new Effect.Response.Snapshot(at(3, 2), -1));
         script.fetchFrom(2, 3, 2);
-        assertThat(script.reply()).isInstanceOf(Effect.Response.Read.class);
+        assertThat(script.lastResponse()).isInstanceOf(Effect.Response.Read.class);
     }
 
     /// KIP-630, "FetchSnapshot": SNAPSHOT_NOT_FOUND, POSITION_OUT_OF_RANGE.
     @Test
-    void snapshotsAreGivenInPieces() {
-        var script = Scripted.leaderOfThree(new EntryLog(), 5);
+    void servesSnapshotInChunks() {
+        var script = ScriptedCore.leaderOfThree(new EntryLog(), 5);
 
         assertThat(snapshot(script, at(3, 2), 0, null))
-                .isEqualTo(refused(ErrorCode.SNAPSHOT_NOT_FOUND));
+                .isEqualTo(rejected(ErrorCode.SNAPSHOT_NOT_FOUND));
         assertThat(snapshot(script, OffsetAndEpoch.ZERO, 0, 100L))
-                .isEqualTo(refused(ErrorCode.SNAPSHOT_NOT_FOUND));
+                .isEqualTo(rejected(ErrorCode.SNAPSHOT_NOT_FOUND));
         assertThat(snapshot(script, at(3, 2), 100, 100L))
-                .isEqualTo(refused(ErrorCode.POSITION_OUT_OF_RANGE));
+                .isEqualTo(rejected(ErrorCode.POSITION_OUT_OF_RANGE));
         assertThat(snapshot(script, at(3, 2), 60, 100L))
                 .isEqualTo(new Effect.Response.SnapshotSlice(at(3, 2), 60, 50));
     }
 
     private static Effect.Response snapshot(
-            Scripted script,
+            ScriptedCore script,
             OffsetAndEpoch id,
             long position,
             @org.jspecify.annotations.Nullable Long sizeBytes) {
         script.step(
                 new RaftEvent.SnapshotRequested(
                         1, Replicas.key(2), 5, id, position, 50, sizeBytes));
-        return script.reply();
+        return script.lastResponse();
     }
 
     /// KIP-630: a follower stores the chunks, then replaces its log with the snapshot.
     @Test
-    void aFollowerFetchesASnapshotPieceByPiece() {
-        var script = Scripted.voter(1, 3, new EntryLog(), null);
+    void followerFetchesSnapshotInChunks() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), null);
         script.beginEpoch(2, 4);
         var fetch = script.sendTo(2);
         script.step(
@@ -312,21 +312,21 @@ class Kip595Test {
         assertThat(first.request())
                 .isEqualTo(new Effect.Request.FetchSnapshot(4, at(8, 3), 0, 1_048_576));
 
-        piece(script, first, 0, 2);
+        receiveChunk(script, first, 0, 2);
         var second = script.sendTo(2);
         assertThat(((Effect.Request.FetchSnapshot) second.request()).position()).isEqualTo(1);
-        piece(script, second, 1, 2);
+        receiveChunk(script, second, 1, 2);
 
         assertThat(script.all(Effect.FinishDownload.class))
                 .containsExactly(new Effect.FinishDownload(at(8, 3)));
         assertThat(script.core.highWatermark()).isEqualTo(8);
     }
 
-    private static void piece(Scripted script, Effect.Send asked, long position, long sizeBytes) {
+    private static void receiveChunk(ScriptedCore script, Effect.Send request, long position, long sizeBytes) {
         script.step(
                 new RaftEvent.SnapshotResponded(
                         2,
-                        asked.number(),
+                        request.number(),
                         ErrorCode.NONE,
                         new RaftEvent.LeaderHint(2, 4, List.of()),
                         at(8, 3),

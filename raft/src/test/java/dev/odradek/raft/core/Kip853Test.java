@@ -1,6 +1,6 @@
 package dev.odradek.raft.core;
 
-import static dev.odradek.raft.core.Scripted.at;
+import static dev.odradek.raft.core.ScriptedCore.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.wire.ErrorCode;
@@ -16,8 +16,8 @@ class Kip853Test {
 
     /// Expects INVALID_VOTER_KEY if the voter key in the request does not match the recipient.
     @Test
-    void aVoteMeantForAnotherReplicaIsRefused() {
-        var script = Scripted.voter(1, 3, new EntryLog(), null);
+    void rejectsVoteRequestWithWrongVoterKey() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), null);
 
         script.step(
                 new RaftEvent.VoteRequested(
@@ -28,27 +28,27 @@ class Kip853Test {
                         false,
                         new ReplicaKey(1, new Uuid(98, 98))));
 
-        assertThat(script.reply())
+        assertThat(script.lastResponse())
                 .isEqualTo(new Effect.Response.Rejected(ErrorCode.INVALID_VOTER_KEY));
         assertThat(script.core.state.election().voted()).isNull();
     }
 
     /// KAFKA-14077: a reformatted voter is a different replica and does not inherit a granted vote.
     @Test
-    void aReformattedCandidateDoesNotGetTheVoteOfItsPredecessor() {
-        var script = Scripted.voter(1, 3, new EntryLog(), null);
-        assertThat(script.asksForVote(2, 1, at(0, 0), false)).isTrue();
+    void reformattedCandidateDoesNotInheritVote() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), null);
+        assertThat(script.requestVote(2, 1, at(0, 0), false)).isTrue();
 
         script.step(
                 new RaftEvent.VoteRequested(1, REFORMATTED, 1, at(0, 0), false, script.core.local));
 
-        assertThat(script.reply()).isEqualTo(new Effect.Response.Voted(false));
+        assertThat(script.lastResponse()).isEqualTo(new Effect.Response.Voted(false));
     }
 
     /// A replica with a voter's node ID but a different directory ID is an observer.
     @Test
-    void aReformattedVotersFetchesCommitNothing() {
-        var script = Scripted.leaderOfThree(new EntryLog(), 5);
+    void fetchFromReformattedVoterDoesNotAdvanceHighWatermark() {
+        var script = ScriptedCore.leaderOfThree(new EntryLog(), 5);
 
         script.step(new RaftEvent.FetchRequested(1, REFORMATTED, 5, 1, 5, -1, 0, 1_000));
 
@@ -57,7 +57,7 @@ class Kip853Test {
     }
 
     @Test
-    void aReformattedVoterItselfOnlyObserves() {
+    void reformattedVoterActsAsObserver() {
         var core =
                 new RaftCore(
                         QuorumConfig.of(
@@ -77,8 +77,8 @@ class Kip853Test {
 
     /// A voter set takes effect as soon as it is in the log, even before it is committed.
     @Test
-    void aVoterSetIsInForceFromTheLogOn() {
-        var script = Scripted.leaderOfThree(new EntryLog(), 5);
+    void voterSetTakesEffectWhenAppended() {
+        var script = ScriptedCore.leaderOfThree(new EntryLog(), 5);
         script.log.append(5);
         script.step(new RaftEvent.Appended(2));
         script.step(new RaftEvent.Flushed(2));
@@ -97,8 +97,8 @@ class Kip853Test {
     }
 
     @Test
-    void truncationTakesAVoterSetBack() {
-        var script = Scripted.voter(1, 3, new EntryLog().append(1, 2, 2), state(2));
+    void truncationRevertsUncommittedVoterSet() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog().append(1, 2, 2), state(2));
         script.step(new RaftEvent.VotersRead(2, Replicas.voters(1, 2)));
         script.step(new RaftEvent.KraftVersionRead(2, (short) 1));
         script.beginEpoch(2, 3);
@@ -111,7 +111,7 @@ class Kip853Test {
     /// The first leader copies kraft.version and the voters from the bootstrap checkpoint to the
     /// log.
     @Test
-    void theFirstLeaderWritesTheBootstrapVotersIntoItsLog() {
+    void firstLeaderAppendsBootstrapVoters() {
         var history = new VoterHistory(VoterSet.EMPTY);
         history.kraftVersionAt(VoterHistory.BOOTSTRAP_OFFSET, (short) 1);
         history.votersAt(VoterHistory.BOOTSTRAP_OFFSET, Replicas.voters(1));
@@ -122,7 +122,7 @@ class Kip853Test {
 
     /// A leader corrects its own outdated entry in the voter set.
     @Test
-    void aLeaderWritesItsNewAddressIntoTheLog() {
+    void leaderAppendsItsChangedEndpoints() {
         var old =
                 new VoterNode(
                         Replicas.key(1),
@@ -137,7 +137,7 @@ class Kip853Test {
 
     /// With kraft.version 0, an epoch starts with only the leader change record.
     @Test
-    void withoutKraftVersionNoVotersAreWritten() {
+    void appendsNoVotersAtKraftVersion0() {
         var history =
                 new VoterHistory(
                         new VoterSet(
@@ -172,14 +172,14 @@ class Kip853Test {
     /// Kafka's leaders write endpoints in hash map order. If the order mattered, a voter would send
     /// UpdateRaftVoter requests indefinitely.
     @Test
-    void aVoterIsTheSameWhateverTheOrderOfItsEndpoints() {
+    void voterEqualityIgnoresEndpointOrder() {
         var old = new QuorumEndpoint("CONTROLLER", "a", 9093);
         var next = new QuorumEndpoint("CONTROLLER_NEW", "a", 9094);
-        var told = new VoterNode(Replicas.key(1), List.of(next, old), (short) 0, (short) 1);
+        var advertised = new VoterNode(Replicas.key(1), List.of(next, old), (short) 0, (short) 1);
         var written = new VoterNode(Replicas.key(1), List.of(old, next), (short) 0, (short) 1);
 
-        assertThat(written).isEqualTo(told).hasSameHashCodeAs(told);
+        assertThat(written).isEqualTo(advertised).hasSameHashCodeAs(advertised);
         assertThat(new VoterNode(Replicas.key(1), List.of(old), (short) 0, (short) 1))
-                .isNotEqualTo(told);
+                .isNotEqualTo(advertised);
     }
 }

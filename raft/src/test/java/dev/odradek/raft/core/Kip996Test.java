@@ -1,6 +1,6 @@
 package dev.odradek.raft.core;
 
-import static dev.odradek.raft.core.Scripted.at;
+import static dev.odradek.raft.core.ScriptedCore.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.wire.ErrorCode;
@@ -14,8 +14,8 @@ class Kip996Test {
 
     /// A voter transitions to Prospective instead of Candidate and keeps its epoch.
     @Test
-    void aVoterAsksBeforeItRaisesTheEpoch() {
-        var script = Scripted.voter(1, 3, new EntryLog(), EPOCH_5);
+    void sendsPreVoteBeforeIncrementingEpoch() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), EPOCH_5);
 
         script.elapse(2_001);
 
@@ -28,8 +28,8 @@ class Kip996Test {
 
     /// With a majority of pre-votes, the voter becomes a candidate and increments its epoch.
     @Test
-    void aWonPreVoteMakesACandidate() {
-        var script = Scripted.voter(1, 3, new EntryLog(), EPOCH_5);
+    void becomesCandidateAfterWinningPreVote() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), EPOCH_5);
         script.elapse(2_001);
 
         script.voteFrom(2, true);
@@ -41,11 +41,11 @@ class Kip996Test {
 
     /// A pre-vote is not binding.
     @Test
-    void aPreVoteIsGivenToManyAndNotPersisted() {
-        var script = Scripted.voter(1, 3, new EntryLog(), EPOCH_5);
+    void grantsSeveralPreVotesWithoutPersisting() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), EPOCH_5);
 
-        assertThat(script.asksForVote(2, 5, at(0, 0), true)).isTrue();
-        assertThat(script.asksForVote(3, 5, at(0, 0), true)).isTrue();
+        assertThat(script.requestVote(2, 5, at(0, 0), true)).isTrue();
+        assertThat(script.requestVote(3, 5, at(0, 0), true)).isTrue();
 
         assertThat(script.all(Effect.PersistElection.class)).isEmpty();
         assertThat(script.core.state.election().voted()).isNull();
@@ -53,58 +53,58 @@ class Kip996Test {
 
     /// A follower rejects pre-votes once it has successfully fetched from the leader.
     @Test
-    void whoHearsFromTheLeaderGivesNoPreVote() {
-        var script = Scripted.voter(1, 3, new EntryLog(), EPOCH_5);
+    void rejectsPreVoteAfterSuccessfulFetch() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), EPOCH_5);
         script.beginEpoch(2, 6);
-        assertThat(script.asksForVote(3, 6, at(0, 0), true)).isTrue();
+        assertThat(script.requestVote(3, 6, at(0, 0), true)).isTrue();
 
         script.elapse(0);
-        var again = Scripted.voter(1, 3, new EntryLog(), EPOCH_5);
+        var again = ScriptedCore.voter(1, 3, new EntryLog(), EPOCH_5);
         again.beginEpoch(2, 6);
         again.fetched(again.sendTo(2), 0);
 
-        assertThat(again.asksForVote(3, 6, at(0, 0), true)).isFalse();
-        assertThat(again.asksForVote(3, 6, at(0, 0), false)).isFalse();
+        assertThat(again.requestVote(3, 6, at(0, 0), true)).isFalse();
+        assertThat(again.requestVote(3, 6, at(0, 0), false)).isFalse();
     }
 
     /// After a failed fetch, a follower grants pre-votes until the leader responds again.
     @Test
-    void whoDoubtsItsLeaderGivesAPreVote() {
-        var script = Scripted.voter(1, 3, new EntryLog(), EPOCH_5);
+    void grantsPreVoteAfterFailedFetch() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), EPOCH_5);
         script.beginEpoch(2, 6);
         script.fetched(script.sendTo(2), 0);
         long next = script.sendTo(2).number();
-        assertThat(script.asksForVote(3, 6, at(0, 0), true)).isFalse();
+        assertThat(script.requestVote(3, 6, at(0, 0), true)).isFalse();
 
         script.step(new RaftEvent.RequestFailed(2, next, false));
 
-        assertThat(script.asksForVote(3, 6, at(0, 0), true)).isTrue();
-        assertThat(script.asksForVote(3, 6, at(0, 0), false)).isFalse();
+        assertThat(script.requestVote(3, 6, at(0, 0), true)).isTrue();
+        assertThat(script.requestVote(3, 6, at(0, 0), false)).isFalse();
     }
 
     @Test
-    void theLeaderGivesNoVotes() {
-        var script = Scripted.leaderOfThree(new EntryLog(), 6);
+    void leaderRejectsVotesAndPreVotes() {
+        var script = ScriptedCore.leaderOfThree(new EntryLog(), 6);
 
-        assertThat(script.asksForVote(3, 6, at(9, 5), true)).isFalse();
-        assertThat(script.asksForVote(3, 6, at(9, 5), false)).isFalse();
+        assertThat(script.requestVote(3, 6, at(9, 5), true)).isFalse();
+        assertThat(script.requestVote(3, 6, at(9, 5), false)).isFalse();
     }
 
     /// The candidate's last log epoch may equal the request's epoch only in a pre-vote.
     @Test
-    void aVoteWithALogOfItsOwnEpochIsInvalid() {
-        var script = Scripted.voter(1, 3, new EntryLog(), EPOCH_5);
+    void rejectsVoteWhoseLastEpochEqualsRequestEpoch() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), EPOCH_5);
 
-        script.asksForVote(2, 6, at(1, 6), false);
+        script.requestVote(2, 6, at(1, 6), false);
 
-        assertThat(script.reply())
+        assertThat(script.lastResponse())
                 .isEqualTo(new Effect.Response.Rejected(ErrorCode.INVALID_REQUEST));
     }
 
     /// After losing a pre-vote, the voter follows the same leader in the same epoch.
     @Test
-    void aLostPreVoteLeadsBackToTheLeader() {
-        var script = Scripted.voter(1, 3, new EntryLog(), EPOCH_5);
+    void returnsToFollowerAfterLosingPreVote() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), EPOCH_5);
         script.beginEpoch(2, 6);
         script.elapse(2_001);
         assertThat(script.core.roleName()).isEqualTo("prospective");
@@ -119,26 +119,26 @@ class Kip996Test {
         assertThat(script.core.epoch()).isEqualTo(6);
     }
 
-    private static void reject(Scripted script, int from, long number) {
+    private static void reject(ScriptedCore script, int from, long number) {
         script.step(
                 new RaftEvent.VoteResponded(
-                        from, number, ErrorCode.NONE, Scripted.noLeader(6), false));
+                        from, number, ErrorCode.NONE, ScriptedCore.noLeader(6), false));
     }
 
     /// If any voter does not support pre-vote, the prospective voter becomes a candidate
     /// immediately.
     @Test
-    void aVoterThatKnowsNoPreVoteIsAskedOutright() {
-        var script = Scripted.voter(1, 3, new EntryLog(), EPOCH_5);
+    void becomesCandidateIfVoterDoesNotSupportPreVote() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), EPOCH_5);
         script.elapse(2_001);
-        var asked = script.sendTo(2);
+        var request = script.sendTo(2);
 
         script.step(
                 new RaftEvent.VoteResponded(
                         2,
-                        asked.number(),
+                        request.number(),
                         ErrorCode.UNSUPPORTED_VERSION,
-                        Scripted.noLeader(5),
+                        ScriptedCore.noLeader(5),
                         false));
 
         assertThat(script.core.roleName()).isEqualTo("candidate");

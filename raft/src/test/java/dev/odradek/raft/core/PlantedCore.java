@@ -8,7 +8,7 @@ public final class PlantedCore {
     private static final long NEVER_MS = Long.MAX_VALUE / 2;
 
     // The high watermark in the fetch response that is being handled.
-    private static long toldHighWatermark;
+    private static long responseHighWatermark;
 
     private PlantedCore() {}
 
@@ -31,12 +31,12 @@ public final class PlantedCore {
     }
 
     public static @Nullable OffsetAndEpoch divergingWithHighWatermark(RaftEvent.FetchResponded e) {
-        toldHighWatermark = e.highWatermark();
+        responseHighWatermark = e.highWatermark();
         return e.diverging();
     }
 
     public static void commitThenTruncate(QuorumState state, long endOffset) {
-        state.moveHighWatermark(Math.min(toldHighWatermark, state.log.end().offset()));
+        state.moveHighWatermark(Math.min(responseHighWatermark, state.log.end().offset()));
         state.truncate(endOffset);
     }
 

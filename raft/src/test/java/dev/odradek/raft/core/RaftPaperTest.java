@@ -1,6 +1,6 @@
 package dev.odradek.raft.core;
 
-import static dev.odradek.raft.core.Scripted.at;
+import static dev.odradek.raft.core.ScriptedCore.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.wire.ErrorCode;
@@ -13,22 +13,22 @@ import org.junit.jupiter.api.Test;
 class RaftPaperTest {
     /// §5.1: "If a server receives a request with a stale term number, it rejects the request."
     @Test
-    void aVoteRequestOfAnOldEpochIsFenced() {
-        var script = Scripted.voter(1, 3, new EntryLog(), state(5));
+    void rejectsVoteRequestWithStaleEpoch() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), state(5));
 
-        script.asksForVote(2, 4, at(0, 0), false);
+        script.requestVote(2, 4, at(0, 0), false);
 
-        assertThat(script.reply())
+        assertThat(script.lastResponse())
                 .isEqualTo(new Effect.Response.Rejected(ErrorCode.FENCED_LEADER_EPOCH));
     }
 
     /// §5.1: "If one server's current term is smaller than the other's, then it updates its current
     /// term to the larger value."
     @Test
-    void aHigherEpochIsTakenUpEvenWhenTheVoteIsRefused() {
-        var script = Scripted.voter(1, 3, new EntryLog().append(1, 2, 2), state(5));
+    void adoptsHigherEpochEvenWhenRejectingVote() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog().append(1, 2, 2), state(5));
 
-        boolean granted = script.asksForVote(2, 9, at(1, 1), false);
+        boolean granted = script.requestVote(2, 9, at(1, 1), false);
 
         assertThat(granted).isFalse();
         assertThat(script.core.epoch()).isEqualTo(9);
@@ -38,23 +38,23 @@ class RaftPaperTest {
     /// §5.2: "Each server will vote for at most one candidate in a given term, on a
     /// first-come-first-served basis."
     @Test
-    void aVoteIsGivenOncePerEpochAndRepeatedToTheSameCandidate() {
-        var script = Scripted.voter(1, 3, new EntryLog(), state(5));
+    void votesForOneCandidatePerEpoch() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), state(5));
 
-        assertThat(script.asksForVote(2, 6, at(0, 0), false)).isTrue();
-        assertThat(script.asksForVote(3, 6, at(9, 5), false)).isFalse();
-        assertThat(script.asksForVote(2, 6, at(0, 0), false)).isTrue();
+        assertThat(script.requestVote(2, 6, at(0, 0), false)).isTrue();
+        assertThat(script.requestVote(3, 6, at(9, 5), false)).isFalse();
+        assertThat(script.requestVote(2, 6, at(0, 0), false)).isTrue();
     }
 
     /// §5.2, figure 2: votedFor is persistent state, "updated on stable storage before responding".
     @Test
-    void aVoteIsPersistedBeforeItIsAnswered() {
-        var script = Scripted.voter(1, 3, new EntryLog(), state(5));
+    void persistsVoteBeforeResponding() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), state(5));
 
-        script.asksForVote(2, 6, at(0, 0), false);
+        script.requestVote(2, 6, at(0, 0), false);
 
         List<Effect> effects = script.effects;
-        int answered = effects.indexOf(new Effect.SendResponse(1, new Effect.Response.Voted(true)));
+        int responded = effects.indexOf(new Effect.SendResponse(1, new Effect.Response.Voted(true)));
         int persisted = -1;
         for (int i = 0; i < effects.size(); i++) {
             if (effects.get(i) instanceof Effect.PersistElection p
@@ -62,28 +62,28 @@ class RaftPaperTest {
                 persisted = i;
             }
         }
-        assertThat(persisted).isBetween(0, answered - 1);
+        assertThat(persisted).isBetween(0, responded - 1);
     }
 
     /// §5.2, figure 2: a restarted server still knows votedFor.
     @Test
-    void aVoteSurvivesARestart() {
+    void voteSurvivesRestart() {
         var voted = new ElectionState(6, -1, Replicas.key(2), Set.of());
-        var script = Scripted.voter(1, 3, new EntryLog(), voted);
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), voted);
 
-        assertThat(script.asksForVote(3, 6, at(9, 5), false)).isFalse();
-        assertThat(script.asksForVote(2, 6, at(0, 0), false)).isTrue();
+        assertThat(script.requestVote(3, 6, at(9, 5), false)).isFalse();
+        assertThat(script.requestVote(2, 6, at(0, 0), false)).isTrue();
     }
 
     /// §5.2: "A candidate wins an election if it receives votes from a majority of the servers."
     @Test
-    void aMajorityMakesTheLeader() {
-        var script = Scripted.voter(1, 5, new EntryLog().append(1), state(5));
+    void majorityOfVotesElectsLeader() {
+        var script = ScriptedCore.voter(1, 5, new EntryLog().append(1), state(5));
         script.elapse(2_001);
-        var asked = script.all(Effect.Send.class);
-        assertThat(asked).hasSize(4);
+        var sent = script.all(Effect.Send.class);
+        assertThat(sent).hasSize(4);
         for (int id : List.of(2, 3)) {
-            step(script, asked.get(id - 2), true);
+            step(script, sent.get(id - 2), true);
         }
         var votes = script.all(Effect.Send.class);
 
@@ -95,21 +95,21 @@ class RaftPaperTest {
         assertThat(script.core.epoch()).isEqualTo(6);
     }
 
-    private static void step(Scripted script, Effect.Send asked, boolean granted) {
+    private static void step(ScriptedCore script, Effect.Send sent, boolean granted) {
         script.step(
                 new RaftEvent.VoteResponded(
-                        asked.to(),
-                        asked.number(),
+                        sent.to(),
+                        sent.number(),
                         ErrorCode.NONE,
-                        Scripted.noLeader(script.core.epoch()),
+                        ScriptedCore.noLeader(script.core.epoch()),
                         granted));
     }
 
     /// §5.2: a candidate that learns of a leader in its term "recognizes the leader as legitimate
     /// and returns to follower state".
     @Test
-    void aCandidateFollowsTheLeaderOfItsEpoch() {
-        var script = Scripted.voter(1, 3, new EntryLog(), state(5));
+    void candidateFollowsLeaderOfItsEpoch() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog(), state(5));
         script.elapse(2_001);
         script.voteFrom(2, true);
         assertThat(script.core.roleName()).isEqualTo("candidate");
@@ -123,8 +123,8 @@ class RaftPaperTest {
     /// §5.3, the consistency check: a follower whose log diverges from the leader's truncates to
     /// "the latest log entry where the two logs agree".
     @Test
-    void aFollowerCutsBackToWhereTheLogsAgree() {
-        var script = Scripted.voter(1, 3, new EntryLog().append(1, 1, 2, 2, 3), state(3));
+    void followerTruncatesToDivergingEpoch() {
+        var script = ScriptedCore.voter(1, 3, new EntryLog().append(1, 1, 2, 2, 3), state(3));
         script.beginEpoch(2, 7);
         var fetch = script.sendTo(2);
         assertThat(fetch.request()).isEqualTo(new Effect.Request.Fetch(7, 5, 3, -1, 1_048_576));
@@ -139,24 +139,24 @@ class RaftPaperTest {
     /// §5.4.1: "the voter denies its vote if its own log is more up-to-date than that of the
     /// candidate". Logs are compared by last epoch, then by length.
     @Test
-    void voteIsRefusedWhenTheCandidateLogIsShorterOrOlder() {
+    void rejectsCandidateWithShorterOrOlderLog() {
         EntryLog log = new EntryLog().append(1, 2, 2);
 
-        assertThat(fresh(log).asksForVote(2, 9, at(2, 2), false)).isFalse();
-        assertThat(fresh(log).asksForVote(2, 9, at(99, 1), false)).isFalse();
-        assertThat(fresh(log).asksForVote(2, 9, at(3, 2), false)).isTrue();
-        assertThat(fresh(log).asksForVote(2, 9, at(1, 3), false)).isTrue();
+        assertThat(fresh(log).requestVote(2, 9, at(2, 2), false)).isFalse();
+        assertThat(fresh(log).requestVote(2, 9, at(99, 1), false)).isFalse();
+        assertThat(fresh(log).requestVote(2, 9, at(3, 2), false)).isTrue();
+        assertThat(fresh(log).requestVote(2, 9, at(1, 3), false)).isTrue();
     }
 
-    private static Scripted fresh(EntryLog log) {
-        return Scripted.voter(1, 3, log, state(5));
+    private static ScriptedCore fresh(EntryLog log) {
+        return ScriptedCore.voter(1, 3, log, state(5));
     }
 
     /// §5.4.2: "only log entries from the leader's current term are committed by counting
     /// replicas". Figure 8 shows why. KAFKA-12460 was an off-by-one error in this rule.
     @Test
-    void recordsOfOldEpochsCommitOnlyWithOneOfTheLeadersEpoch() {
-        var script = Scripted.leaderOfThree(new EntryLog().append(1, 2), 5);
+    void commitsOldEpochRecordsOnlyWithCurrentEpochRecord() {
+        var script = ScriptedCore.leaderOfThree(new EntryLog().append(1, 2), 5);
         assertThat(script.log.end()).isEqualTo(at(3, 5));
 
         script.fetchFrom(2, 2, 2);
@@ -168,8 +168,8 @@ class RaftPaperTest {
 
     /// §5.3: the leader's unflushed records do not count toward the majority.
     @Test
-    void theLeadersOwnEndCountsOnlyOnceFlushed() {
-        var script = Scripted.leaderOfThree(new EntryLog(), 5);
+    void leaderLogEndOffsetCountsOnlyAfterFlush() {
+        var script = ScriptedCore.leaderOfThree(new EntryLog(), 5);
         script.fetchFrom(2, 1, 5);
         assertThat(script.core.highWatermark()).isEqualTo(1);
         script.log.append(5);

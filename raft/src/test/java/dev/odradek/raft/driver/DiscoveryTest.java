@@ -26,18 +26,18 @@ class DiscoveryTest {
     }
 
     private static void awaitOtherLeader(
-            QuorumCluster.Node broker, QuorumCluster.Node silent, long withinMs) {
+            QuorumCluster.Node broker, QuorumCluster.Node unreachable, long withinMs) {
         BooleanSupplier isFound =
                 () ->
                         broker.quorum().leader().isKnown()
-                                && broker.quorum().leader().leaderId() != silent.id;
+                                && broker.quorum().leader().leaderId() != unreachable.id;
         assertThat(broker.cluster().tasks.runUntil(isFound, withinMs)).isTrue();
     }
 
     /// "controller.quorum.bootstrap.servers is a list of endpoints used to establish the initial
     /// connection".
     @Test
-    void aBrokerFindsTheLeaderByABootstrapServerAlone() {
+    void brokerDiscoversLeaderThroughBootstrapServer() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
         cluster.commitOne(5_000);
         QuorumCluster.Node leader = cluster.awaitLeader(0);
@@ -54,36 +54,36 @@ class DiscoveryTest {
 
     /// KIP-595, "DescribeQuorum": the data that `kafka-metadata-quorum describe` shows.
     @Test
-    void theLeaderDescribesVotersAndObservers() {
+    void leaderDescribesVotersAndObservers() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
         QuorumCluster.Node broker = addObserver(cluster);
         cluster.tasks.runForMs(1_000);
         QuorumCluster.Node leader = cluster.awaitLeader(0);
 
-        var answers = new ArrayList<DescribeQuorumResponse>();
+        var responses = new ArrayList<DescribeQuorumResponse>();
         leader.quorum()
                 .requests()
                 .describeQuorum(
-                        describe(), new RequestOrigin((short) 2, "CONTROLLER"), answers::add);
+                        describe(), new RequestOrigin((short) 2, "CONTROLLER"), responses::add);
         cluster.tasks.runDue();
 
-        var quorum = answers.getFirst().topics().getFirst().partitions().getFirst();
+        var quorum = responses.getFirst().topics().getFirst().partitions().getFirst();
         assertThat(quorum.leaderId()).isEqualTo(leader.id);
         assertThat(quorum.leaderEpoch()).isEqualTo(leader.quorum().leader().epoch());
         assertThat(quorum.currentVoters())
                 .hasSize(3)
-                .allSatisfy(voter -> isUpToDate(voter, quorum));
+                .allSatisfy(voter -> assertUpToDate(voter, quorum));
         assertThat(quorum.observers())
                 .singleElement()
-                .satisfies(observer -> isUpToDate(observer, quorum))
+                .satisfies(observer -> assertUpToDate(observer, quorum))
                 .returns(broker.id, DescribeQuorumResponse.ReplicaState::replicaId)
                 .returns(
                         broker.directoryId,
                         DescribeQuorumResponse.ReplicaState::replicaDirectoryId);
-        assertThat(answers.getFirst().nodes()).hasSize(3);
+        assertThat(responses.getFirst().nodes()).hasSize(3);
     }
 
-    private static void isUpToDate(
+    private static void assertUpToDate(
             DescribeQuorumResponse.ReplicaState replica,
             DescribeQuorumResponse.PartitionData quorum) {
         assertThat(replica.logEndOffset()).isEqualTo(quorum.highWatermark());
@@ -105,26 +105,26 @@ class DiscoveryTest {
 
     /// An unresponsive bootstrap server only delays discovery by a timeout.
     @Test
-    void oneBootstrapServerThatAnswersIsEnough() {
+    void oneReachableBootstrapServerIsEnough() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
         cluster.commitOne(5_000);
-        QuorumCluster.Node silent = cluster.awaitLeader(0);
-        cluster.network.cutOff(silent.id);
+        QuorumCluster.Node unreachable = cluster.awaitLeader(0);
+        cluster.network.isolate(unreachable.id);
         QuorumCluster.Node broker = cluster.add(9, false);
         broker.bootstrapServers =
                 List.of(
-                        silent.endpoint,
+                        unreachable.endpoint,
                         QuorumCluster.endpoint(77),
-                        QuorumCluster.endpoint(silent.id % 3 + 1));
+                        QuorumCluster.endpoint(unreachable.id % 3 + 1));
 
         broker.start();
 
-        awaitOtherLeader(broker, silent, 12_000);
+        awaitOtherLeader(broker, unreachable, 12_000);
     }
 
     /// An observer restarts discovery as soon as its leader is down.
     @Test
-    void anObserverFollowsTheNextLeader() {
+    void observerFollowsNewLeader() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
         addObserver(cluster);
 
@@ -141,18 +141,18 @@ class DiscoveryTest {
 
     /// An observer restarts discovery after the fetch timeout if its leader is unreachable.
     @Test
-    void anObserverLeavesASilentLeader() {
+    void observerAbandonsUnreachableLeader() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
         QuorumCluster.Node broker = addObserver(cluster);
-        QuorumCluster.Node silent = cluster.awaitLeader(0);
+        QuorumCluster.Node unreachable = cluster.awaitLeader(0);
 
-        cluster.network.cutOff(silent.id);
-        awaitOtherLeader(broker, silent, 8_000);
+        cluster.network.isolate(unreachable.id);
+        awaitOtherLeader(broker, unreachable, 8_000);
     }
 
     /// With `controller.quorum.voters`, the observer queries the voters directly.
     @Test
-    void aBrokerOfStaticVotersNeedsNoBootstrapServers() {
+    void staticVotersNeedNoBootstrapServers() {
         var cluster = QuorumCluster.ofStaticVoters(3, SEED);
         QuorumCluster.Node broker = cluster.add(9, false);
         broker.staticVoters = cluster.node(1).staticVoters;
@@ -164,7 +164,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void aSearchWithoutAnAnswerIsNoStorm() {
+    void discoveryBacksOffWhileNoServerResponds() {
         var cluster = new QuorumCluster(SEED);
         QuorumCluster.Node broker = cluster.add(9, false);
         broker.bootstrapServers = List.of(QuorumCluster.endpoint(1), QuorumCluster.endpoint(2));

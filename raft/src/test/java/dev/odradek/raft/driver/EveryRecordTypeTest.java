@@ -52,7 +52,7 @@ class EveryRecordTypeTest {
     private static final int RECORDS = 600;
 
     /// Record types that leave no state in a snapshot.
-    private static final Set<MetadataRecordType> WITHOUT_TRACE =
+    private static final Set<MetadataRecordType> NOT_IN_SNAPSHOTS =
             EnumSet.of(
                     MetadataRecordType.BEGIN_TRANSACTION_RECORD,
                     MetadataRecordType.END_TRANSACTION_RECORD,
@@ -61,8 +61,8 @@ class EveryRecordTypeTest {
     @TempDir Path dir;
 
     @Test
-    void aKafkaLogOfAllTypesIsKeptInASnapshotWhenTheLogIsGone() throws Exception {
-        Set<MetadataRecordType> seen = EnumSet.copyOf(WITHOUT_TRACE);
+    void snapshotPreservesAllRecordTypesOfKafkaLog() throws Exception {
+        Set<MetadataRecordType> seen = EnumSet.copyOf(NOT_IN_SNAPSHOTS);
         for (long seed = 0; seed < 5; seed++) {
             List<VersionedRecord> records = records(seed);
             records.forEach(record -> seen.add(MetadataRecordType.fromId(typeOf(record))));
@@ -84,7 +84,7 @@ class EveryRecordTypeTest {
                     id, node.clock.wallMs(), loader.image().snapshotBatches(), _ -> {});
             node.tasks.runDue();
             node.stop();
-            dropTheLog(node.directory());
+            deleteLog(node.directory());
 
             assertThat(kafkaReadsSnapshot(node.directory(), id))
                     .as("Kafka reads our snapshot, seed %d", seed)
@@ -128,7 +128,7 @@ class EveryRecordTypeTest {
             throws Exception {
         var scheduler = new KafkaScheduler(1);
         scheduler.startup();
-        KafkaRaftLog log = kafkas(directory, scheduler);
+        KafkaRaftLog log = openKafkaLog(directory, scheduler);
         try {
             for (int from = 0; from < records.size(); from += 50) {
                 var batch = new ArrayList<SimpleRecord>();
@@ -159,7 +159,7 @@ class EveryRecordTypeTest {
         return buffer.array();
     }
 
-    private static KafkaRaftLog kafkas(Path directory, KafkaScheduler scheduler)
+    private static KafkaRaftLog openKafkaLog(Path directory, KafkaScheduler scheduler)
             throws IOException {
         return KafkaRaftLog.createLog(
                 new TopicPartition("__cluster_metadata", 0),
@@ -172,7 +172,7 @@ class EveryRecordTypeTest {
                 1);
     }
 
-    private static void dropTheLog(Path directory) throws IOException {
+    private static void deleteLog(Path directory) throws IOException {
         try (var files = Files.newDirectoryStream(directory, "*.{log,index,timeindex,snapshot}")) {
             for (Path file : files) {
                 Files.delete(file);
@@ -185,7 +185,7 @@ class EveryRecordTypeTest {
             throws Exception {
         var scheduler = new KafkaScheduler(1);
         scheduler.startup();
-        KafkaRaftLog log = kafkas(directory, scheduler);
+        KafkaRaftLog log = openKafkaLog(directory, scheduler);
         var delta = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
         var snapshot =
                 log.readSnapshot(

@@ -15,7 +15,7 @@ class FailoverTest {
     /// pre-vote (KIP-996) without waiting for the fetch timeout.
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
-    void aKilledLeaderHasASuccessorWithinATenthOfASecond(int size) {
+    void replacesKilledLeaderWithin100Ms(int size) {
         for (long seed = SEED; seed < SEED + 20; seed++) {
             var cluster = QuorumCluster.ofVoters(size, seed);
             cluster.commitOne(5_000);
@@ -29,7 +29,7 @@ class FailoverTest {
 
     /// Kills the leader together with the voter that would start the election first.
     @Test
-    void twoVotersOfFiveThatDieTogetherAreReplacedAtOnce() {
+    void electsLeaderQuicklyWhenTwoOfFiveVotersFail() {
         var cluster = QuorumCluster.ofVoters(5, SEED);
         cluster.commitOne(5_000);
         QuorumCluster.Node leader = cluster.awaitLeader(0);
@@ -42,7 +42,7 @@ class FailoverTest {
     /// KIP-595, "EndQuorumEpoch": the resigning leader names its preferred successors.
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
-    void aLeaderThatShutsDownHasASuccessorAtOnce(int size) {
+    void replacesLeaderImmediatelyOnGracefulShutdown(int size) {
         var cluster = QuorumCluster.ofVoters(size, SEED);
         cluster.commitOne(5_000);
         QuorumCluster.Node leader = cluster.awaitLeader(0);
@@ -57,12 +57,12 @@ class FailoverTest {
     /// The leader can no longer commit, but the other voters have all committed records and can
     /// take over.
     @Test
-    void aLeaderThatSendsDamagedRecordsIsReplaced() {
+    void replacesLeaderThatSendsCorruptRecords() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
         cluster.commitOne(5_000);
         cluster.converge(1_000);
         QuorumCluster.Node leader = cluster.awaitLeader(0);
-        cluster.network.rottenNode = leader.id;
+        cluster.network.corruptNode = leader.id;
         leader.quorum()
                 .append(leader.quorum().leader().epoch(), List.of(TestQuorum.config("x", "y")));
         int before = cluster.network.requestsSent;
@@ -80,7 +80,7 @@ class FailoverTest {
     }
 
     @Test
-    void allThreeCanBeStoppedOneAfterTheOther() {
+    void stopsAllVotersInSequenceWithoutDelay() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
         cluster.commitOne(5_000);
         long start = cluster.clock.monotonicMs();
@@ -94,12 +94,12 @@ class FailoverTest {
 
     /// KIP-595, "Fetch": followers start an election when the fetch timeout expires.
     @Test
-    void aLeaderThatIsCutOffIsReplacedAndFollowsAfterwards() {
+    void partitionedLeaderIsReplacedAndRejoinsAsFollower() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
         cluster.commitOne(5_000);
         QuorumCluster.Node old = cluster.awaitLeader(0);
 
-        cluster.network.cutOff(old.id);
+        cluster.network.isolate(old.id);
         assertThat(cluster.tasks.runUntil(() -> cluster.leader() != old, 6_000)).isTrue();
         cluster.commitOne(1_000);
         cluster.network.heal();
@@ -111,7 +111,7 @@ class FailoverTest {
 
     /// The leader's endpoints can be read from any thread.
     @Test
-    void everyNodeKnowsWhereTheLeaderListens() {
+    void everyNodeKnowsLeaderEndpoints() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
         cluster.commitOne(5_000);
         cluster.converge(1_000);

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests that Apache Kafka 4.3.1 and Odradek can open each other's metadata log directories.
 class KafkaDirectoryTest {
-    private static final List<String> KAFKAS_FILES =
+    private static final List<String> KAFKA_FILES =
             List.of(
                     "00000000000000000000-0000000000.checkpoint",
                     "00000000000000000000.index",
@@ -50,15 +50,15 @@ class KafkaDirectoryTest {
                     "leader-epoch-checkpoint",
                     "partition.metadata",
                     "quorum-state");
-    private static final long KAFKAS_END_OFFSET = 55;
+    private static final long KAFKA_END_OFFSET = 55;
 
     @TempDir Path dir;
 
     /// Returns a node on a directory that Kafka wrote in one run, during which a topic was created.
-    private TestQuorum leftByKafka() throws IOException {
+    private TestQuorum onKafkaDirectory() throws IOException {
         var node = new TestQuorum(dir);
         Files.createDirectories(node.directory());
-        for (String name : KAFKAS_FILES) {
+        for (String name : KAFKA_FILES) {
             try (InputStream in =
                     Objects.requireNonNull(
                             getClass()
@@ -72,19 +72,19 @@ class KafkaDirectoryTest {
     }
 
     @Test
-    void aDirectoryLeftByKafkaIsLedOnInTheNextEpoch() throws IOException {
-        var node = leftByKafka();
-        node.local = TestQuorum.kafkasVoter();
+    void leadsKafkaDirectoryInNextEpoch() throws IOException {
+        var node = onKafkaDirectory();
+        node.local = TestQuorum.kafkaVoter();
         node.start();
 
         assertThat(node.quorum.leader()).isEqualTo(new LeaderAndEpoch(1, 2));
-        assertThat(node.quorum.highWatermark()).isEqualTo(KAFKAS_END_OFFSET + 1);
+        assertThat(node.quorum.highWatermark()).isEqualTo(KAFKA_END_OFFSET + 1);
         assertThat(node.quorum.kraftVersion()).isEqualTo((short) 1);
         assertThat(node.recorder.events)
                 .endsWith("batch 55-55", "leader 1 in 2")
                 .contains("batch 0-2", "batch 3-11");
         assertThat(node.recorder.records)
-                .hasSize((int) KAFKAS_END_OFFSET - 3)
+                .hasSize((int) KAFKA_END_OFFSET - 3)
                 .extracting(r -> r.message().getClass().getSimpleName())
                 .contains(
                         "FeatureLevelRecord",
@@ -97,12 +97,12 @@ class KafkaDirectoryTest {
     }
 
     @Test
-    void kafkasRecordsAreEncodedAgainToTheSameBytes() throws IOException {
-        var node = leftByKafka();
-        node.local = TestQuorum.kafkasVoter();
+    void reencodesKafkaRecordsToSameBytes() throws IOException {
+        var node = onKafkaDirectory();
+        node.local = TestQuorum.kafkaVoter();
         node.start();
-        byte[] kafkas = Files.readAllBytes(node.directory().resolve("00000000000000000000.log"));
-        String all = ByteBufUtil.hexDump(kafkas);
+        byte[] kafkaLog = Files.readAllBytes(node.directory().resolve("00000000000000000000.log"));
+        String all = ByteBufUtil.hexDump(kafkaLog);
 
         for (VersionedRecord record : node.recorder.records) {
             ByteBuf bytes = Unpooled.buffer();
@@ -113,8 +113,8 @@ class KafkaDirectoryTest {
     }
 
     @Test
-    void aNodeThatIsNoVoterOfTheDirectoryOnlyObserves() throws IOException {
-        var node = leftByKafka().start();
+    void nodeOutsideVoterSetIsObserver() throws IOException {
+        var node = onKafkaDirectory().start();
 
         assertThat(node.quorum.leader().isLeader(1)).isFalse();
         assertThat(node.recorder.records).isEmpty();
@@ -122,9 +122,9 @@ class KafkaDirectoryTest {
     }
 
     @Test
-    void kafkaReadsWhatWeAppendedToItsDirectory() throws Exception {
-        var node = leftByKafka();
-        node.local = TestQuorum.kafkasVoter();
+    void kafkaReadsRecordsAppendedToItsDirectory() throws Exception {
+        var node = onKafkaDirectory();
+        node.local = TestQuorum.kafkaVoter();
         node.start();
         var added = TestQuorum.config("added", "by us");
         node.quorum.append(2, List.of(added, added));
@@ -136,7 +136,7 @@ class KafkaDirectoryTest {
 
         List<String> records = kafkaReads(node.directory());
 
-        assertThat(records).hasSize((int) KAFKAS_END_OFFSET + 1 + 2);
+        assertThat(records).hasSize((int) KAFKA_END_OFFSET + 1 + 2);
         assertThat(records.get(55)).startsWith("control");
         assertThat(records.get(57)).contains("ConfigRecord").contains("by us");
         String dumped = dump(node.directory());
@@ -152,10 +152,10 @@ class KafkaDirectoryTest {
     }
 
     @Test
-    void kafkaReadsADirectoryThatWeBegan() throws Exception {
+    void kafkaReadsDirectoryCreatedByOdradek() throws Exception {
         var node = new TestQuorum(dir);
         new SnapshotFiles(node.disk, node.directory())
-                .writeBootstrap((short) 1, TestQuorum.soleVoter(), node.clock.wallMs());
+                .writeBootstrap((short) 1, TestQuorum.singleVoter(), node.clock.wallMs());
         node.segmentBytes = 500;
         node.start();
         for (int i = 0; i < 30; i++) {
@@ -178,10 +178,10 @@ class KafkaDirectoryTest {
     }
 
     @Test
-    void aLogWithoutItsStartOrASnapshotIsRefusedInOneLine() throws Exception {
+    void rejectsLogWhoseStartIsNotCoveredBySnapshot() throws Exception {
         var node = new TestQuorum(dir);
         new SnapshotFiles(node.disk, node.directory())
-                .writeBootstrap((short) 1, TestQuorum.soleVoter(), node.clock.wallMs());
+                .writeBootstrap((short) 1, TestQuorum.singleVoter(), node.clock.wallMs());
         node.segmentBytes = 500;
         node.start();
         for (int i = 0; i < 30; i++) {

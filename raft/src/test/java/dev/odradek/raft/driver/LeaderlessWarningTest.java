@@ -15,14 +15,14 @@ class LeaderlessWarningTest {
     private final SimTasks tasks = new SimTasks(new SimClock(), new Random(1));
     private final List<String> lines = new ArrayList<>();
     private VoterSet voters = new VoterSet(List.of());
-    private final LeaderlessWarning time =
+    private final LeaderlessWarning warning =
             new LeaderlessWarning(tasks.queue("raft", 10), () -> voters, lines::add);
 
-    private void heard(int id, boolean answers) {
-        time.recordOutcome(
+    private void recordOutcome(int id, boolean responded) {
+        warning.recordOutcome(
                 id,
                 List.of(QuorumCluster.endpoint(Math.abs(id))),
-                answers
+                responded
                         ? new QuorumPeers.Outcome.Unsupported()
                         : new QuorumPeers.Outcome.Failed(true));
     }
@@ -32,16 +32,16 @@ class LeaderlessWarningTest {
     }
 
     @Test
-    void itNamesTheMajorityThatIsMissingAndWhoIsSilentOnce() {
+    void warnsOnceWithRequiredMajorityAndUnresponsiveVoters() {
         voters = new VoterSet(List.of(voter(1), voter(2), voter(3)));
-        time.begin();
-        heard(2, false);
-        heard(3, false);
-        heard(2, true);
+        warning.begin();
+        recordOutcome(2, false);
+        recordOutcome(3, false);
+        recordOutcome(2, true);
         tasks.runForMs(LeaderlessWarning.DELAY_MS - 1);
         assertThat(lines).isEmpty();
 
-        time.begin();
+        warning.begin();
         tasks.runForMs(60_000);
         assertThat(lines)
                 .containsExactly(
@@ -49,9 +49,9 @@ class LeaderlessWarningTest {
     }
 
     @Test
-    void aBrokerNamesTheControllersThatItKnows() {
-        time.begin();
-        heard(-2, false);
+    void brokerWarningListsUnresponsiveControllers() {
+        warning.begin();
+        recordOutcome(-2, false);
         tasks.runForMs(LeaderlessWarning.DELAY_MS);
         assertThat(lines)
                 .containsExactly(
@@ -59,13 +59,13 @@ class LeaderlessWarningTest {
     }
 
     @Test
-    void anElectionIsNothingToTell() {
-        time.begin();
+    void doesNotWarnAboutShortElections() {
+        warning.begin();
         tasks.runForMs(LeaderlessWarning.DELAY_MS / 2);
-        time.end();
-        time.begin();
+        warning.end();
+        warning.begin();
         tasks.runForMs(LeaderlessWarning.DELAY_MS / 2);
-        time.end();
+        warning.end();
         tasks.runForMs(60_000);
         assertThat(lines).isEmpty();
     }

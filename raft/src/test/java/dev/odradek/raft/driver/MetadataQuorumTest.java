@@ -34,12 +34,12 @@ class MetadataQuorumTest {
     private TestQuorum formatted() throws IOException {
         var node = new TestQuorum(dir);
         new SnapshotFiles(node.disk, node.directory())
-                .writeBootstrap((short) 1, TestQuorum.soleVoter(), node.clock.wallMs());
+                .writeBootstrap((short) 1, TestQuorum.singleVoter(), node.clock.wallMs());
         return node;
     }
 
     @Test
-    void aSoleVoterLeadsAtOnceAndRewritesTheVotersIntoItsLog() throws IOException {
+    void singleVoterLeadsImmediatelyAndAppendsVoters() throws IOException {
         var node = formatted().start();
 
         assertThat(node.quorum.leader()).isEqualTo(new LeaderAndEpoch(1, 1));
@@ -69,7 +69,7 @@ class MetadataQuorumTest {
                                 0,
                                 "format",
                                 (short) 1,
-                                TestQuorum.soleVoter())) {
+                                TestQuorum.singleVoter())) {
             writer.append(List.of(formatted));
             writer.finish();
         }
@@ -82,7 +82,7 @@ class MetadataQuorumTest {
     }
 
     @Test
-    void recordsOfTheFormatAreNotReplayed() throws IOException {
+    void skipsBootstrapCheckpointIfLogHasBootstrapRecords() throws IOException {
         var bootstrap =
                 VersionedRecord.of(
                         new FeatureLevelRecord().name("metadata.version").featureLevel((short) 30),
@@ -92,7 +92,7 @@ class MetadataQuorumTest {
     }
 
     @Test
-    void logWithoutBootstrapRecordsStillBuildsOnTheFormat() throws IOException {
+    void replaysBootstrapCheckpointIfLogHasNoBootstrapRecords() throws IOException {
         var formatted = TestQuorum.config("a", "1");
         var later = TestQuorum.config("b", "2");
 
@@ -100,7 +100,7 @@ class MetadataQuorumTest {
     }
 
     @Test
-    void withStaticVotersTheElectionIsKeptInTheOldFormat() throws IOException {
+    void staticVotersUseQuorumStateVersion0() throws IOException {
         var node = new TestQuorum(dir);
         node.staticVoters = new VoterSet(List.of(VoterNode.ofStatic(1, TestQuorum.ENDPOINT)));
         node.start();
@@ -118,7 +118,7 @@ class MetadataQuorumTest {
 
     /// A leader that steps down fails its delayed fetches before it persists its vote.
     @Test
-    void anAnswerThatNobodyTakesKeepsNoVoteFromTheDisk() throws IOException {
+    void persistsVoteDespiteFailingResponseCallback() throws IOException {
         var node = formatted().start();
         node.quorum
                 .requests()
@@ -129,7 +129,7 @@ class MetadataQuorumTest {
                             throw new IllegalStateException("gone");
                         });
         node.tasks.runDue();
-        var answers = new ArrayList<VoteResponse>();
+        var responses = new ArrayList<VoteResponse>();
         var vote =
                 new VoteRequest.PartitionData()
                         .replicaEpoch(7)
@@ -147,11 +147,11 @@ class MetadataQuorumTest {
 
         node.quorum
                 .requests()
-                .vote(request, new RequestOrigin((short) 2, "CONTROLLER"), answers::add);
+                .vote(request, new RequestOrigin((short) 2, "CONTROLLER"), responses::add);
         assertThatThrownBy(node.tasks::runDue).hasMessage("gone");
         node.tasks.runDue();
 
-        assertThat(answers.getFirst().topics().getFirst().partitions().getFirst().voteGranted())
+        assertThat(responses.getFirst().topics().getFirst().partitions().getFirst().voteGranted())
                 .isTrue();
         assertThat(Files.readString(node.directory().resolve("quorum-state")))
                 .contains("\"leaderEpoch\":7,\"votedId\":2");
@@ -179,14 +179,14 @@ class MetadataQuorumTest {
 
     /// While a snapshot is being written in the background, a newer one may arrive from the leader.
     @Test
-    void aSnapshotThatIsDoneTooLateIsNotKept() throws IOException {
+    void deletesSnapshotThatCompletesAfterNewerOne() throws IOException {
         var node = formatted().start();
         node.stop();
         var store = TestQuorum.openStore(node.disk, node.clock, dir, 1_000);
         var late = new OffsetAndEpoch(10, 1);
         var newer = new OffsetAndEpoch(20, 2);
         try (var writer =
-                store.snapshotFiles().create(late, 0, 0, "1", (short) 1, TestQuorum.soleVoter())) {
+                store.snapshotFiles().create(late, 0, 0, "1", (short) 1, TestQuorum.singleVoter())) {
             writer.finish();
         }
         store.replaceLogWith(newer);
@@ -199,7 +199,7 @@ class MetadataQuorumTest {
     }
 
     @Test
-    void whatIsAppendedIsToldWhenCommittedAndAgainAfterARestart() throws IOException {
+    void notifiesListenerOnCommitAndAfterRestart() throws IOException {
         var node = formatted().start();
         var first = TestQuorum.config("a", "1");
         var second = TestQuorum.config("b", "2");
@@ -223,7 +223,7 @@ class MetadataQuorumTest {
     }
 
     @Test
-    void anAppendOfAnotherEpochIsRefused() throws IOException {
+    void rejectsAppendInWrongEpoch() throws IOException {
         var node = formatted().start();
 
         assertThatThrownBy(() -> node.quorum.append(7, List.of(TestQuorum.config("a", "1"))))
@@ -232,7 +232,7 @@ class MetadataQuorumTest {
     }
 
     @Test
-    void whatFitsNoBatchIsRefusedAndNothingIsLost() throws IOException {
+    void rejectsOversizedBatchAndAcceptsLaterAppends() throws IOException {
         var node = formatted().start();
         var large = TestQuorum.config("a", "x".repeat(30_000));
         var many = new ArrayList<VersionedRecord>();
@@ -251,7 +251,7 @@ class MetadataQuorumTest {
     }
 
     @Test
-    void aSnapshotIsToldFirstAndOldLogGoesWithTheOldSnapshots() throws IOException {
+    void replaysSnapshotFirstAndDeletesOldSegmentsWithOldSnapshots() throws IOException {
         var node = formatted();
         node.retentionBytes = 1_000;
         node.segmentBytes = 600;
@@ -276,7 +276,7 @@ class MetadataQuorumTest {
         node.start();
         assertThat(node.recorder.events).startsWith("leader -1 in 1", "snapshot 20-1");
         assertThat(node.recorder.records).hasSize(1 + 3).startsWith(kept);
-        assertThat(node.quorum.voters()).isEqualTo(TestQuorum.soleVoter());
+        assertThat(node.quorum.voters()).isEqualTo(TestQuorum.singleVoter());
         assertThat(node.quorum.leader()).isEqualTo(new LeaderAndEpoch(1, 2));
         assertThat(node.failures).isEmpty();
         node.stop();
@@ -289,7 +289,7 @@ class MetadataQuorumTest {
     }
 
     @Test
-    void theLogAloneTellsTheEpochWhenQuorumStateIsGone() throws IOException {
+    void recoversEpochFromLogWithoutQuorumState() throws IOException {
         var node = formatted().start();
         node.stop();
         node.start();
@@ -303,7 +303,7 @@ class MetadataQuorumTest {
     }
 
     @Test
-    void aTornBatchAtTheEndIsCutOff() throws IOException {
+    void truncatesTornBatchAtEndOfLog() throws IOException {
         var node = formatted().start();
         var kept = TestQuorum.config("kept", "1");
         node.quorum.append(1, List.of(kept));
@@ -323,7 +323,7 @@ class MetadataQuorumTest {
     }
 
     @Test
-    void aFullDiskEndsTheReplicaWithoutAnAnswer() throws IOException {
+    void writeFailureStopsReplicaWithoutCommitting() throws IOException {
         var node = formatted().start();
         node.recorder.clear();
         node.store.log().close();
@@ -338,7 +338,7 @@ class MetadataQuorumTest {
     }
 
     @Test
-    void aListenerThatCannotFollowTheLogEndsTheReplica() throws IOException {
+    void listenerFailureStopsReplica() throws IOException {
         var node = formatted().start();
         var bug = new IllegalStateException("cannot be replayed");
         node.quorum.register(
@@ -368,7 +368,7 @@ class MetadataQuorumTest {
     }
 
     @Test
-    void resigningStopsAppendsAndLeadsToANewEpoch() throws IOException {
+    void resigningStopsAppendsUntilNewEpoch() throws IOException {
         var node = formatted().start();
         node.quorum.resign(1);
         node.tasks.runDue();
@@ -384,32 +384,32 @@ class MetadataQuorumTest {
     }
 
     @Test
-    void anObserverFetchesRecordsAndWaitsForMore() throws IOException {
+    void observerFetchesRecordsAndWaitsForMore() throws IOException {
         var node = formatted().start();
-        var answers = new ArrayList<FetchResponse>();
+        var responses = new ArrayList<FetchResponse>();
         var origin = new RequestOrigin((short) 17, "CONTROLLER");
 
-        node.quorum.requests().fetch(fetch(0, 0), origin, answers::add);
+        node.quorum.requests().fetch(fetch(0, 0), origin, responses::add);
         node.tasks.runDue();
-        FetchResponse.PartitionData data = partition(answers.getFirst());
+        FetchResponse.PartitionData data = partition(responses.getFirst());
         assertThat(data.errorCode()).isEqualTo(ErrorCode.NONE.code());
         assertThat(data.highWatermark()).isEqualTo(3);
         assertThat(data.records()).isNotNull();
         assertThat(data.currentLeader().leaderId()).isEqualTo(1);
-        assertThat(answers.getFirst().nodeEndpoints().getFirst().port()).isEqualTo(19393);
+        assertThat(responses.getFirst().nodeEndpoints().getFirst().port()).isEqualTo(19393);
 
-        node.quorum.requests().fetch(fetch(3, 3), origin, answers::add);
+        node.quorum.requests().fetch(fetch(3, 3), origin, responses::add);
         node.tasks.runDue();
-        assertThat(answers).hasSize(1);
+        assertThat(responses).hasSize(1);
         node.quorum.append(1, List.of(TestQuorum.config("a", "1")));
         node.tasks.runDue();
-        assertThat(answers).hasSize(2);
+        assertThat(responses).hasSize(2);
 
-        node.quorum.requests().fetch(fetch(4, 4), origin, answers::add);
+        node.quorum.requests().fetch(fetch(4, 4), origin, responses::add);
         node.tasks.runForMs(499);
-        assertThat(answers).hasSize(2);
+        assertThat(responses).hasSize(2);
         node.tasks.runForMs(1);
-        assertThat(answers).hasSize(3);
+        assertThat(responses).hasSize(3);
 
         var described = new ArrayList<DescribeQuorumResponse>();
         node.quorum
@@ -435,35 +435,35 @@ class MetadataQuorumTest {
     }
 
     @Test
-    void anObserverWithoutRecordsIsSentToTheSnapshotAndFetchesItInPieces() throws IOException {
+    void emptyObserverFetchesSnapshotInChunks() throws IOException {
         var node = formatted().start();
         node.quorum.append(1, List.of(TestQuorum.config("a", "1")));
         node.tasks.runDue();
         snapshot(node, new OffsetAndEpoch(4, 1), TestQuorum.config("a", "1"), new ArrayList<>());
-        var answers = new ArrayList<FetchResponse>();
+        var responses = new ArrayList<FetchResponse>();
         var origin = new RequestOrigin((short) 17, "CONTROLLER");
 
-        node.quorum.requests().fetch(fetch(0, 0), origin, answers::add);
+        node.quorum.requests().fetch(fetch(0, 0), origin, responses::add);
         node.tasks.runDue();
-        assertThat(partition(answers.getFirst()).snapshotId().endOffset()).isEqualTo(4);
+        assertThat(partition(responses.getFirst()).snapshotId().endOffset()).isEqualTo(4);
 
         byte[] file =
                 Files.readAllBytes(
                         node.directory().resolve("00000000000000000004-0000000001.checkpoint"));
         var fetched = new java.io.ByteArrayOutputStream();
         while (fetched.size() < file.length) {
-            var pieces = new ArrayList<FetchSnapshotResponse>();
+            var chunks = new ArrayList<FetchSnapshotResponse>();
             node.quorum
                     .requests()
                     .fetchSnapshot(
                             fetchSnapshot(4, fetched.size(), 100),
                             new RequestOrigin((short) 1, "CONTROLLER"),
-                            pieces::add);
+                            chunks::add);
             node.tasks.runDue();
-            var piece = pieces.getFirst().topics().getFirst().partitions().getFirst();
-            assertThat(piece.size()).isEqualTo(file.length);
+            var chunk = chunks.getFirst().topics().getFirst().partitions().getFirst();
+            assertThat(chunk.size()).isEqualTo(file.length);
             var bytes =
-                    ((dev.odradek.wire.codec.BufferedRecords) piece.unalignedRecords()).buffer();
+                    ((dev.odradek.wire.codec.BufferedRecords) chunk.unalignedRecords()).buffer();
             assertThat(bytes.readableBytes()).isBetween(1, 100);
             bytes.readBytes(fetched, bytes.readableBytes());
         }
@@ -475,20 +475,20 @@ class MetadataQuorumTest {
     }
 
     private static ErrorCode snapshotError(TestQuorum node, long offset, long position) {
-        var answers = new ArrayList<FetchSnapshotResponse>();
+        var responses = new ArrayList<FetchSnapshotResponse>();
         node.quorum
                 .requests()
                 .fetchSnapshot(
                         fetchSnapshot(offset, position, 100),
                         new RequestOrigin((short) 1, "CONTROLLER"),
-                        answers::add);
+                        responses::add);
         node.tasks.runDue();
         return ErrorCode.of(
-                answers.getFirst().topics().getFirst().partitions().getFirst().errorCode());
+                responses.getFirst().topics().getFirst().partitions().getFirst().errorCode());
     }
 
     @Test
-    void requestsOfAnotherClusterOrPartitionAreRefused() throws IOException {
+    void rejectsRequestsForOtherClusterOrPartition() throws IOException {
         var node = formatted().start();
         var fetches = new ArrayList<FetchResponse>();
         var votes = new ArrayList<VoteResponse>();

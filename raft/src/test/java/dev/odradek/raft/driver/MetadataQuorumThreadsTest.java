@@ -32,7 +32,7 @@ class MetadataQuorumThreadsTest {
     @TempDir Path dir;
 
     @Test
-    void appendsOfSeveralThreadsAreCommittedAtTheOffsetsTheyWereGiven() throws Exception {
+    void concurrentAppendsCommitAtTheirAssignedOffsets() throws Exception {
         var failures = new AtomicReference<Throwable>();
         Clock clock = Clock.system();
         var tasks = new ThreadTasks(clock, (_, failure) -> failures.set(failure));
@@ -98,7 +98,7 @@ class MetadataQuorumThreadsTest {
             throws IOException {
         var disk = new RealDisk();
         new SnapshotFiles(disk, dir.resolve(PartitionMetadataLog.DIRECTORY_NAME))
-                .writeBootstrap((short) 1, TestQuorum.soleVoter(), clock.wallMs());
+                .writeBootstrap((short) 1, TestQuorum.singleVoter(), clock.wallMs());
         MetadataStore store = TestQuorum.openStore(disk, clock, dir, 8 * 1024 * 1024);
         return new MetadataQuorum(
                 MetadataQuorumConfig.of(

@@ -41,7 +41,7 @@ final class QuorumCluster {
     final TreeMap<Integer, Node> nodes = new TreeMap<>();
     private final RandomGenerator random;
     private long retentionBytes = -1;
-    private int valuesMade;
+    private int valueCount;
 
     QuorumCluster(long seed) {
         this.random = new SplittableRandom(seed);
@@ -146,7 +146,7 @@ final class QuorumCluster {
     }
 
     String nextValue() {
-        return "v" + ++valuesMade;
+        return "v" + ++valueCount;
     }
 
     /// Waits until the listeners of all running nodes have received the same records.
@@ -256,7 +256,7 @@ final class QuorumCluster {
 
         void start() {
             int mine = ++incarnation;
-            var ownTasks = new MortalTasks(tasks, () -> incarnation == mine, this::kill);
+            var ownTasks = new KillableTasks(tasks, () -> incarnation == mine, this::kill);
             Disk mount = disk.mount();
             try {
                 mount.createDirectories(LOG_DIR);

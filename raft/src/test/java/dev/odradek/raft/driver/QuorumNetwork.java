@@ -36,11 +36,11 @@ final class QuorumNetwork {
 
     private final QuorumCluster cluster;
     private final TaskQueue wire;
-    private final Set<Integer> silent = new HashSet<>();
+    private final Set<Integer> isolated = new HashSet<>();
     private final List<Exchange> open = new ArrayList<>();
     int requestsSent;
     // The node that sends corrupt records in its fetch responses, or 0 for none.
-    int rottenNode;
+    int corruptNode;
 
     QuorumNetwork(QuorumCluster cluster) {
         this.cluster = cluster;
@@ -48,12 +48,12 @@ final class QuorumNetwork {
     }
 
     /// Drops all further messages to and from the node.
-    void cutOff(int node) {
-        silent.add(node);
+    void isolate(int node) {
+        isolated.add(node);
     }
 
     void heal() {
-        silent.clear();
+        isolated.clear();
     }
 
     /// Resets all connections to the node.
@@ -96,7 +96,7 @@ final class QuorumNetwork {
     }
 
     private boolean isCut(QuorumCluster.Node from, QuorumCluster.Node to) {
-        return silent.contains(from.id) || silent.contains(to.id);
+        return isolated.contains(from.id) || isolated.contains(to.id);
     }
 
     private void deliver(Exchange exchange, Message request) {
@@ -149,8 +149,8 @@ final class QuorumNetwork {
                 copy,
                 new RequestOrigin(version, "CONTROLLER"),
                 response -> {
-                    if (exchange.to.id == rottenNode && response instanceof FetchResponse fetched) {
-                        damage(fetched);
+                    if (exchange.to.id == corruptNode && response instanceof FetchResponse fetched) {
+                        corrupt(fetched);
                     }
                     ByteBuf bytes = bytes(response, version);
                     wire.schedule(
@@ -168,7 +168,7 @@ final class QuorumNetwork {
                 });
     }
 
-    private static void damage(FetchResponse response) {
+    private static void corrupt(FetchResponse response) {
         FetchResponse.PartitionData partition =
                 response.responses().getFirst().partitions().getFirst();
         if (partition.records() instanceof BufferedRecords(var records) && records.isReadable()) {

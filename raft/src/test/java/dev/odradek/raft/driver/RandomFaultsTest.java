@@ -29,7 +29,7 @@ class RandomFaultsTest {
     private final Map<Integer, Integer> leaderOfEpoch = new HashMap<>();
 
     @Test
-    void whatWasCommittedStaysAndTheHealedQuorumGoesOn() {
+    void keepsCommittedRecordsAndRecoversAfterFaults() {
         Seeds.forEach(
                 6,
                 seed -> {
@@ -52,14 +52,14 @@ class RandomFaultsTest {
             node.start();
         }
         for (int i = 0; i < STEPS; i++) {
-            disturb(cluster, random);
+            runRandomAction(cluster, random);
             cluster.tasks.runForMs(random.nextInt(random.nextInt(5) == 0 ? 3_000 : 100));
             check(cluster);
         }
 
         cluster.network.heal();
         for (QuorumCluster.Node node : cluster.nodes.values()) {
-            node.disk.crashNever();
+            node.disk.cancelCrash();
             if (!node.isUp()) {
                 node.start();
             }
@@ -71,7 +71,7 @@ class RandomFaultsTest {
         assertThat(cluster.awaitLeader(0).names()).isEqualTo(committed);
     }
 
-    private void disturb(QuorumCluster cluster, RandomGenerator random) {
+    private void runRandomAction(QuorumCluster cluster, RandomGenerator random) {
         QuorumCluster.Node node = cluster.node(1 + random.nextInt(NODES));
         switch (random.nextInt(14)) {
             case 0 -> {
@@ -89,7 +89,7 @@ class RandomFaultsTest {
                     node.disk.crashIn(1 + random.nextInt(30));
                 }
             }
-            case 3 -> cluster.network.cutOff(node.id);
+            case 3 -> cluster.network.isolate(node.id);
             case 4 -> {
                 cluster.network.heal();
                 if (random.nextInt(4) == 0) {
@@ -103,7 +103,7 @@ class RandomFaultsTest {
             case 8, 9, 10 -> {
                 for (QuorumCluster.Node other : cluster.nodes.values()) {
                     if (!other.isUp()) {
-                        other.disk.crashNever();
+                        other.disk.cancelCrash();
                         other.start();
                     }
                 }
@@ -157,7 +157,7 @@ class RandomFaultsTest {
                                                             .host(node.endpoint.host())
                                                             .port(node.endpoint.port()))),
                             ORIGIN,
-                            answer -> assertThat(answer.errorCode()).isNotEqualTo((short) -1));
+                            response -> assertThat(response.errorCode()).isNotEqualTo((short) -1));
         }
     }
 
@@ -172,8 +172,8 @@ class RandomFaultsTest {
                                     .voterId(node.id)
                                     .voterDirectoryId(node.directoryId),
                             ORIGIN,
-                            answer ->
-                                    assertThat(ErrorCode.of(answer.errorCode()))
+                            response ->
+                                    assertThat(ErrorCode.of(response.errorCode()))
                                             .isNotEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR));
         }
     }

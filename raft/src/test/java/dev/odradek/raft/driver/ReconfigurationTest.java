@@ -24,7 +24,7 @@ class ReconfigurationTest {
     /// AddRaftVoter: the new voter starts as an observer, the leader checks its supported versions,
     /// and it then counts toward the majority.
     @Test
-    void anObserverThatHasCaughtUpBecomesAVoter() {
+    void addsCaughtUpObserverAsVoter() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
         QuorumCluster.Node fourth = observer(cluster, 4);
         cluster.commitOne(5_000);
@@ -40,7 +40,7 @@ class ReconfigurationTest {
     }
 
     @Test
-    void whatCannotBeAddedIsToldSo() {
+    void rejectsInvalidVoterChanges() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
         QuorumCluster.Node fourth = observer(cluster, 4);
         cluster.commitOne(5_000);
@@ -67,7 +67,7 @@ class ReconfigurationTest {
 
     /// RemoveRaftVoter: a leader that removes itself resigns once the change is committed.
     @Test
-    void aLeaderThatIsRemovedHandsOver() {
+    void removedLeaderResigns() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
         cluster.commitOne(5_000);
         cluster.converge(1_000);
@@ -85,7 +85,7 @@ class ReconfigurationTest {
     /// KIP-853 allows at most one uncommitted voter change. A change that has timed out still
     /// counts (KAFKA-20740).
     @Test
-    void aChangeThatTimedOutStillKeepsTheNextOneOff() {
+    void timedOutUncommittedChangeBlocksNextChange() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
         QuorumCluster.Node fourth = observer(cluster, 4);
         cluster.commitOne(5_000);
@@ -96,15 +96,15 @@ class ReconfigurationTest {
 
         // The new voter is reachable but the majority is not, so the change is appended but not
         // committed.
-        others.forEach(cluster.network::cutOff);
-        var answers = new ArrayList<AddRaftVoterResponse>();
-        leader.quorum().requests().addRaftVoter(addRequest(fourth), ORIGIN, answers::add);
+        others.forEach(cluster.network::isolate);
+        var responses = new ArrayList<AddRaftVoterResponse>();
+        leader.quorum().requests().addRaftVoter(addRequest(fourth), ORIGIN, responses::add);
         cluster.tasks.runForMs(50);
-        assertThat(answers).isEmpty();
+        assertThat(responses).isEmpty();
         assertThat(remove(leader, cluster.node(others.getFirst()).key()))
                 .isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
-        assertThat(cluster.tasks.runUntil(() -> !answers.isEmpty(), 2_500)).isTrue();
-        assertThat(ErrorCode.of(answers.getFirst().errorCode()))
+        assertThat(cluster.tasks.runUntil(() -> !responses.isEmpty(), 2_500)).isTrue();
+        assertThat(ErrorCode.of(responses.getFirst().errorCode()))
                 .isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
         assertThat(leader.leads()).isTrue();
         assertThat(remove(leader, cluster.node(others.getFirst()).key()))
@@ -122,22 +122,22 @@ class ReconfigurationTest {
     /// With `controller.quorum.auto.join.enable`, a controller adds itself as a voter. After a
     /// reformat, it first removes its old voter entry.
     @Test
-    void aControllerThatWasFormattedAnewTakesItsPlaceAgain() {
+    void reformattedControllerRejoinsAutomatically() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
         cluster.commitOne(5_000);
         cluster.converge(1_000);
         QuorumCluster.Node lost = cluster.node(cluster.awaitLeader(0).id % 3 + 1);
         lost.kill();
-        QuorumCluster.Node anew = cluster.add(lost.id, true);
-        anew.directoryId = new Uuid(9, 9);
-        anew.autoJoin = true;
-        anew.bootstrapServers = List.of(QuorumCluster.endpoint(cluster.awaitLeader(0).id));
+        QuorumCluster.Node reformatted = cluster.add(lost.id, true);
+        reformatted.directoryId = new Uuid(9, 9);
+        reformatted.autoJoin = true;
+        reformatted.bootstrapServers = List.of(QuorumCluster.endpoint(cluster.awaitLeader(0).id));
 
-        anew.start();
+        reformatted.start();
 
         assertThat(
                         cluster.tasks.runUntil(
-                                () -> anew.quorum().voters().contains(anew.key()), 10_000))
+                                () -> reformatted.quorum().voters().contains(reformatted.key()), 10_000))
                 .isTrue();
         cluster.commitOne(1_000);
         assertThat(cluster.awaitLeader(0).quorum().voters().ids()).containsExactly(1, 2, 3);
@@ -145,7 +145,7 @@ class ReconfigurationTest {
 
     /// UpdateRaftVoter: a voter reports its new address to the leader, which appends it to the log.
     @Test
-    void aVoterThatMovedIsFoundAtItsNewAddress() {
+    void voterUpdatesItsChangedAddress() {
         var cluster = QuorumCluster.ofVoters(3, SEED);
         cluster.commitOne(5_000);
         cluster.converge(1_000);
@@ -172,7 +172,7 @@ class ReconfigurationTest {
     /// KIP-853, "kraft.version": an upgrade appends the version and the voters together. Voters
     /// cannot be changed before the upgrade.
     @Test
-    void staticVotersBecomeDynamicOnes() {
+    void upgradesStaticVotersToDynamicQuorum() {
         var cluster = QuorumCluster.ofStaticVoters(3, SEED);
         QuorumCluster.Node fourth = observer(cluster, 4);
         fourth.staticVoters = cluster.node(1).staticVoters;
@@ -201,7 +201,7 @@ class ReconfigurationTest {
     /// A single voter is always a majority, so the check quorum timer must start when a second
     /// voter is added.
     @Test
-    void aLeaderThatWasAloneForLongKeepsLeadingWhenAVoterIsAdded() {
+    void longRunningSingleVoterStaysLeaderWhenVoterIsAdded() {
         var cluster = QuorumCluster.ofVoters(1, SEED);
         cluster.commitOne(100);
         QuorumCluster.Node second = observer(cluster, 2);
@@ -218,7 +218,7 @@ class ReconfigurationTest {
 
     /// Grows a quorum from one voter to three, then shrinks it to a different single voter.
     @Test
-    void aQuorumCanMoveToOtherNodes() {
+    void movesQuorumToOtherNodes() {
         var cluster = QuorumCluster.ofVoters(1, SEED);
         cluster.commitOne(100);
         for (int id = 2; id <= 3; id++) {
@@ -262,10 +262,10 @@ class ReconfigurationTest {
     }
 
     private static ErrorCode add(QuorumCluster cluster, AddRaftVoterRequest request) {
-        var answers = new ArrayList<AddRaftVoterResponse>();
-        cluster.awaitLeader(1_000).quorum().requests().addRaftVoter(request, ORIGIN, answers::add);
-        assertThat(cluster.tasks.runUntil(() -> !answers.isEmpty(), 5_000)).isTrue();
-        return ErrorCode.of(answers.getFirst().errorCode());
+        var responses = new ArrayList<AddRaftVoterResponse>();
+        cluster.awaitLeader(1_000).quorum().requests().addRaftVoter(request, ORIGIN, responses::add);
+        assertThat(cluster.tasks.runUntil(() -> !responses.isEmpty(), 5_000)).isTrue();
+        return ErrorCode.of(responses.getFirst().errorCode());
     }
 
     private static ErrorCode remove(QuorumCluster cluster, ReplicaKey voter) {
@@ -273,7 +273,7 @@ class ReconfigurationTest {
     }
 
     private static ErrorCode remove(QuorumCluster.Node leader, ReplicaKey voter) {
-        var answers = new ArrayList<RemoveRaftVoterResponse>();
+        var responses = new ArrayList<RemoveRaftVoterResponse>();
         leader.quorum()
                 .requests()
                 .removeRaftVoter(
@@ -282,18 +282,18 @@ class ReconfigurationTest {
                                 .voterId(voter.id())
                                 .voterDirectoryId(voter.directoryId()),
                         ORIGIN,
-                        answers::add);
-        assertThat(leader.cluster().tasks.runUntil(() -> !answers.isEmpty(), 5_000)).isTrue();
-        return ErrorCode.of(answers.getFirst().errorCode());
+                        responses::add);
+        assertThat(leader.cluster().tasks.runUntil(() -> !responses.isEmpty(), 5_000)).isTrue();
+        return ErrorCode.of(responses.getFirst().errorCode());
     }
 
     private static ErrorCode upgrade(QuorumCluster cluster, int version, boolean validateOnly) {
-        var answers = new ArrayList<KraftUpgradeResult>();
+        var responses = new ArrayList<KraftUpgradeResult>();
         MetadataQuorum leader = cluster.awaitLeader(1_000).quorum();
         leader.requests()
                 .upgradeKraftVersion(
-                        leader.leader().epoch(), (short) version, validateOnly, answers::add);
-        assertThat(cluster.tasks.runUntil(() -> !answers.isEmpty(), 5_000)).isTrue();
-        return answers.getFirst().error();
+                        leader.leader().epoch(), (short) version, validateOnly, responses::add);
+        assertThat(cluster.tasks.runUntil(() -> !responses.isEmpty(), 5_000)).isTrue();
+        return responses.getFirst().error();
     }
 }

@@ -59,7 +59,7 @@ final class TestQuorum {
     }
 
     /// Returns the voter that owns the Kafka directory in the test resources.
-    static VoterNode kafkasVoter() {
+    static VoterNode kafkaVoter() {
         return new VoterNode(
                 new ReplicaKey(NODE_ID, Uuid.parse("mwtxXXF5QtaDSREF5x2vkg")),
                 List.of(ENDPOINT),
@@ -67,7 +67,7 @@ final class TestQuorum {
                 (short) 1);
     }
 
-    static VoterSet soleVoter() {
+    static VoterSet singleVoter() {
         return new VoterSet(List.of(local()));
     }
 

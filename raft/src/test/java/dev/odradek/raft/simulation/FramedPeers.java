@@ -27,7 +27,7 @@ final class FramedPeers implements QuorumPeers {
     private final Peers peers;
     private final TaskQueue loop;
     private final int timeoutMs;
-    private final Map<String, Line> lines = new HashMap<>();
+    private final Map<String, FramedChannel> channels = new HashMap<>();
     private int correlationIds;
 
     /// @param timeoutMs the request timeout
@@ -42,22 +42,22 @@ final class FramedPeers implements QuorumPeers {
             int to, List<QuorumEndpoint> endpoints, Message request, Consumer<Outcome> onDone) {
         var address = new PeerAddress(endpoints.getFirst().host(), endpoints.getFirst().port());
         loop.execute(() -> {
-            Line line = lines.get(address.toString());
-            if (line == null || line.over) {
-                line = new Line();
-                lines.put(address.toString(), line);
-                line.connection = peers.connect(address, loop, line);
+            FramedChannel channel = channels.get(address.toString());
+            if (channel == null || channel.closed) {
+                channel = new FramedChannel();
+                channels.put(address.toString(), channel);
+                channel.connection = peers.connect(address, loop, channel);
             }
-            line.send(request, onDone);
+            channel.send(request, onDone);
         });
     }
 
-    private record Waiting(Api<?, ?> api, short version, Consumer<Outcome> onDone) {}
+    private record InFlightRequest(Api<?, ?> api, short version, Consumer<Outcome> onDone) {}
 
-    private final class Line implements PeerEvents {
-        private final TreeMap<Integer, Waiting> waiting = new TreeMap<>();
+    private final class FramedChannel implements PeerEvents {
+        private final TreeMap<Integer, InFlightRequest> inFlight = new TreeMap<>();
         private @Nullable PeerConnection connection;
-        private boolean over;
+        private boolean closed;
 
         void send(Message request, Consumer<Outcome> onDone) {
             Api<?, ?> api = QuorumApis.of(request);
@@ -69,13 +69,13 @@ final class FramedPeers implements QuorumPeers {
                             .requestApiVersion(version)
                             .correlationId(id)
                             .clientId("raft");
-            waiting.put(id, new Waiting(api, version, onDone));
+            inFlight.put(id, new InFlightRequest(api, version, onDone));
             connection()
                     .send(QuorumApis.join(RequestFrames.write(Unpooled.buffer(), header, request)));
             loop.schedule(
                     timeoutMs,
                     () -> {
-                        if (waiting.containsKey(id)) {
+                        if (inFlight.containsKey(id)) {
                             connection().close();
                             end(false);
                         }
@@ -91,25 +91,25 @@ final class FramedPeers implements QuorumPeers {
 
         @Override
         public void onFrame(ByteBuf frame) {
-            Waiting asked = waiting.remove(frame.getInt(frame.readerIndex()));
-            if (asked != null) {
+            InFlightRequest pending = inFlight.remove(frame.getInt(frame.readerIndex()));
+            if (pending != null) {
                 var reader = new MessageReader(frame);
-                ResponseFrames.readHeader(reader, asked.api, asked.version);
-                asked.onDone.accept(
-                        new Outcome.Responded(asked.api.readResponse(reader, asked.version)));
+                ResponseFrames.readHeader(reader, pending.api, pending.version);
+                pending.onDone.accept(
+                        new Outcome.Responded(pending.api.readResponse(reader, pending.version)));
             }
         }
 
         @Override
-        public void onClosed(DisconnectCause ending) {
-            end(ending == DisconnectCause.REFUSED);
+        public void onClosed(DisconnectCause cause) {
+            end(cause == DisconnectCause.REFUSED);
         }
 
         private void end(boolean refused) {
-            over = true;
-            List<Waiting> unanswered = List.copyOf(waiting.values());
-            waiting.clear();
-            unanswered.forEach(asked -> asked.onDone.accept(new Outcome.Failed(refused)));
+            closed = true;
+            List<InFlightRequest> failed = List.copyOf(inFlight.values());
+            inFlight.clear();
+            failed.forEach(pending -> pending.onDone.accept(new Outcome.Failed(refused)));
         }
     }
 }

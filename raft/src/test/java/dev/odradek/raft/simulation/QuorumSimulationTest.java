@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Test;
 class QuorumSimulationTest {
 
     @Test
-    void everySeedKeepsTheInvariantsAndGoesOn() {
+    void keepsInvariantsAndMakesProgress() {
         Seeds.forEach(8, QuorumSimulationTest::run);
     }
 
     @Test
-    void theSameSeedHasTheSameTrace() {
+    void sameSeedProducesSameTrace() {
         assertThat(run(7)).isEqualTo(run(7)).isNotEqualTo(run(8));
     }
 

@@ -37,7 +37,7 @@ final class QuorumWorld {
     private static final long PROGRESS_MS_MAX = 30_000;
     private static final int SETTINGS = 60;
     // Pending records are written as one batch, which must fit in the smallest segment.
-    private static final int UNWRITTEN_MAX = 20;
+    private static final int MAX_UNWRITTEN_RECORDS = 20;
 
     private final SplittableRandom workload;
     final SimTasks tasks;
@@ -136,16 +136,16 @@ final class QuorumWorld {
 
     private void runWithFaultsAndHeal() {
         replicas.forEach(Replica::start);
-        appendAgain(workload.nextLong(5, 500));
-        snapshotAgain(workload.nextLong(500, 20_000));
+        scheduleAppend(workload.nextLong(5, 500));
+        scheduleSnapshot(workload.nextLong(500, 20_000));
         faults.begin();
-        tasks.runUntil(this::checked, FAULTS_MS);
+        tasks.runUntil(this::checkInvariants, FAULTS_MS);
         faults.heal();
         long goal = ledger.end() + 1;
         boolean progress =
                 tasks.runUntil(
                         () -> {
-                            checked();
+                            checkInvariants();
                             return replicas.stream()
                                     .allMatch(r ->
                                             r.isRunning()
@@ -163,7 +163,7 @@ final class QuorumWorld {
     /// Checks all invariants.
     ///
     /// @return always false, so that `runUntil` continues
-    private boolean checked() {
+    private boolean checkInvariants() {
         for (Replica replica : replicas) {
             if (replica.isRunning()) {
                 for (QuorumInvariant invariant : invariants) {
@@ -174,7 +174,7 @@ final class QuorumWorld {
         return false;
     }
 
-    private void appendAgain(long meanGapMs) {
+    private void scheduleAppend(long meanGapMs) {
         clients.schedule(
                 workload.nextLong(2 * meanGapMs),
                 () -> {
@@ -183,14 +183,14 @@ final class QuorumWorld {
                             append(replica);
                         }
                     }
-                    appendAgain(meanGapMs);
+                    scheduleAppend(meanGapMs);
                 });
     }
 
     private void append(Replica leader) {
         MetadataQuorum quorum = Objects.requireNonNull(leader.quorum);
         long end = Objects.requireNonNull(leader.store).end().offset();
-        if (quorum.nextAppendOffset() - end > UNWRITTEN_MAX) {
+        if (quorum.nextAppendOffset() - end > MAX_UNWRITTEN_RECORDS) {
             return;
         }
         List<VersionedRecord> records = new ArrayList<>();
@@ -205,7 +205,7 @@ final class QuorumWorld {
         }
     }
 
-    private void snapshotAgain(long meanGapMs) {
+    private void scheduleSnapshot(long meanGapMs) {
         clients.schedule(
                 workload.nextLong(2 * meanGapMs),
                 () -> {
@@ -213,7 +213,7 @@ final class QuorumWorld {
                     if (replica.isRunning()) {
                         replica.state.writeSnapshot();
                     }
-                    snapshotAgain(meanGapMs);
+                    scheduleSnapshot(meanGapMs);
                 });
     }
 

@@ -191,15 +191,15 @@ final class Replica {
 
                 @Override
                 public void onFrame(ByteBuf frame) {
-                    answer(connection, frame);
+                    handleRequest(connection, frame);
                 }
 
                 @Override
-                public void onClosed(DisconnectCause ending) {}
+                public void onClosed(DisconnectCause cause) {}
             };
         }
 
-        private void answer(PeerConnection connection, ByteBuf frame) {
+        private void handleRequest(PeerConnection connection, ByteBuf frame) {
             var reader = new MessageReader(frame);
             RequestHeader header = RequestFrames.readHeader(frame, reader);
             short version = header.requestApiVersion();
@@ -227,12 +227,12 @@ final class Replica {
 
     /// Checks that a granted vote is durable before its response is sent.
     private void checkVote(Message request, Message response) {
-        if (!(request instanceof VoteRequest asked
+        if (!(request instanceof VoteRequest voteRequest
                 && response instanceof VoteResponse voteResponse
                 && voteResponse.errorCode() == 0)) {
             return;
         }
-        var candidate = asked.topics().getFirst().partitions().getFirst();
+        var candidate = voteRequest.topics().getFirst().partitions().getFirst();
         if (candidate.preVote()
                 || !voteResponse.topics().getFirst().partitions().getFirst().voteGranted()) {
             return;

@@ -18,7 +18,7 @@ class BootstrapFileTest {
     private static final Path DIRECTORY = Path.of("/metadata");
 
     @Test
-    void whicheverReadFailsItIsAnInputOutputError() throws IOException {
+    void everyReadFailureSurfacesAsIoException() throws IOException {
         var disk = new SimDisk(new SplittableRandom(1), new SimClock(), MetadataOrder.JOURNALLED);
         Disk mount = disk.mount();
         mount.createDirectories(DIRECTORY);

@@ -55,7 +55,7 @@ class KafkaFilesTest {
     // ---- quorum-state ----
 
     @Test
-    void everyElectionStateIsWrittenAsKafkaWritesIt() throws Exception {
+    void writesElectionStateLikeKafka() throws Exception {
         for (short kraftVersion = 0; kraftVersion <= 1; kraftVersion++) {
             for (ElectionState state : states(kraftVersion)) {
                 Path kafkas = dir.resolve("kafkas");
@@ -114,7 +114,7 @@ class KafkaFilesTest {
     }
 
     @Test
-    void aDamagedElectionStateIsRefusedInOneLineThatNamesTheFile() throws Exception {
+    void corruptElectionStateFailsWithOneLineNamingFile() throws Exception {
         for (String text :
                 List.of("", "{", "[]", "{\"leaderId\":1}", "{\"data_version\":2}", "\u0000")) {
             Files.writeString(dir.resolve("quorum-state"), text);
@@ -129,7 +129,7 @@ class KafkaFilesTest {
     // --- Snapshots -------------------------------------------------------------------------------
 
     @Test
-    void aSnapshotIsTheSameBytes() throws Exception {
+    void snapshotBytesMatchKafka() throws Exception {
         var id = new OffsetAndEpoch(1234, 7);
         Path kafkas = Files.createDirectory(dir.resolve("kafkas"));
         var kafkaId = new org.apache.kafka.server.common.OffsetAndEpoch(1234, 7);
@@ -160,7 +160,7 @@ class KafkaFilesTest {
     }
 
     @Test
-    void eachReadsTheOthersSnapshotOfSeveralBatches() throws Exception {
+    void kafkaAndOdradekReadMultiBatchSnapshot() throws Exception {
         var id = new OffsetAndEpoch(5, 2);
         var many = new ArrayList<VersionedRecord>();
         for (int i = 0; i < 400; i++) {
@@ -172,7 +172,7 @@ class KafkaFilesTest {
             writer.finish();
         }
 
-        int kafkaSaw = 0;
+        int readByKafka = 0;
         try (var raw =
                         FileRawSnapshotReader.open(
                                 dir, new org.apache.kafka.server.common.OffsetAndEpoch(5, 2));
@@ -185,27 +185,27 @@ class KafkaFilesTest {
                                 true,
                                 new LogContext())) {
             while (reader.hasNext()) {
-                kafkaSaw += reader.next().records().size();
+                readByKafka += reader.next().records().size();
             }
             assertThat(reader.lastContainedLogTimestamp()).isEqualTo(1);
         }
-        assertThat(kafkaSaw).isEqualTo(400);
+        assertThat(readByKafka).isEqualTo(400);
 
-        var weSaw = new ArrayList<VersionedRecord>();
+        var readByOdradek = new ArrayList<VersionedRecord>();
         int batches = 0;
         try (var reader = files.open(id)) {
             assertThat(reader.lastContainedLogTimestampMs()).isEqualTo(1);
             while (reader.hasNext()) {
                 batches++;
-                weSaw.addAll(reader.next().records());
+                readByOdradek.addAll(reader.next().records());
             }
         }
-        assertThat(weSaw).isEqualTo(many);
+        assertThat(readByOdradek).isEqualTo(many);
         assertThat(batches).isEqualTo(2 + 2);
     }
 
     @Test
-    void aSnapshotCutOffAnywhereIsRefused() throws Exception {
+    void rejectsSnapshotTruncatedAtAnyLength() throws Exception {
         var files = new SnapshotFiles(disk, dir);
         var id = new OffsetAndEpoch(5, 2);
         try (var writer = files.create(id, 1, NOW_MS, "1", (short) 1, voters())) {
@@ -230,7 +230,7 @@ class KafkaFilesTest {
     }
 
     @Test
-    void theSnapshotThatKafkasFormatWroteIsUnderstoodAndWrittenAlike() throws Exception {
+    void readsAndRewritesSnapshotFormattedByKafka() throws Exception {
         byte[] kafkas = resource("__cluster_metadata-0/00000000000000000000-0000000000.checkpoint");
         Files.write(dir.resolve("00000000000000000000-0000000000.checkpoint"), kafkas);
         var files = new SnapshotFiles(disk, dir);
@@ -258,19 +258,19 @@ class KafkaFilesTest {
     // ---- bootstrap.checkpoint ----
 
     @Test
-    void eachReadsTheOthersBootstrapCheckpoint() throws Exception {
+    void bootstrapCheckpointIsCompatibleWithKafka() throws Exception {
         BootstrapFile.write(disk, dir, features(), NOW_MS);
-        BootstrapMetadata kafkaSaw = new BootstrapDirectory(dir.toString()).read();
-        assertThat(kafkaSaw.records()).hasSize(2);
-        assertThat(kafkaSaw.featureLevel("group.version")).isEqualTo((short) 1);
+        BootstrapMetadata readByKafka = new BootstrapDirectory(dir.toString()).read();
+        assertThat(readByKafka.records()).hasSize(2);
+        assertThat(readByKafka.featureLevel("group.version")).isEqualTo((short) 1);
         assertThat(BootstrapFile.read(disk, dir)).isEqualTo(features());
 
-        new BootstrapDirectory(dir.toString()).writeBinaryFile(kafkaSaw);
+        new BootstrapDirectory(dir.toString()).writeBinaryFile(readByKafka);
         assertThat(BootstrapFile.read(disk, dir)).isEqualTo(features());
     }
 
     @Test
-    void whatKafkasFormatWroteIsRead() throws Exception {
+    void readsBootstrapCheckpointFormattedByKafka() throws Exception {
         Files.write(dir.resolve("bootstrap.checkpoint"), resource("bootstrap.checkpoint"));
 
         List<VersionedRecord> records = BootstrapFile.read(disk, dir);
@@ -283,7 +283,7 @@ class KafkaFilesTest {
     }
 
     @Test
-    void aDirectoryWithoutBootstrapCheckpointHasNoRecords() throws Exception {
+    void returnsNullWithoutBootstrapCheckpoint() throws Exception {
         assertThat(BootstrapFile.read(disk, dir)).isNull();
     }
 

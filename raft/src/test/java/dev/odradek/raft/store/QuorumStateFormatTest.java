@@ -13,7 +13,7 @@ class QuorumStateFormatTest {
             new ElectionState(7, 2, null, new TreeSet<>(List.of(1, 2, 3)));
 
     @Test
-    void matchesWhatTheNodeWrites() {
+    void matchesOwnFormat() {
         var dynamic = new ElectionState(7, 2, null, new TreeSet<>());
 
         assertThat(QuorumStateFile.matchOwnFormat(QuorumStateFile.format(WITH_VOTERS, (short) 0)))
@@ -23,7 +23,7 @@ class QuorumStateFormatTest {
     }
 
     @Test
-    void leavesAnyOtherTextToTheParser() {
+    void doesNotMatchOtherText() {
         String text = QuorumStateFile.format(WITH_VOTERS, (short) 0);
 
         assertThat(QuorumStateFile.matchOwnFormat(text.replace(",", ", "))).isNull();

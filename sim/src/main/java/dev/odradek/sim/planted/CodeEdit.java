@@ -115,14 +115,14 @@ public record CodeEdit(
         return name.equals(method) || name.startsWith("lambda$" + method + "$");
     }
 
-    private boolean isMeant(InvokeInstruction call) {
+    private boolean matches(InvokeInstruction call) {
         return kind == Kind.CALL
                 && call.name().equalsString(member)
                 && (owner.isEmpty()
                         || call.owner().asInternalName().equals(owner.replace('.', '/')));
     }
 
-    private boolean isMeant(FieldInstruction field) {
+    private boolean matches(FieldInstruction field) {
         Opcode wanted =
                 switch (kind) {
                     case CALL -> null;
@@ -137,8 +137,8 @@ public record CodeEdit(
 
         void take(CodeBuilder builder, CodeElement element) {
             switch (element) {
-                case InvokeInstruction call when isMeant(call) -> replace(builder, call);
-                case FieldInstruction field when isMeant(field) -> replace(builder, field);
+                case InvokeInstruction call when matches(call) -> replace(builder, call);
+                case FieldInstruction field when matches(field) -> replace(builder, field);
                 default -> builder.with(element);
             }
         }
@@ -160,7 +160,7 @@ public record CodeEdit(
             if (!isStatic) {
                 builder.pop();
             }
-            pushNothing(builder, type.returnType());
+            pushDefault(builder, type.returnType());
         }
 
         private void replace(CodeBuilder builder, FieldInstruction field) {
@@ -170,11 +170,11 @@ public record CodeEdit(
                 builder.pop();
             } else {
                 builder.pop();
-                pushNothing(builder, field.typeSymbol());
+                pushDefault(builder, field.typeSymbol());
             }
         }
 
-        private static void pushNothing(CodeBuilder builder, ClassDesc type) {
+        private static void pushDefault(CodeBuilder builder, ClassDesc type) {
             switch (TypeKind.from(type)) {
                 case VOID -> {}
                 case LONG -> builder.lconst_0();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class MessageWriterTest {
 
     /// A stand-in for records in a file.
-    private record Elsewhere(int sizeBytes) implements RecordBytes {}
+    private record FileBackedRecords(int sizeBytes) implements RecordBytes {}
 
     private static FetchResponse.PartitionData partition(int index, RecordBytes records) {
         return new FetchResponse.PartitionData().partitionIndex(index).records(records);
@@ -43,8 +43,8 @@ class MessageWriterTest {
     }
 
     @Test
-    void recordsElsewhereBecomePartsOfTheirOwn() {
-        Elsewhere file = new Elsewhere(1000);
+    void fileRecordsBecomeSeparateFrameParts() {
+        FileBackedRecords file = new FileBackedRecords(1000);
         short version = 18;
         ByteBuf whole = ByteBufAllocator.DEFAULT.buffer();
         List<FramePart> expected =
@@ -85,7 +85,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void aRequestFrameReadsBack() {
+    void requestFrameRoundTrips() {
         RequestHeader header =
                 new RequestHeader()
                         .requestApiKey(Apis.METADATA.key().id())
@@ -105,7 +105,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void longTaggedFieldsAreMovedBehindTheirSize() {
+    void shiftsLongTaggedFieldToFitItsSize() {
         List<Integer> isr = IntStream.range(0, 5000).boxed().toList();
         PartitionChangeRecord record = new PartitionChangeRecord().isr(isr);
         ByteBuf buffer = ByteBufAllocator.DEFAULT.directBuffer(16);
@@ -119,7 +119,7 @@ class MessageWriterTest {
 
     /// At version 1, the record defines tags 0 to 5, and 8.
     @Test
-    void unknownTagsBetweenKnownOnesKeepTheirPlace() {
+    void preservesUnknownTagsBetweenKnownOnes() {
         PartitionChangeRecord record =
                 new PartitionChangeRecord()
                         .leader(3)
@@ -137,7 +137,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void stringsBeyondKafkasLimitAreRefused() {
+    void rejectsStringAboveKafkaLimit() {
         MessageWriter writer = new MessageWriter(Unpooled.buffer());
 
         writer.writeString("x".repeat(32767), true);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class UuidTest {
 
     @Test
-    void textHashAndOrderAreThoseOfKafka() {
+    void textHashAndOrderMatchKafka() {
         Random random = new Random(1);
         Uuid before = Uuid.ZERO;
         for (int round = 0; round < 1000; round++) {
@@ -32,7 +32,7 @@ class UuidTest {
     }
 
     @Test
-    void textOfAnotherLengthIsRefused() {
+    void rejectsInvalidText() {
         assertThatIllegalArgumentException().isThrownBy(() -> Uuid.parse("AAAA"));
         assertThatIllegalArgumentException().isThrownBy(() -> Uuid.parse("A".repeat(43)));
         assertThatIllegalArgumentException().isThrownBy(() -> Uuid.parse("!".repeat(22)));

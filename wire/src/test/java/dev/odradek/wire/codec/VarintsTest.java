@@ -29,7 +29,7 @@ class VarintsTest {
     }
 
     @Test
-    void bytesAndSizesAreThoseOfKafka() {
+    void bytesAndSizesMatchKafka() {
         Random random = new Random(1);
         for (int round = 0; round < 10_000; round++) {
             long number = random.nextLong() >> random.nextInt(64);
@@ -53,7 +53,7 @@ class VarintsTest {
     }
 
     @Test
-    void moreBitsThanFitAreRefused() {
+    void rejectsOverflowingAndTruncatedVarints() {
         for (byte[] bytes :
                 new byte[][] {{-1, -1, -1, -1, 0x10}, {-1, -1, -1, -1, -1, 0}, {-1, -1}, {}}) {
             assertThatExceptionOfType(MalformedMessageException.class)

@@ -65,7 +65,7 @@ class CodecTest {
 
     @ParameterizedTest
     @MethodSource("codecs")
-    void kafkaReadsWhatWeCompress(Codec codec) throws IOException {
+    void kafkaReadsCompressedData(Codec codec) throws IOException {
         for (byte[] data : samples()) {
             ByteBuf compressed = Unpooled.buffer();
             codec.compress(Unpooled.wrappedBuffer(data), 0, data.length, compressed);
@@ -81,7 +81,7 @@ class CodecTest {
 
     @ParameterizedTest
     @MethodSource("codecs")
-    void weReadWhatKafkaCompresses(Codec codec) throws IOException {
+    void readsDataCompressedByKafka(Codec codec) throws IOException {
         for (byte[] data : samples()) {
             assertReadsFromKafka(codec, data);
         }
@@ -107,7 +107,7 @@ class CodecTest {
     /// that.
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-    void whatKafkaReadsInSpiteOfAnotherBitWeReadToo(Compression compression) throws IOException {
+    void acceptsEveryBitFlipThatKafkaAccepts(Compression compression) throws IOException {
         byte[] data = text(200);
         Codec codec =
                 compression == Compression.SNAPPY
@@ -132,7 +132,7 @@ class CodecTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 20})
-    void whatKafkaReadsWithBytesBehindItWeReadToo(int extraBytes) throws IOException {
+    void acceptsTrailingBytesThatKafkaAccepts(int extraBytes) throws IOException {
         byte[] data = text(200);
         for (Codec codec : codecs()) {
             ByteBuf compressed = Unpooled.buffer();
@@ -159,7 +159,7 @@ class CodecTest {
 
     @ParameterizedTest
     @MethodSource("codecs")
-    void buffersOfEveryKindGoInAndOut(Codec codec) {
+    void supportsHeapDirectAndCompositeBuffers(Codec codec) {
         byte[] data = samples().getLast();
         List<ByteBuf> sources = List.of(heap(data), direct(data), composite(data));
         for (ByteBuf source : sources) {
@@ -193,7 +193,7 @@ class CodecTest {
     }
 
     @Test
-    void lz4FramesOfOtherWritersAreRead() throws IOException {
+    void readsLz4FramesOfOtherWriters() throws IOException {
         byte[] data = text(4_500_000);
         for (BLOCKSIZE blockSize : BLOCKSIZE.values()) {
             for (int options = 0; options < 8; options++) {
@@ -222,7 +222,7 @@ class CodecTest {
     }
 
     @Test
-    void snappyWithoutFramingAndInSeveralStreamsIsRead() throws IOException {
+    void readsUnframedAndConcatenatedSnappy() throws IOException {
         byte[] data = text(70_000);
         assertThat(decompress(Compression.SNAPPY, Unpooled.wrappedBuffer(Snappy.compress(data))))
                 .isEqualTo(data);
@@ -234,7 +234,7 @@ class CodecTest {
     }
 
     @Test
-    void gzipMembersWithEveryHeaderFieldAreRead() throws IOException {
+    void readsGzipMembersWithAllHeaderFields() throws IOException {
         byte[] data = text(1000);
         ByteArrayOutputStream plain = new ByteArrayOutputStream();
         try (OutputStream stream = new GZIPOutputStream(plain)) {
@@ -264,7 +264,7 @@ class CodecTest {
     }
 
     @Test
-    void levelsOutsideOfTheRangeAreRefused() {
+    void rejectsOutOfRangeLevels() {
         for (Codec bad :
                 List.of(
                         Codec.of(Compression.GZIP),

@@ -30,7 +30,7 @@ class HostileCompressionTest {
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-    void streamsCutAnywhereAreMalformedOrShorter(Compression compression) {
+    void truncatedStreamsAreMalformedOrEmpty(Compression compression) {
         ByteBuf whole = compressed(compression, text(3000));
         int size = whole.writerIndex();
         for (int length = 0; length < size; length++) {
@@ -44,7 +44,7 @@ class HostileCompressionTest {
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-    void flippedBitsEndInADeclaredWay(Compression compression) {
+    void flippedBitsThrowOnlyDeclaredExceptions(Compression compression) {
         for (byte[] data : new byte[][] {text(200), text(40_000), new byte[100_000]}) {
             ByteBuf whole = compressed(compression, data);
             for (int i = 0; i < MUTATIONS; i++) {
@@ -69,7 +69,7 @@ class HostileCompressionTest {
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-    void garbageEndsInADeclaredWay(Compression compression) {
+    void garbageThrowsOnlyDeclaredExceptions(Compression compression) {
         ByteBuf head = compressed(compression, text(100));
         for (int i = 0; i < MUTATIONS; i++) {
             byte[] noise = new byte[random.nextInt(300)];
@@ -82,7 +82,7 @@ class HostileCompressionTest {
     }
 
     @Test
-    void aGibibyteInAFewKilobytesOfZstdIsRefusedAtTheBound() throws IOException {
+    void rejectsZstdBombAtLimit() throws IOException {
         ByteBuf bomb = Unpooled.buffer();
         try (OutputStream stream =
                 new ZstdOutputStreamNoFinalizer(new ByteBufOutputStream(bomb), 3)) {
@@ -93,19 +93,19 @@ class HostileCompressionTest {
         }
         assertThat(bomb.readableBytes()).isLessThan(40_000);
 
-        assertRefusedAtTheBound(Compression.ZSTD, bomb);
+        assertRejectedAtLimit(Compression.ZSTD, bomb);
     }
 
     @Test
-    void manyTimesTheBoundInGzipIsRefusedAtTheBound() {
+    void rejectsGzipBombAtLimit() {
         byte[] zeros = new byte[64 << 20];
 
-        assertRefusedAtTheBound(Compression.GZIP, compressed(Compression.GZIP, zeros));
+        assertRejectedAtLimit(Compression.GZIP, compressed(Compression.GZIP, zeros));
     }
 
     @ParameterizedTest
     @EnumSource(names = {"SNAPPY", "LZ4"})
-    void aGibibyteOfRepeatedBlocksIsRefusedAtTheBound(Compression compression) {
+    void rejectsRepeatedBlockBombAtLimit(Compression compression) {
         ByteBuf one = compressed(compression, new byte[64 * 1024]);
         int headerBytes = compression == Compression.LZ4 ? 7 : 16;
         int trailerBytes = compression == Compression.LZ4 ? 4 : 0;
@@ -116,21 +116,21 @@ class HostileCompressionTest {
             bomb.writeBytes(one, headerBytes, blockBytes);
         }
 
-        assertRefusedAtTheBound(compression, bomb);
+        assertRejectedAtLimit(compression, bomb);
     }
 
     @Test
-    void snappyAnnouncingMoreThanItsBytesCanHoldIsMalformed() {
-        ByteBuf lie = Unpooled.buffer();
+    void rejectsSnappyWithImpossibleDeclaredSize() {
+        ByteBuf oversized = Unpooled.buffer();
         // An unframed block whose size varint declares 2^31 - 1 bytes.
-        lie.writeInt(0xFFFFFFFF).writeByte(7).writeZero(40);
+        oversized.writeInt(0xFFFFFFFF).writeByte(7).writeZero(40);
         long before = allocatedBytes();
 
         assertThatThrownBy(
                         () -> {
                             try (BoundedDecompressor stream =
                                     BoundedDecompressor.open(
-                                            Compression.SNAPPY, lie, 0, 45, Long.MAX_VALUE)) {
+                                            Compression.SNAPPY, oversized, 0, 45, Long.MAX_VALUE)) {
                                 assertThat(stream.read(new byte[100], 0, 100)).isPositive();
                             }
                         })
@@ -139,7 +139,7 @@ class HostileCompressionTest {
     }
 
     @Test
-    void aMalformedStreamSaysWhere() {
+    void malformedStreamReportsPosition() {
         ByteBuf broken = compressed(Compression.LZ4, text(200_000));
         broken.setIntLE(7, Integer.MAX_VALUE);
 
@@ -163,7 +163,7 @@ class HostileCompressionTest {
                         });
     }
 
-    private void assertRefusedAtTheBound(Compression compression, ByteBuf bomb) {
+    private void assertRejectedAtLimit(Compression compression, ByteBuf bomb) {
         readAll(compression, compressed(compression, text(10)), LIMIT); // warms up the codec
         long before = allocatedBytes();
 

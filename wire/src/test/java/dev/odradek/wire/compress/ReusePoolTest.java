@@ -24,7 +24,7 @@ class ReusePoolTest {
     }
 
     @Test
-    void anObjectHasOneUserAtATime() {
+    void objectHasOneUserAtATime() {
         assertThat(IntStream.range(0, 200_000).parallel().map(_ -> usersOfOneObject()).max())
                 .hasValue(1);
     }

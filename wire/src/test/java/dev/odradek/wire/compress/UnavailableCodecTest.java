@@ -16,8 +16,8 @@ class UnavailableCodecTest {
     @TempDir Path root;
 
     /// Prints the exception that each codec throws on its first and second use.
-    static final class Asks {
-        private Asks() {}
+    static final class CodecUser {
+        private CodecUser() {}
 
         @SuppressWarnings("SystemOut") // the test reads the output
         public static void main(String[] args) {
@@ -38,7 +38,7 @@ class UnavailableCodecTest {
     }
 
     @Test
-    void aCodecWithoutItsLibrarySaysWhatToDo() throws Exception {
+    void missingNativeLibraryGivesActionableError() throws Exception {
         Path output = root.resolve("output");
         // No user, not even root, can create a directory below a regular file.
         Path temporary = output.resolve("missing");
@@ -50,7 +50,7 @@ class UnavailableCodecTest {
                                 "-Djava.io.tmpdir=" + temporary,
                                 "-cp",
                                 System.getProperty("java.class.path"),
-                                Asks.class.getName())
+                                CodecUser.class.getName())
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile())
                         .start();

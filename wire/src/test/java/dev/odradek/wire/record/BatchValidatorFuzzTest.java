@@ -35,16 +35,16 @@ class BatchValidatorFuzzTest {
             ValidationRules.standard(100_000).withDecompressedBytesMax(1 << 20);
 
     @Test
-    void brokenBatchesGetKafkasAnswerOrABetterOne() {
+    void corruptBatchesGetKafkaErrorOrMoreSpecificOne() {
         long nowMs = System.currentTimeMillis();
         int accepted = 0;
         for (int i = 0; i < BATCHES; i++) {
-            ByteBuf batch = brokenBatch();
+            ByteBuf batch = corruptBatch();
             String context = "-Dseed=" + seed + " round " + i + ": " + ByteBufUtil.hexDump(batch);
             ByteBuf mine =
                     i % 3 == 0 ? PooledByteBufAllocator.DEFAULT.directBuffer() : Unpooled.buffer();
             mine.writeBytes(batch, 0, batch.writerIndex());
-            short kafka = KafkaProduceOracle.answer(batch.copy().nioBuffer(), rules);
+            short kafka = KafkaProduceOracle.errorCode(batch.copy().nioBuffer(), rules);
 
             ValidationOutcome outcome = validator.validate(mine, rules, nowMs);
 
@@ -100,7 +100,7 @@ class BatchValidatorFuzzTest {
         assertThat(view.maxTimestamp()).as(context).isEqualTo(maxTimestamp);
     }
 
-    private ByteBuf brokenBatch() {
+    private ByteBuf corruptBatch() {
         Compression compression = Compression.values()[random.nextInt(5)];
         List<Sample> samples = KafkaBatches.samples(random, 0, 1 + random.nextInt(4), 40);
         ByteBuf plain = Unpooled.buffer();
@@ -115,7 +115,7 @@ class BatchValidatorFuzzTest {
         }
         builder.finish();
         if (random.nextInt(3) != 0) {
-            breakSomewhere(plain, BatchLayout.HEADER_BYTES);
+            corruptRandomly(plain, BatchLayout.HEADER_BYTES);
         }
         ByteBuf batch = Unpooled.buffer();
         batch.writeBytes(plain, 0, BatchLayout.HEADER_BYTES);
@@ -129,7 +129,7 @@ class BatchValidatorFuzzTest {
         batch.setInt(BatchLayout.LENGTH_AT, batch.writerIndex() - BatchLayout.PREFIX_BYTES);
         int kind = random.nextInt(6);
         if (kind == 0) {
-            breakSomewhere(batch, BatchLayout.HEADER_BYTES);
+            corruptRandomly(batch, BatchLayout.HEADER_BYTES);
         } else if (kind == 1) {
             int at = random.nextInt(BatchLayout.HEADER_BYTES);
             batch.setByte(at, batch.getByte(at) ^ (1 << random.nextInt(8)));
@@ -149,7 +149,7 @@ class BatchValidatorFuzzTest {
         return batch;
     }
 
-    private void breakSomewhere(ByteBuf bytes, int from) {
+    private void corruptRandomly(ByteBuf bytes, int from) {
         int room = bytes.writerIndex() - from;
         if (room == 0) {
             return;

@@ -33,13 +33,13 @@ class BatchValidatorTest {
     // Frame
 
     @Test
-    void noRecordsAtAllAreInvalid() {
+    void rejectsMissingOrEmptyRecords() {
         assertThat(rejected(null, RULES)).isEqualTo(ErrorCode.INVALID_RECORD);
         assertThat(rejected(Unpooled.EMPTY_BUFFER, RULES)).isEqualTo(ErrorCode.INVALID_RECORD);
     }
 
     @Test
-    void aGoodBatchIsAcceptedAsItIs() {
+    void acceptsValidBatchUnchanged() {
         for (Compression compression : Compression.values()) {
             ByteBuf batch = batch(compression);
             String before = ByteBufUtil.hexDump(batch);
@@ -57,24 +57,24 @@ class BatchValidatorTest {
     }
 
     @Test
-    void aBadChecksumIsCorrupt() {
+    void badChecksumIsCorrupt() {
         expect(ErrorCode.CORRUPT_MESSAGE, raw(b -> b.setInt(BatchLayout.CRC_AT, 7)), SAME);
     }
 
     @Test
-    void anUnknownMagicIsCorrupt() {
+    void unknownMagicIsCorrupt() {
         expect(ErrorCode.CORRUPT_MESSAGE, raw(b -> b.setByte(BatchLayout.MAGIC_AT, 3)), SAME);
         expect(ErrorCode.CORRUPT_MESSAGE, raw(b -> b.setByte(BatchLayout.MAGIC_AT, -1)), SAME);
     }
 
     @Test
-    void anOldMagicIsInvalid() {
+    void legacyMagicIsInvalid() {
         expect(ErrorCode.INVALID_RECORD, raw(b -> b.setByte(BatchLayout.MAGIC_AT, 0)), SAME);
         expect(ErrorCode.INVALID_RECORD, raw(b -> b.setByte(BatchLayout.MAGIC_AT, 1)), SAME);
     }
 
     @Test
-    void anImpossibleLengthIsCorrupt() {
+    void impossibleLengthIsCorrupt() {
         for (int length : new int[] {0, -5, 13, Integer.MIN_VALUE}) {
             ByteBuf batch = raw(b -> b.setInt(BatchLayout.LENGTH_AT, length));
             expect(ErrorCode.CORRUPT_MESSAGE, batch, SAME);
@@ -82,13 +82,13 @@ class BatchValidatorTest {
     }
 
     @Test
-    void aLengthBelowTheHeaderIsCorrupt() {
+    void lengthBelowHeaderSizeIsCorrupt() {
         ByteBuf batch = raw(b -> b.setInt(BatchLayout.LENGTH_AT, 48));
         expect(ErrorCode.CORRUPT_MESSAGE, batch.copy(0, 60), SAME);
     }
 
     @Test
-    void aLengthBeyondTheBytesIsInvalid() {
+    void lengthExceedingAvailableBytesIsInvalid() {
         expect(ErrorCode.INVALID_RECORD, raw(b -> b.setInt(BatchLayout.LENGTH_AT, 100_000)), SAME);
         // Kafka's size arithmetic overflows for these lengths.
         for (int length : new int[] {Integer.MAX_VALUE, Integer.MAX_VALUE - 11}) {
@@ -97,7 +97,7 @@ class BatchValidatorTest {
     }
 
     @Test
-    void aBatchCutAnywhereIsRefused() {
+    void rejectsEveryTruncation() {
         ByteBuf whole = batch(Compression.NONE);
         for (int length = 0; length < whole.readableBytes(); length++) {
             ByteBuf cut = whole.copy(0, length);
@@ -113,7 +113,7 @@ class BatchValidatorTest {
     }
 
     @Test
-    void junkAfterTheBatchIsInvalid() {
+    void trailingBytesAreInvalid() {
         ByteBuf batch = batch(Compression.NONE);
         batch.writeInt(1);
         expect(ErrorCode.INVALID_RECORD, batch, 0);
@@ -122,7 +122,7 @@ class BatchValidatorTest {
     // Header
 
     @Test
-    void countsThatDoNotAgreeAreInvalid() {
+    void recordCountMustMatchLastOffsetDelta() {
         for (int count : new int[] {-1, 0, 2, 4, Integer.MAX_VALUE}) {
             expect(
                     ErrorCode.INVALID_RECORD,
@@ -138,25 +138,25 @@ class BatchValidatorTest {
     }
 
     @Test
-    void countsThatAgreeButAreNotThoseOfTheRecordsAreInvalid() {
+    void recordCountMustMatchActualRecords() {
         for (Compression compression : Compression.values()) {
             for (int count : new int[] {1, 2, 4, 1_000_000, Integer.MAX_VALUE}) {
                 ByteBuf batch = batch(compression);
                 batch.setInt(BatchLayout.RECORD_COUNT_AT, count);
                 batch.setInt(BatchLayout.LAST_OFFSET_DELTA_AT, count - 1);
-                renewCrc(batch);
+                updateCrc(batch);
                 expect(ErrorCode.INVALID_RECORD, batch, SAME);
             }
         }
     }
 
     @Test
-    void aControlBatchFromAClientIsInvalid() {
+    void controlBatchFromClientIsInvalid() {
         expect(ErrorCode.INVALID_RECORD, withAttributes(BatchLayout.CONTROL_BIT), SAME);
     }
 
     @Test
-    void aBaseOffsetFromAClientIsInvalid() {
+    void nonZeroBaseOffsetIsInvalid() {
         for (long offset : new long[] {77, -1, Long.MAX_VALUE}) {
             expect(
                     ErrorCode.INVALID_RECORD,
@@ -166,14 +166,14 @@ class BatchValidatorTest {
     }
 
     @Test
-    void anUnknownCompressionIsUnsupported() {
+    void unknownCompressionIsUnsupported() {
         for (int id = 5; id <= 7; id++) {
             expect(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, withAttributes(id), -1);
         }
     }
 
     @Test
-    void zstdInAnOldProduceRequestIsUnsupported() {
+    void zstdInOldProduceRequestIsUnsupported() {
         ValidationRules old = RULES.withZstdAllowed(false);
         assertThat(rejected(batch(Compression.ZSTD), old))
                 .isEqualTo(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE);
@@ -188,7 +188,7 @@ class BatchValidatorTest {
     }
 
     @Test
-    void aProducerWithoutSequenceOrEpochIsInvalid() {
+    void producerWithoutSequenceOrEpochIsInvalid() {
         expect(
                 ErrorCode.INVALID_RECORD,
                 patched(b -> b.setLong(BatchLayout.PRODUCER_ID_AT, 9)),
@@ -203,7 +203,7 @@ class BatchValidatorTest {
     }
 
     @Test
-    void aBatchLargerThanTheTopicAllowsIsTooLarge() {
+    void rejectsBatchAboveMaxMessageBytes() {
         ByteBuf batch = batch(Compression.NONE);
         ValidationRules tight = ValidationRules.standard(batch.readableBytes() - 1);
         expect(ErrorCode.MESSAGE_TOO_LARGE, batch, SAME, tight);
@@ -211,7 +211,7 @@ class BatchValidatorTest {
     }
 
     @Test
-    void bitsThatAreNotTheClientsAreCleared() {
+    void clearsBrokerOwnedAttributeBits() {
         for (int bits : new int[] {0x08, 0x40, 0x48}) {
             ByteBuf batch = withAttributes(bits);
 
@@ -225,9 +225,9 @@ class BatchValidatorTest {
     }
 
     @Test
-    void aGreatestTimestampThatIsNotIsSetRight() {
-        for (long lie : new long[] {0, -1, Long.MAX_VALUE, nowMs}) {
-            ByteBuf batch = patched(b -> b.setLong(BatchLayout.MAX_TIMESTAMP_AT, lie));
+    void correctsWrongMaxTimestamp() {
+        for (long wrongTimestamp : new long[] {0, -1, Long.MAX_VALUE, nowMs}) {
+            ByteBuf batch = patched(b -> b.setLong(BatchLayout.MAX_TIMESTAMP_AT, wrongTimestamp));
 
             accepted(batch, RULES);
 
@@ -240,7 +240,7 @@ class BatchValidatorTest {
     // Timestamps
 
     @Test
-    void logAppendTimeIsPutIntoTheHeader() {
+    void writesLogAppendTimeToHeader() {
         ValidationRules rules = RULES.withTimestampType(TimestampType.LOG_APPEND_TIME);
         for (Compression compression : Compression.values()) {
             ByteBuf batch = batch(compression);
@@ -264,7 +264,7 @@ class BatchValidatorTest {
     }
 
     @Test
-    void timestampsOutOfBoundsAreRefusedRecordByRecord() {
+    void reportsEachRecordWithOutOfRangeTimestamp() {
         long tenYears = 10L * 365 * 24 * 60 * 60 * 1000;
         for (long base : new long[] {nowMs + tenYears, Long.MIN_VALUE, Long.MAX_VALUE - 2}) {
             expect(
@@ -294,7 +294,7 @@ class BatchValidatorTest {
     // Records
 
     @Test
-    void aRecordWithoutKeyInACompactedTopicIsInvalid() {
+    void recordWithoutKeyInCompactedTopicIsInvalid() {
         ByteBuf batch = batch(Compression.GZIP);
         ValidationRules compacted = RULES.withCompacted(true);
         expect(ErrorCode.INVALID_RECORD, batch, SAME, compacted);
@@ -305,12 +305,12 @@ class BatchValidatorTest {
     }
 
     @Test
-    void offsetsThatDoNotCountUpByOneAreInvalid() {
+    void nonConsecutiveOffsetsAreInvalid() {
         for (Compression compression : Compression.values()) {
             for (int delta : new int[] {9, -1, 1}) {
                 ByteBuf record = Unpooled.buffer();
                 record(record, delta, 1, 1, 0);
-                ByteBuf batch = around(compression, record, 1);
+                ByteBuf batch = wrapInBatch(compression, record, 1);
                 // Kafka fails to recompress such a batch, and accepts an uncompressed one
                 // unchanged.
                 boolean kafkaFails = compression != Compression.NONE;
@@ -320,7 +320,7 @@ class BatchValidatorTest {
     }
 
     @Test
-    void recordsThatDoNotFitTheirLengthsAreInvalid() {
+    void inconsistentRecordLengthsAreInvalid() {
         for (Compression compression : Compression.values()) {
             expect(compression, r -> record(r, 0, 1, 1, 0, 1));
             expect(compression, r -> record(r, 0, 1, 1, 0, -1));
@@ -339,42 +339,42 @@ class BatchValidatorTest {
     }
 
     @Test
-    void nullsOfAnOddSizeAreInvalid() {
+    void nullSizeBelowMinusOneIsInvalid() {
         ByteBuf record = Unpooled.buffer();
         record(record, 0, -7, 1, 0);
-        expect(ErrorCode.INVALID_RECORD, around(Compression.NONE, record, 1), 0);
+        expect(ErrorCode.INVALID_RECORD, wrapInBatch(Compression.NONE, record, 1), 0);
     }
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-    void garbageInACompressedBatchIsInvalid(Compression compression) {
+    void garbageInCompressedBatchIsInvalid(Compression compression) {
         ByteBuf whole = batch(compression);
         int size = whole.readableBytes();
         for (int length = BatchLayout.HEADER_BYTES; length < size; length++) {
             ByteBuf cut = whole.copy(0, length);
             cut.setInt(BatchLayout.LENGTH_AT, length - BatchLayout.PREFIX_BYTES);
-            renewCrc(cut);
+            updateCrc(cut);
             assertThat(rejected(cut, RULES)).isEqualTo(ErrorCode.INVALID_RECORD);
         }
         ByteBuf garbage = batch(Compression.NONE);
         garbage.setShort(BatchLayout.ATTRIBUTES_AT, compression.id());
-        renewCrc(garbage);
+        updateCrc(garbage);
         expect(ErrorCode.INVALID_RECORD, garbage, -1);
     }
 
     @Test
-    void aSnappyChunkOfAnAnnouncedSizeIsNotAllocated() {
+    void rejectsInvalidSnappyChunkSize() {
         for (int size : new int[] {Integer.MAX_VALUE, -1, 0, Integer.MIN_VALUE}) {
             ByteBuf batch = batch(Compression.SNAPPY);
             batch.setInt(BatchLayout.HEADER_BYTES + 16, size);
-            renewCrc(batch);
+            updateCrc(batch);
             assertThat(rejected(batch, RULES)).isEqualTo(ErrorCode.INVALID_RECORD);
         }
     }
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-    void aBombIsTooLarge(Compression compression) {
+    void rejectsDecompressionBombAsTooLarge(Compression compression) {
         ValidationRules rules = RULES.withDecompressedBytesMax(8 << 20);
         ByteBuf record = Unpooled.buffer();
         int valueSize = 9 << 20;
@@ -384,7 +384,7 @@ class BatchValidatorTest {
         Varints.writeInt(record, valueSize);
         record.writeZero(valueSize + 1);
 
-        ByteBuf batch = around(compression, record, 1);
+        ByteBuf batch = wrapInBatch(compression, record, 1);
 
         assertThat(
                         rejected(
@@ -414,7 +414,7 @@ class BatchValidatorTest {
     // Topic compression
 
     @Test
-    void aBatchIsCompressedAnewForATopicWithItsOwnCompression() {
+    void recompressesToTopicCompressionType() {
         for (Compression source : Compression.values()) {
             for (Compression target : Compression.values()) {
                 for (TimestampType type : TimestampType.values()) {
@@ -423,7 +423,7 @@ class BatchValidatorTest {
                     batch.setShort(BatchLayout.PRODUCER_EPOCH_AT, 2);
                     batch.setInt(BatchLayout.BASE_SEQUENCE_AT, 55);
                     batch.setShort(BatchLayout.ATTRIBUTES_AT, source.id() | 0x10);
-                    renewCrc(batch);
+                    updateCrc(batch);
 
                     Accepted accepted =
                             accepted(
@@ -457,10 +457,10 @@ class BatchValidatorTest {
     // Header-only validation
 
     @Test
-    void withoutALookAtTheRecordsABrokenPayloadIsTakenOnTrust() {
+    void headerOnlyValidationAcceptsCorruptPayload() {
         ByteBuf batch = batch(Compression.ZSTD);
         batch.setInt(BatchLayout.HEADER_BYTES, 0);
-        renewCrc(batch);
+        updateCrc(batch);
 
         assertThat(rejected(batch.copy(), RULES)).isEqualTo(ErrorCode.INVALID_RECORD);
         assertThat(accepted(batch, RULES.withRecordsChecked(false)).maxTimestamp())
@@ -468,7 +468,7 @@ class BatchValidatorTest {
     }
 
     @Test
-    void withoutALookAtTheRecordsTheHeaderIsJudgedAllTheSame() {
+    void headerOnlyValidationRejectsInvalidHeader() {
         ValidationRules headersOnly = RULES.withRecordsChecked(false);
 
         assertThat(rejected(raw(b -> b.setInt(BatchLayout.CRC_AT, 7)), headersOnly))
@@ -483,7 +483,7 @@ class BatchValidatorTest {
     }
 
     @Test
-    void whereTheHeaderDoesNotTellEnoughTheRecordsAreLookedAtAllTheSame() {
+    void headerOnlyValidationReadsRecordsWhenNeeded() {
         ValidationRules headersOnly = RULES.withRecordsChecked(false);
         ByteBuf withoutMaximum =
                 patched(b -> b.setLong(BatchLayout.MAX_TIMESTAMP_AT, BatchLayout.NO_TIMESTAMP));
@@ -495,7 +495,7 @@ class BatchValidatorTest {
     }
 
     @Test
-    void transactionalBatchesAreKnownBeforeTheyAreValidated() {
+    void detectsTransactionalFlagBeforeValidation() {
         assertThat(BatchValidator.hasTransactionalFlag(null)).isFalse();
         assertThat(BatchValidator.hasTransactionalFlag(Unpooled.EMPTY_BUFFER)).isFalse();
         assertThat(BatchValidator.hasTransactionalFlag(batch(Compression.NONE))).isFalse();
@@ -509,9 +509,9 @@ class BatchValidatorTest {
     }
 
     private void expect(ErrorCode ours, ByteBuf batch, int kafka, ValidationRules rules) {
-        short kafkaSays = KafkaProduceOracle.answer(batch.copy().nioBuffer(), rules);
+        short kafkaCode = KafkaProduceOracle.errorCode(batch.copy().nioBuffer(), rules);
         assertThat(rejected(batch, rules)).isEqualTo(ours);
-        assertThat((int) kafkaSays).isEqualTo(kafka == SAME ? ours.code() : kafka);
+        assertThat((int) kafkaCode).isEqualTo(kafka == SAME ? ours.code() : kafka);
     }
 
     /// Expects INVALID_RECORD for a batch with one malformed record. Kafka usually returns the same
@@ -519,8 +519,8 @@ class BatchValidatorTest {
     private void expect(Compression compression, Consumer<ByteBuf> recordWriter) {
         ByteBuf record = Unpooled.buffer();
         recordWriter.accept(record);
-        ByteBuf batch = around(compression, record, 1);
-        short kafka = KafkaProduceOracle.answer(batch.copy().nioBuffer(), RULES);
+        ByteBuf batch = wrapInBatch(compression, record, 1);
+        short kafka = KafkaProduceOracle.errorCode(batch.copy().nioBuffer(), RULES);
         // Kafka skips over keys and values in compressed batches, and so misses some invalid
         // lengths.
         assertThat(kafka)
@@ -558,7 +558,7 @@ class BatchValidatorTest {
 
     private ByteBuf patched(Consumer<ByteBuf> change) {
         ByteBuf batch = raw(change);
-        renewCrc(batch);
+        updateCrc(batch);
         return batch;
     }
 
@@ -566,12 +566,12 @@ class BatchValidatorTest {
         return patched(b -> b.setShort(BatchLayout.ATTRIBUTES_AT, attributes));
     }
 
-    private static void renewCrc(ByteBuf batch) {
+    private static void updateCrc(ByteBuf batch) {
         new RecordBatchView().set(batch, 0).updateCrc();
     }
 
     /// Wraps arbitrary record bytes in a valid batch header.
-    private ByteBuf around(Compression compression, ByteBuf records, int count) {
+    private ByteBuf wrapInBatch(Compression compression, ByteBuf records, int count) {
         ByteBuf batch = Unpooled.buffer();
         RecordBatchBuilder builder = new RecordBatchBuilder(batch, Codec.NONE);
         for (int i = 0; i < count; i++) {
@@ -582,7 +582,7 @@ class BatchValidatorTest {
         Codec.of(compression).compress(records, 0, records.writerIndex(), batch);
         batch.setShort(BatchLayout.ATTRIBUTES_AT, compression.id());
         batch.setInt(BatchLayout.LENGTH_AT, batch.writerIndex() - BatchLayout.PREFIX_BYTES);
-        renewCrc(batch);
+        updateCrc(batch);
         return batch;
     }
 
@@ -599,7 +599,7 @@ class BatchValidatorTest {
             int keySize,
             int valueSize,
             int headers,
-            int lengthLie) {
+            int lengthError) {
         ByteBuf body = Unpooled.buffer();
         body.writeByte(0);
         Varints.writeLong(body, 0L);
@@ -609,7 +609,7 @@ class BatchValidatorTest {
         Varints.writeInt(body, valueSize);
         body.writeZero(valueSize > 0 ? 1 : 0);
         Varints.writeInt(body, headers);
-        Varints.writeInt(target, body.readableBytes() + lengthLie);
+        Varints.writeInt(target, body.readableBytes() + lengthError);
         target.writeBytes(body);
     }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class ControlRecordsTest {
     @Test
-    void markersHaveTheBytesThatKafkaWrites() {
+    void transactionMarkerBytesMatchKafka() {
         for (boolean committed : new boolean[] {true, false}) {
             org.apache.kafka.common.record.internal.ControlRecordType type =
                     committed
@@ -47,7 +47,7 @@ class ControlRecordsTest {
     }
 
     @Test
-    void leaderChangeHasTheBytesThatKafkaWrites() {
+    void leaderChangeBytesMatchKafka() {
         LeaderChangeMessage message = new LeaderChangeMessage().setLeaderId(3);
         MemoryRecords kafka =
                 MemoryRecords.withLeaderChangeMessage(
@@ -67,7 +67,7 @@ class ControlRecordsTest {
     }
 
     @Test
-    void typesHaveTheIdsOfKafka() {
+    void typeIdsMatchKafka() {
         for (org.apache.kafka.common.record.internal.ControlRecordType kafka :
                 org.apache.kafka.common.record.internal.ControlRecordType.values()) {
             ControlRecordType ours = ControlRecordType.of(kafka.type());
@@ -76,7 +76,7 @@ class ControlRecordsTest {
     }
 
     @Test
-    void aKeyTooShortForAControlRecordIsMalformed() {
+    void truncatedControlRecordIsMalformed() {
         ByteBuf buffer = Unpooled.buffer();
         RecordBatchBuilder batch = new RecordBatchBuilder(buffer, Codec.NONE).control(true);
         batch.append(0, new byte[3], new byte[6]);

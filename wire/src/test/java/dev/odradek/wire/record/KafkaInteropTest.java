@@ -36,7 +36,7 @@ class KafkaInteropTest {
 
     @ParameterizedTest
     @MethodSource("codecs")
-    void weReadEveryRecordThatKafkaWrote(Codec codec) {
+    void readsEveryRecordWrittenByKafka(Codec codec) {
         long seed = Long.getLong("seed", 1);
         RandomGenerator random = generator(seed);
         for (int round = 0; round < ROUNDS; round++) {
@@ -49,7 +49,7 @@ class KafkaInteropTest {
 
     @ParameterizedTest
     @MethodSource("codecs")
-    void kafkaReadsEveryRecordThatWeWrote(Codec codec) {
+    void kafkaReadsEveryWrittenRecord(Codec codec) {
         long seed = Long.getLong("seed", 1);
         RandomGenerator random = generator(seed);
         for (int round = 0; round < ROUNDS; round++) {
@@ -59,7 +59,7 @@ class KafkaInteropTest {
                     random.nextBoolean()
                             ? Unpooled.buffer()
                             : PooledByteBufAllocator.DEFAULT.directBuffer();
-            weWrite(codec, samples, written);
+            odradekWrites(codec, samples, written);
             assertReadsBack(context, written, samples);
 
             MemoryRecords records = MemoryRecords.readableRecords(written.nioBuffer());
@@ -83,7 +83,7 @@ class KafkaInteropTest {
     }
 
     @Test
-    void uncompressedBatchesHaveTheBytesThatKafkaWrites() {
+    void uncompressedBatchBytesMatchKafka() {
         long seed = Long.getLong("seed", 1);
         RandomGenerator random = generator(seed);
         for (int round = 0; round < 100; round++) {
@@ -92,7 +92,7 @@ class KafkaInteropTest {
                             random, random.nextLong(1L << 40), 1 + random.nextInt(40), 300);
             ByteBuf kafka = kafkaWrites(Codec.NONE, samples, false);
             ByteBuf ours = Unpooled.buffer();
-            weWrite(Codec.NONE, samples, ours);
+            odradekWrites(Codec.NONE, samples, ours);
             assertThat(ByteBufUtil.hexDump(ours))
                     .as("-Dseed=" + seed + " round " + round)
                     .isEqualTo(ByteBufUtil.hexDump(kafka));
@@ -100,7 +100,7 @@ class KafkaInteropTest {
     }
 
     @Test
-    void aCursorWalksRecordsInACompositeBuffer() {
+    void cursorReadsCompositeBuffer() {
         RandomGenerator random = generator(7);
         List<Sample> samples = KafkaBatches.samples(random, 3, 50, 200);
         for (Codec codec : codecs()) {
@@ -158,7 +158,7 @@ class KafkaInteropTest {
         return direct ? PooledByteBufAllocator.DEFAULT.directBuffer().writeBytes(heap) : heap;
     }
 
-    private static void weWrite(Codec codec, List<Sample> samples, ByteBuf target) {
+    private static void odradekWrites(Codec codec, List<Sample> samples, ByteBuf target) {
         RecordBatchBuilder builder =
                 new RecordBatchBuilder(target, codec)
                         .baseOffset(samples.getFirst().offset())

@@ -44,7 +44,7 @@ final class KafkaProduceOracle {
 
     /// Returns the error code. On success, the buffer is modified in place to hold the batch as
     /// Kafka's log would.
-    static short answer(ByteBuffer bytes, ValidationRules rules) {
+    static short errorCode(ByteBuffer bytes, ValidationRules rules) {
         try {
             append(MemoryRecords.readableRecords(bytes), rules);
             return Errors.NONE.code();

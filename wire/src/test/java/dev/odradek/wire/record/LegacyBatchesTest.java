@@ -30,7 +30,7 @@ class LegacyBatchesTest {
     private final RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(11);
 
     @Test
-    void everyRecordOfTheOlderFormatsIsReadAsKafkaReadsIt() {
+    void readsLegacyFormatsLikeKafka() {
         for (byte magic = 0; magic <= 1; magic++) {
             for (TimestampType type :
                     new TimestampType[] {
@@ -86,7 +86,7 @@ class LegacyBatchesTest {
     }
 
     @Test
-    void brokenMessagesEndInTheDeclaredExceptions() {
+    void corruptMessagesThrowOnlyDeclaredExceptions() {
         for (byte magic = 0; magic <= 1; magic++) {
             for (Compression compression :
                     List.of(
@@ -130,7 +130,7 @@ class LegacyBatchesTest {
     }
 
     @Test
-    void aCompressedMessageThatHoldsTooMuchIsRefused() {
+    void rejectsCompressedMessageAboveLimit() {
         MemoryRecords kafka =
                 kafkaWrites((byte) 1, Codec.of(Compression.GZIP), TimestampType.CREATE_TIME, 2000);
         RecordBatchView view =

@@ -22,7 +22,7 @@ class RecordBatchBuilderTest {
     private static final byte[] VALUE = "value".getBytes(StandardCharsets.UTF_8);
 
     @Test
-    void uncompressedBatchHasTheBytesThatKafkaWrites() {
+    void uncompressedBatchBytesMatchKafka() {
         MemoryRecordsBuilder kafka =
                 MemoryRecords.builder(
                         ByteBuffer.allocate(1024),

@@ -55,9 +55,9 @@ public final class FrameCutter implements AutoCloseable {
     ///
     /// @param stream the source, whose reader index advances by the bytes read
     public void read(ByteBuf stream) {
-        ByteBuf wanting = assembler.partialBuffer();
+        ByteBuf partial = assembler.partialBuffer();
         ByteBuf into =
-                wanting == null ? context.alloc().directBuffer(FRESH_BYTES) : wanting.retain();
+                partial == null ? context.alloc().directBuffer(FRESH_BYTES) : partial.retain();
         into.writeBytes(stream, Math.min(into.writableBytes(), stream.readableBytes()));
         assembler.channelRead(context, into);
     }

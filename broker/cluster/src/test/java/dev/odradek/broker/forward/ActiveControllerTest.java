@@ -40,9 +40,9 @@ class ActiveControllerTest {
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
     private final TaskQueue loop = tasks.queue("loop", 1000);
     private final FakePeers peers = new FakePeers(loop);
-    private final List<Consumer<Message>> localQuestions = new ArrayList<>();
+    private final List<Consumer<Message>> localCallbacks = new ArrayList<>();
     private final List<ControllerContext> localContexts = new ArrayList<>();
-    private final List<Message> answers = new ArrayList<>();
+    private final List<Message> responses = new ArrayList<>();
     private LeaderAndEpoch leader = LeaderAndEpoch.unknown(1);
 
     private final ControllerChannel local =
@@ -52,7 +52,7 @@ class ActiveControllerTest {
                 public <Q extends Message, R extends Message> void send(
                         Api<Q, R> api, ControllerContext context, Q request, Consumer<R> reply) {
                     localContexts.add(context);
-                    localQuestions.add(response -> reply.accept((R) response));
+                    localCallbacks.add(response -> reply.accept((R) response));
                 }
             };
 
@@ -80,7 +80,7 @@ class ActiveControllerTest {
                 Apis.BROKER_HEARTBEAT,
                 ControllerContext.local(1),
                 new BrokerHeartbeatRequest().brokerId(1),
-                answers::add);
+                responses::add);
         tasks.runDue();
     }
 
@@ -91,17 +91,17 @@ class ActiveControllerTest {
                 Apis.UNREGISTER_BROKER,
                 new RequestContext((short) 0, 77, "admin", 0, connection),
                 new UnregisterBrokerRequest().brokerId(5),
-                answers::add);
+                responses::add);
         tasks.runDue();
     }
 
     private void agree() {
-        peers.last().agree(9, Apis.BROKER_HEARTBEAT, Apis.ENVELOPE);
+        peers.last().negotiateVersions(9, Apis.BROKER_HEARTBEAT, Apis.ENVELOPE);
         tasks.runDue();
     }
 
-    private void answer(Message response) {
-        peers.last().answer(peers.last().next(), response);
+    private void respond(Message response) {
+        peers.last().respond(peers.last().next(), response);
         tasks.runDue();
     }
 
@@ -110,107 +110,107 @@ class ActiveControllerTest {
     }
 
     @Test
-    void theControllerHereIsAskedWhileItLeads() {
+    void usesLocalControllerWhileItIsLeader() {
         lead(1);
         heartbeat();
         unregister(ListenerRole.BROKER);
 
-        localQuestions.get(0).accept(new BrokerHeartbeatResponse());
-        localQuestions.get(1).accept(new UnregisterBrokerResponse());
+        localCallbacks.get(0).accept(new BrokerHeartbeatResponse());
+        localCallbacks.get(1).accept(new UnregisterBrokerResponse());
 
-        assertThat(answers)
+        assertThat(responses)
                 .containsExactly(new BrokerHeartbeatResponse(), new UnregisterBrokerResponse());
         assertThat(localContexts.get(0).isLocal()).isTrue();
         assertThat(localContexts.get(1))
                 .isEqualTo(
                         new ControllerContext(
                                 (short) 0, Principal.ANONYMOUS, "admin", true, false));
-        assertThat(peers.tries()).isZero();
+        assertThat(peers.connectAttempts()).isZero();
     }
 
     @Test
-    void whatThisBrokerAsksGoesAsItIs() {
+    void sendsOwnRequestsWithoutEnvelope() {
         lead(2);
         heartbeat();
         assertThat(peers.last().address()).isEqualTo(new PeerAddress("node2", 9093));
         agree();
         var request = peers.last().next();
         assertThat(request.read(Apis.BROKER_HEARTBEAT).brokerId()).isEqualTo(1);
-        peers.last().answer(request, new BrokerHeartbeatResponse().isFenced(true));
+        peers.last().respond(request, new BrokerHeartbeatResponse().isFenced(true));
         tasks.runDue();
 
-        assertThat(answers).containsExactly(new BrokerHeartbeatResponse().isFenced(true));
+        assertThat(responses).containsExactly(new BrokerHeartbeatResponse().isFenced(true));
     }
 
     @Test
-    void anotherLeaderIsAskedWhenTheFirstIsNone() {
+    void retriesOnNewLeaderAfterNotController() {
         lead(2);
         heartbeat();
         agree();
-        answer(heartbeatError(ErrorCode.NOT_CONTROLLER));
-        assertThat(answers).isEmpty();
+        respond(heartbeatError(ErrorCode.NOT_CONTROLLER));
+        assertThat(responses).isEmpty();
 
         lead(3);
         tasks.runForMs(10);
         assertThat(peers.last().address().host()).isEqualTo("node3");
         agree();
-        answer(new BrokerHeartbeatResponse());
+        respond(new BrokerHeartbeatResponse());
 
-        assertThat(answers).containsExactly(new BrokerHeartbeatResponse());
+        assertThat(responses).containsExactly(new BrokerHeartbeatResponse());
     }
 
     @Test
-    void anotherLeaderIsAskedWhenTheFirstIsGone() {
+    void retriesOnNewLeaderAfterConnectionRefused() {
         lead(2);
         heartbeat();
-        peers.last().end(DisconnectCause.REFUSED);
+        peers.last().disconnect(DisconnectCause.REFUSED);
         tasks.runDue();
         lead(1);
         tasks.runForMs(10);
-        localQuestions.getFirst().accept(new BrokerHeartbeatResponse());
+        localCallbacks.getFirst().accept(new BrokerHeartbeatResponse());
 
-        assertThat(answers).containsExactly(new BrokerHeartbeatResponse());
+        assertThat(responses).containsExactly(new BrokerHeartbeatResponse());
     }
 
     @Test
-    void anotherLeaderIsAskedWhileTheFirstHangs() {
+    void retriesOnNewLeaderWhileOldLeaderHangs() {
         lead(2);
         heartbeat();
         agree();
-        var hangs = peers.last();
+        var hungConnection = peers.last();
         lead(3);
         tasks.runForMs(200);
         assertThat(peers.last().address().host()).isEqualTo("node3");
         agree();
-        answer(new BrokerHeartbeatResponse());
-        hangs.answer(hangs.next(), heartbeatError(ErrorCode.STALE_BROKER_EPOCH));
+        respond(new BrokerHeartbeatResponse());
+        hungConnection.respond(hungConnection.next(), heartbeatError(ErrorCode.STALE_BROKER_EPOCH));
         tasks.runDue();
 
-        assertThat(answers).containsExactly(new BrokerHeartbeatResponse());
+        assertThat(responses).containsExactly(new BrokerHeartbeatResponse());
     }
 
     @Test
-    void whoeverAsksWaitsForAController() {
+    void waitsForControllerUntilTimeout() {
         heartbeat();
         tasks.runForMs(SESSION_MS / 2 - 200);
-        assertThat(answers).isEmpty();
+        assertThat(responses).isEmpty();
 
         tasks.runForMs(300);
 
-        assertThat(answers).containsExactly(heartbeatError(ErrorCode.REQUEST_TIMED_OUT));
+        assertThat(responses).containsExactly(heartbeatError(ErrorCode.REQUEST_TIMED_OUT));
     }
 
     @Test
-    void aControllerThatDoesNotKnowTheRequestIsNotAskedAgain() {
+    void doesNotRetryUnsupportedRequest() {
         lead(2);
         heartbeat();
         unregister(ListenerRole.BROKER);
-        for (int i = 0; i < peers.tries(); i++) {
-            peers.get(i).agree(9, Apis.VOTE);
+        for (int i = 0; i < peers.connectAttempts(); i++) {
+            peers.get(i).negotiateVersions(9, Apis.VOTE);
         }
         tasks.runDue();
 
-        assertThat(answers)
+        assertThat(responses)
                 .containsExactlyInAnyOrder(
                         heartbeatError(ErrorCode.UNSUPPORTED_VERSION),
                         new UnregisterBrokerResponse()
@@ -218,19 +218,19 @@ class ActiveControllerTest {
     }
 
     @Test
-    void whatAClientAsksGoesInAnEnvelope() {
+    void forwardsClientRequestInEnvelope() {
         lead(2);
         unregister(ListenerRole.BROKER);
         agree();
-        answer(new EnvelopeResponse().errorCode(ErrorCode.NOT_CONTROLLER.code()));
+        respond(new EnvelopeResponse().errorCode(ErrorCode.NOT_CONTROLLER.code()));
         tasks.runForMs(10);
-        answer(
+        respond(
                 new EnvelopeResponse()
                         .responseData(
                                 // correlation id 77, no tags; throttle time, code 102, no message
                                 new byte[] {0, 0, 0, 77, 0, 0, 0, 0, 0, 0, 102, 0, 0}));
 
-        assertThat(answers)
+        assertThat(responses)
                 .containsExactly(
                         new UnregisterBrokerResponse()
                                 .errorCode(ErrorCode.BROKER_ID_NOT_REGISTERED.code())
@@ -238,17 +238,17 @@ class ActiveControllerTest {
     }
 
     @Test
-    void troubleBetweenTheNodesIsNotTheClients() {
+    void hidesInterNodeErrorsFromClient() {
         lead(2);
         for (int i = 0; i < 3; i++) {
             unregister(ListenerRole.BROKER);
         }
         agree();
-        answer(new EnvelopeResponse().errorCode(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()));
-        answer(new EnvelopeResponse().responseData(new byte[] {0, 0, 0, 78, 0}));
-        answer(new EnvelopeResponse().errorCode(ErrorCode.UNSUPPORTED_VERSION.code()));
+        respond(new EnvelopeResponse().errorCode(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()));
+        respond(new EnvelopeResponse().responseData(new byte[] {0, 0, 0, 78, 0}));
+        respond(new EnvelopeResponse().errorCode(ErrorCode.UNSUPPORTED_VERSION.code()));
 
-        assertThat(answers)
+        assertThat(responses)
                 .extracting(each -> ErrorCode.of(((UnregisterBrokerResponse) each).errorCode()))
                 .containsExactly(
                         ErrorCode.UNKNOWN_SERVER_ERROR,
@@ -257,13 +257,13 @@ class ActiveControllerTest {
     }
 
     @Test
-    void whoAsksAControllerDirectlyIsNotPassedOn() {
+    void doesNotForwardRequestFromControllerListener() {
         lead(2);
         unregister(ListenerRole.CONTROLLER);
-        var refusal = new UnregisterBrokerResponse().errorCode(ErrorCode.NOT_CONTROLLER.code());
-        localQuestions.getFirst().accept(refusal);
+        var rejection = new UnregisterBrokerResponse().errorCode(ErrorCode.NOT_CONTROLLER.code());
+        localCallbacks.getFirst().accept(rejection);
 
-        assertThat(answers).containsExactly(refusal);
-        assertThat(peers.tries()).isZero();
+        assertThat(responses).containsExactly(rejection);
+        assertThat(peers.connectAttempts()).isZero();
     }
 }

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class EnvelopeTest {
     @ParameterizedTest
     @CsvSource({"192.168.1.7, false", "::1, true"})
-    void anEnvelopeHasTheBytesOfKafkas(String address, boolean isByToken) throws Exception {
+    void serializesEnvelopeLikeKafka(String address, boolean isByToken) throws Exception {
         short version = 7;
         var connection =
                 new ConnectionState(
@@ -54,7 +54,7 @@ class EnvelopeTest {
         data.topics()
                 .add(new CreateTopicsRequestData.CreatableTopic().setName("t").setNumPartitions(3));
         var header = new RequestHeader(ApiKeys.CREATE_TOPICS, version, "admin-1", 99);
-        var theirs =
+        var kafkaEnvelope =
                 new EnvelopeRequest.Builder(
                                 RequestUtils.serialize(
                                         header.data(), header.headerVersion(), data, version),
@@ -65,13 +65,13 @@ class EnvelopeTest {
                                 InetAddress.getByName(address).getAddress())
                         .build((short) 0);
 
-        assertThat(ForwardedPrincipal.read(theirs.data().requestPrincipal()).isByToken())
+        assertThat(ForwardedPrincipal.read(kafkaEnvelope.data().requestPrincipal()).isByToken())
                 .isEqualTo(isByToken);
         assertThat(ByteBufUtil.hexDump(writer.buffer()))
                 .isEqualTo(
                         ByteBufUtil.hexDump(
                                 Unpooled.wrappedBuffer(
-                                        MessageUtil.toByteBufferAccessor(theirs.data(), (short) 0)
+                                        MessageUtil.toByteBufferAccessor(kafkaEnvelope.data(), (short) 0)
                                                 .buffer())));
     }
 }

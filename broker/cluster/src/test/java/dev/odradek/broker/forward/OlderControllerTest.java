@@ -43,7 +43,7 @@ class OlderControllerTest {
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
     private final TaskQueue loop = tasks.queue("loop", 1000);
     private final FakePeers peers = new FakePeers(loop);
-    private final List<ControllerOutcome<?>> replies = new ArrayList<>();
+    private final List<ControllerOutcome<?>> outcomes = new ArrayList<>();
 
     @Test
     void forwardsReassignmentAtTheControllersVersion() {
@@ -61,8 +61,8 @@ class OlderControllerTest {
 
         forward(Apis.ALTER_PARTITION_REASSIGNMENTS, request, 0);
 
-        assertThat(peers.last().waiting()).isZero();
-        assertThat(replies)
+        assertThat(peers.last().pendingRequests()).isZero();
+        assertThat(outcomes)
                 .containsExactly(new ControllerOutcome.Failed<>(ErrorCode.UNSUPPORTED_VERSION));
     }
 
@@ -109,9 +109,9 @@ class OlderControllerTest {
                 new PeerChannels(peers, clock, 1)
                         .channel("forwarding", new PeerAddress("127.0.0.1", 9093));
         new ControllerRequest.FromClient<>(api, origin, request)
-                .sendTo(channel, 1000, replies::add);
+                .sendTo(channel, 1000, outcomes::add);
         tasks.runDue();
-        peers.last().agree(controllerVersion, Apis.ENVELOPE, api);
+        peers.last().negotiateVersions(controllerVersion, Apis.ENVELOPE, api);
         tasks.runDue();
     }
 
@@ -125,12 +125,12 @@ class OlderControllerTest {
         ByteBuffer bytes =
                 RequestUtils.serialize(
                         reply.data(), reply.headerVersion(), response, header.apiVersion());
-        peers.last().answer(envelope, new EnvelopeResponse().responseData(Utils.toArray(bytes)));
+        peers.last().respond(envelope, new EnvelopeResponse().responseData(Utils.toArray(bytes)));
         tasks.runDue();
     }
 
     private Message response() {
-        assertThat(replies).hasSize(1);
-        return ((ControllerOutcome.Responded<?>) replies.getFirst()).response();
+        assertThat(outcomes).hasSize(1);
+        return ((ControllerOutcome.Responded<?>) outcomes.getFirst()).response();
     }
 }

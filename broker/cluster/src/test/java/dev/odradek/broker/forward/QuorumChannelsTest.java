@@ -35,7 +35,7 @@ class QuorumChannelsTest {
     private final List<Outcome> outcomes = new ArrayList<>();
 
     @Test
-    void theListenerOfThisNodesControllersIsPreferred() {
+    void prefersOwnControllerListenerName() {
         var other = new QuorumEndpoint("OTHER", "a", 1);
         quorum.send(
                 2,
@@ -51,22 +51,22 @@ class QuorumChannelsTest {
     }
 
     @Test
-    void outcomesAreTold() {
+    void reportsOutcomeOfEachRequest() {
         var endpoints = List.of(new QuorumEndpoint("CONTROLLER", "b", 2));
         quorum.send(2, endpoints, new VoteRequest(), outcomes::add);
         quorum.send(2, endpoints, new FetchRequest(), outcomes::add);
         tasks.runDue();
         var link = peers.last();
-        link.agree(1, Apis.VOTE);
+        link.negotiateVersions(1, Apis.VOTE);
         tasks.runDue();
         var response = new VoteResponse().errorCode((short) 3);
-        link.answer(link.next(), response);
+        link.respond(link.next(), response);
         tasks.runDue();
-        link.end(DisconnectCause.RESET);
+        link.disconnect(DisconnectCause.RESET);
         tasks.runDue();
         quorum.send(2, endpoints, new VoteRequest(), outcomes::add);
         tasks.runDue();
-        peers.last().end(DisconnectCause.REFUSED);
+        peers.last().disconnect(DisconnectCause.REFUSED);
         tasks.runDue();
 
         assertThat(outcomes)
@@ -77,7 +77,7 @@ class QuorumChannelsTest {
     }
 
     @Test
-    void recordsOutliveTheFrame() {
+    void copiesRecordsOutOfResponseFrame() {
         quorum.send(
                 2,
                 List.of(new QuorumEndpoint("CONTROLLER", "b", 2)),
@@ -85,10 +85,10 @@ class QuorumChannelsTest {
                 outcomes::add);
         tasks.runDue();
         var link = peers.last();
-        link.agree(17, Apis.FETCH);
+        link.negotiateVersions(17, Apis.FETCH);
         tasks.runDue();
         var frame = Unpooled.buffer();
-        var answer =
+        var fetchResponse =
                 new FetchResponse()
                         .responses(
                                 List.of(
@@ -101,7 +101,7 @@ class QuorumChannelsTest {
                                                                                         Unpooled
                                                                                                 .copyLong(
                                                                                                         42)))))));
-        link.answer(link.next(), answer, frame);
+        link.respond(link.next(), fetchResponse, frame);
         tasks.runDue();
         frame.setZero(0, frame.capacity());
 

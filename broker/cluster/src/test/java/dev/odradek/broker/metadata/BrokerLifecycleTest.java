@@ -3,7 +3,7 @@ package dev.odradek.broker.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.task.TaskQueue;
-import dev.odradek.broker.fixture.CaughtLog;
+import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.metadata.Feature;
 import dev.odradek.metadata.MetadataVersion;
 import dev.odradek.raft.driver.CommittedBatch;
@@ -37,8 +37,8 @@ class BrokerLifecycleTest {
     private final TaskQueue queue = tasks.queue("broker-lifecycle", 100);
     private final ArrayDeque<Consumer<BrokerRegistrationResponse>> registrations =
             new ArrayDeque<>();
-    private final List<BrokerHeartbeatRequest> beats = new ArrayList<>();
-    private final ArrayDeque<Consumer<BrokerHeartbeatResponse>> heartbeats = new ArrayDeque<>();
+    private final List<BrokerHeartbeatRequest> heartbeatRequests = new ArrayList<>();
+    private final ArrayDeque<Consumer<BrokerHeartbeatResponse>> heartbeatCallbacks = new ArrayDeque<>();
     private final MetadataPublisher metadata =
             new MetadataPublisher(tasks.queue("metadata", 10), new MetadataCache(), () -> 2);
     private final BrokerLifecycle lifecycle =
@@ -50,22 +50,22 @@ class BrokerLifecycleTest {
                         @Override
                         public void register(
                                 BrokerRegistrationRequest request,
-                                Consumer<BrokerRegistrationResponse> answer) {
-                            registrations.add(answer);
+                                Consumer<BrokerRegistrationResponse> callback) {
+                            registrations.add(callback);
                         }
 
                         @Override
                         public void heartbeat(
                                 BrokerHeartbeatRequest request,
-                                Consumer<BrokerHeartbeatResponse> answer) {
-                            beats.add(request);
-                            heartbeats.add(answer);
+                                Consumer<BrokerHeartbeatResponse> callback) {
+                            heartbeatRequests.add(request);
+                            heartbeatCallbacks.add(callback);
                         }
                     },
                     BrokerLifecycleTest::request,
                     metadata);
 
-    private void registered(ErrorCode error, long epoch) {
+    private void respondToRegistration(ErrorCode error, long epoch) {
         registrations
                 .remove()
                 .accept(
@@ -75,79 +75,79 @@ class BrokerLifecycleTest {
         tasks.runDue();
     }
 
-    private void heard(ErrorCode error, boolean fenced, boolean mayStop) {
-        heartbeats
+    private void respondToHeartbeat(ErrorCode error, boolean fenced, boolean shouldShutDown) {
+        heartbeatCallbacks
                 .remove()
                 .accept(
                         new BrokerHeartbeatResponse()
                                 .errorCode(error.code())
                                 .isCaughtUp(true)
                                 .isFenced(fenced)
-                                .shouldShutDown(mayStop));
+                                .shouldShutDown(shouldShutDown));
         tasks.runDue();
     }
 
     private void run() {
         var _ = lifecycle.register();
         tasks.runDue();
-        registered(ErrorCode.NONE, 40);
-        heard(ErrorCode.NONE, true, false);
+        respondToRegistration(ErrorCode.NONE, 40);
+        respondToHeartbeat(ErrorCode.NONE, true, false);
         var _ = lifecycle.becomeReady();
         tasks.runDue();
-        heard(ErrorCode.NONE, false, false);
+        respondToHeartbeat(ErrorCode.NONE, false, false);
     }
 
     @Test
-    void itRegistersAndAsksToBeUnfencedOnlyWhenItIsReady() {
+    void requestsUnfencingOnlyWhenReady() {
         var epoch = lifecycle.register();
         tasks.runDue();
-        registered(ErrorCode.NONE, 40);
+        respondToRegistration(ErrorCode.NONE, 40);
         assertThat(epoch).isCompletedWithValue(40L);
         assertThat(lifecycle.brokerEpoch()).isEqualTo(40);
-        assertThat(beats.getLast().wantFence()).isTrue();
-        heard(ErrorCode.NONE, true, false);
+        assertThat(heartbeatRequests.getLast().wantFence()).isTrue();
+        respondToHeartbeat(ErrorCode.NONE, true, false);
 
         var running = lifecycle.becomeReady();
         tasks.runDue();
-        assertThat(beats.getLast().wantFence()).isFalse();
-        assertThat(beats.getLast().brokerEpoch()).isEqualTo(40);
-        heard(ErrorCode.NONE, true, false);
+        assertThat(heartbeatRequests.getLast().wantFence()).isFalse();
+        assertThat(heartbeatRequests.getLast().brokerEpoch()).isEqualTo(40);
+        respondToHeartbeat(ErrorCode.NONE, true, false);
         assertThat(running).isNotCompleted();
 
         // The broker retries without waiting for the next heartbeat interval.
         tasks.runForMs(50);
-        heard(ErrorCode.NONE, false, false);
+        respondToHeartbeat(ErrorCode.NONE, false, false);
         assertThat(running).isCompleted();
     }
 
     @Test
-    void aBrokerThatRunsBeatsOnceInAnInterval() {
+    void sendsOneHeartbeatPerInterval() {
         run();
-        int before = beats.size();
+        int before = heartbeatRequests.size();
         tasks.runForMs(HEARTBEAT_MS - 1);
-        assertThat(beats).hasSize(before);
+        assertThat(heartbeatRequests).hasSize(before);
 
         tasks.runForMs(1);
-        assertThat(beats).hasSize(before + 1);
-        heard(ErrorCode.NOT_CONTROLLER, false, false);
+        assertThat(heartbeatRequests).hasSize(before + 1);
+        respondToHeartbeat(ErrorCode.NOT_CONTROLLER, false, false);
         tasks.runForMs(HEARTBEAT_MS);
-        assertThat(beats).hasSize(before + 2);
+        assertThat(heartbeatRequests).hasSize(before + 2);
     }
 
     @Test
-    void itSaysAtOnceThatItHasHeardOfABrokerThatLeaves() {
+    void sendsHeartbeatImmediatelyWhenAnotherBrokerStartsControlledShutdown() {
         metadata.subscribe(lifecycle);
         run();
         commit(0, feature(MetadataVersion.FEATURE_NAME, 30), broker(2), broker(3));
-        int before = beats.size();
+        int before = heartbeatRequests.size();
 
-        commit(3, leaving(2));
-        assertThat(beats).hasSize(before + 1);
-        assertThat(beats.getLast().currentMetadataOffset()).isEqualTo(3);
-        heard(ErrorCode.NONE, false, false);
+        commit(3, controlledShutdown(2));
+        assertThat(heartbeatRequests).hasSize(before + 1);
+        assertThat(heartbeatRequests.getLast().currentMetadataOffset()).isEqualTo(3);
+        respondToHeartbeat(ErrorCode.NONE, false, false);
 
         commit(4, feature("group.version", 1));
-        assertThat(beats).hasSize(before + 1);
+        assertThat(heartbeatRequests).hasSize(before + 1);
     }
 
     @ParameterizedTest
@@ -168,12 +168,12 @@ class BrokerLifecycleTest {
         lifecycle.directoriesCordoned(List.of(directory));
         lifecycle.directoryOffline(directory, 100, () -> stopped.set(true));
         tasks.runDue();
-        heard(ErrorCode.NONE, false, false);
-        heard(ErrorCode.NONE, false, false);
+        respondToHeartbeat(ErrorCode.NONE, false, false);
+        respondToHeartbeat(ErrorCode.NONE, false, false);
         tasks.runForMs(100);
 
-        assertThat(beats.getLast().offlineLogDirs().contains(directory)).isEqualTo(offline);
-        assertThat(beats.getLast().cordonedLogDirs())
+        assertThat(heartbeatRequests.getLast().offlineLogDirs().contains(directory)).isEqualTo(offline);
+        assertThat(heartbeatRequests.getLast().cordonedLogDirs())
                 .isEqualTo(cordoned ? List.of(directory) : null);
         // A broker that cannot report the failure must stop, or it would keep its leaderships.
         assertThat(stopped.get()).isEqualTo(!offline);
@@ -190,9 +190,9 @@ class BrokerLifecycleTest {
 
         commit(2, feature(MetadataVersion.FEATURE_NAME, 17));
         nextHeartbeat();
-        registered(ErrorCode.REQUEST_TIMED_OUT, -1);
+        respondToRegistration(ErrorCode.REQUEST_TIMED_OUT, -1);
         nextHeartbeat();
-        registered(ErrorCode.NONE, 40);
+        respondToRegistration(ErrorCode.NONE, 40);
         nextHeartbeat();
 
         assertThat(registrations).isEmpty();
@@ -202,10 +202,10 @@ class BrokerLifecycleTest {
     @Test
     void logsARejectedHeartbeatOnce() {
         run();
-        try (var log = new CaughtLog(BrokerLifecycle.class.getName(), Level.WARNING)) {
+        try (var log = new CapturedLog(BrokerLifecycle.class.getName(), Level.WARNING)) {
             for (int i = 0; i < 3; i++) {
                 tasks.runForMs(HEARTBEAT_MS);
-                heard(ErrorCode.UNSUPPORTED_VERSION, false, false);
+                respondToHeartbeat(ErrorCode.UNSUPPORTED_VERSION, false, false);
             }
 
             assertThat(log.lines()).singleElement().asString().contains("UNSUPPORTED_VERSION");
@@ -214,7 +214,7 @@ class BrokerLifecycleTest {
 
     private void nextHeartbeat() {
         tasks.runForMs(HEARTBEAT_MS);
-        heard(ErrorCode.NONE, false, false);
+        respondToHeartbeat(ErrorCode.NONE, false, false);
     }
 
     private void commit(long offset, VersionedRecord... records) {
@@ -229,7 +229,7 @@ class BrokerLifecycleTest {
                 new RegisterBrokerRecord().brokerId(id).brokerEpoch(id).fenced(false), 3);
     }
 
-    private static VersionedRecord leaving(int id) {
+    private static VersionedRecord controlledShutdown(int id) {
         return VersionedRecord.of(
                 new BrokerRegistrationChangeRecord()
                         .brokerId(id)
@@ -239,15 +239,15 @@ class BrokerLifecycleTest {
     }
 
     @Test
-    void aRegistrationIsTriedAgainUnlessItCanNeverSucceed() {
+    void retriesRegistrationUnlessErrorIsFatal() {
         var epoch = lifecycle.register();
         tasks.runDue();
-        registered(ErrorCode.DUPLICATE_BROKER_REGISTRATION, -1);
+        respondToRegistration(ErrorCode.DUPLICATE_BROKER_REGISTRATION, -1);
         assertThat(registrations).isEmpty();
         tasks.runForMs(100);
-        registered(ErrorCode.NOT_CONTROLLER, -1);
+        respondToRegistration(ErrorCode.NOT_CONTROLLER, -1);
         tasks.runForMs(100);
-        registered(ErrorCode.INCONSISTENT_CLUSTER_ID, -1);
+        respondToRegistration(ErrorCode.INCONSISTENT_CLUSTER_ID, -1);
 
         assertThat(epoch)
                 .failsWithin(java.time.Duration.ZERO)
@@ -258,10 +258,10 @@ class BrokerLifecycleTest {
     }
 
     @Test
-    void aBrokerThatLacksAFeatureIsToldWhichAndWhatToDo() {
+    void reportsUnsupportedFeatureAndRemedy() {
         var epoch = lifecycle.register();
         tasks.runDue();
-        registered(ErrorCode.UNSUPPORTED_VERSION, -1);
+        respondToRegistration(ErrorCode.UNSUPPORTED_VERSION, -1);
         assertThat(epoch).isNotDone();
         commit(0, feature(MetadataVersion.FEATURE_NAME, 30), feature("group.version", 2));
 
@@ -293,11 +293,11 @@ class BrokerLifecycleTest {
     }
 
     @Test
-    void theFirstTriesFollowAtOnceAndLaterOnesTakeTheirTime() {
+    void retriesRegistrationWithExponentialBackoff() {
         var _ = lifecycle.register();
         tasks.runDue();
         for (long waitMs : List.of(5L, 10L, 20L, 40L, 80L, 100L, 100L)) {
-            registered(ErrorCode.NOT_CONTROLLER, -1);
+            respondToRegistration(ErrorCode.NOT_CONTROLLER, -1);
 
             tasks.runForMs(waitMs - 1);
             assertThat(registrations).isEmpty();
@@ -307,68 +307,68 @@ class BrokerLifecycleTest {
     }
 
     @Test
-    void aForgottenBrokerRegistersAgainAndGoesOnWithItsNewEpoch() {
+    void registersAgainAfterStaleBrokerEpoch() {
         run();
         tasks.runForMs(HEARTBEAT_MS);
-        heard(ErrorCode.STALE_BROKER_EPOCH, false, false);
-        registered(ErrorCode.NONE, 77);
+        respondToHeartbeat(ErrorCode.STALE_BROKER_EPOCH, false, false);
+        respondToRegistration(ErrorCode.NONE, 77);
 
         assertThat(lifecycle.brokerEpoch()).isEqualTo(77);
-        assertThat(beats.getLast().brokerEpoch()).isEqualTo(77);
-        assertThat(beats.getLast().wantFence()).isFalse();
+        assertThat(heartbeatRequests.getLast().brokerEpoch()).isEqualTo(77);
+        assertThat(heartbeatRequests.getLast().wantFence()).isFalse();
     }
 
     @Test
-    void itStopsWhenTheControllerLetsIt() {
+    void shutsDownWhenControllerApproves() {
         run();
-        var down = lifecycle.shutDown();
+        var shutdown = lifecycle.shutDown();
         tasks.runDue();
-        assertThat(beats.getLast().wantShutDown()).isTrue();
-        heard(ErrorCode.NONE, false, false);
-        assertThat(down).isNotCompleted();
+        assertThat(heartbeatRequests.getLast().wantShutDown()).isTrue();
+        respondToHeartbeat(ErrorCode.NONE, false, false);
+        assertThat(shutdown).isNotCompleted();
         tasks.runForMs(50);
-        heard(ErrorCode.NONE, true, true);
-        assertThat(down).isCompleted();
+        respondToHeartbeat(ErrorCode.NONE, true, true);
+        assertThat(shutdown).isCompleted();
 
-        int before = beats.size();
+        int before = heartbeatRequests.size();
         tasks.runForMs(60_000);
-        assertThat(beats).hasSize(before);
+        assertThat(heartbeatRequests).hasSize(before);
     }
 
     @Test
-    void itStopsWhenThereIsNoControllerToLetIt() {
+    void shutsDownWhenControllerIsUnavailable() {
         run();
-        var down = lifecycle.shutDown();
+        var shutdown = lifecycle.shutDown();
         tasks.runDue();
-        heard(ErrorCode.REQUEST_TIMED_OUT, false, false);
-        assertThat(down).isCompleted();
+        respondToHeartbeat(ErrorCode.REQUEST_TIMED_OUT, false, false);
+        assertThat(shutdown).isCompleted();
     }
 
     @Test
-    void aBrokerThatNeverRanStopsAtOnce() {
+    void shutsDownImmediatelyIfNeverUnfenced() {
         var _ = lifecycle.register();
         tasks.runDue();
-        var down = lifecycle.shutDown();
+        var shutdown = lifecycle.shutDown();
         tasks.runDue();
-        assertThat(down).isCompleted();
+        assertThat(shutdown).isCompleted();
 
-        registered(ErrorCode.NONE, 40);
-        assertThat(beats).isEmpty();
+        respondToRegistration(ErrorCode.NONE, 40);
+        assertThat(heartbeatRequests).isEmpty();
     }
 
     @Test
-    void aLateAnswerDoesNotMakeASecondHeart() {
+    void lateResponseDoesNotStartSecondHeartbeatTimer() {
         var _ = lifecycle.register();
         tasks.runDue();
-        registered(ErrorCode.NONE, 40);
+        respondToRegistration(ErrorCode.NONE, 40);
         var _ = lifecycle.becomeReady();
         tasks.runDue();
-        assertThat(heartbeats).hasSize(2);
-        heard(ErrorCode.NONE, true, false);
-        heard(ErrorCode.NONE, false, false);
-        int before = beats.size();
+        assertThat(heartbeatCallbacks).hasSize(2);
+        respondToHeartbeat(ErrorCode.NONE, true, false);
+        respondToHeartbeat(ErrorCode.NONE, false, false);
+        int before = heartbeatRequests.size();
 
         tasks.runForMs(HEARTBEAT_MS);
-        assertThat(beats).hasSize(before + 1);
+        assertThat(heartbeatRequests).hasSize(before + 1);
     }
 }

@@ -21,13 +21,13 @@ class MetadataPublisherTest {
     private final SimTasks tasks = new SimTasks(new SimClock(), new Random(1));
     private final TaskQueue queue = tasks.queue("metadata", 100);
     private final MetadataCache view = new MetadataCache();
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> received = new ArrayList<>();
     private long committedEnd = 1;
 
     private MetadataPublisher publisher(MetadataPublisher.Subscriber... subscribers) {
-        var made = new MetadataPublisher(queue, view, () -> committedEnd);
-        List.of(subscribers).forEach(made::subscribe);
-        return made;
+        var created = new MetadataPublisher(queue, view, () -> committedEnd);
+        List.of(subscribers).forEach(created::subscribe);
+        return created;
     }
 
     private static CommittedBatch topic(long offset, String name) {
@@ -37,10 +37,10 @@ class MetadataPublisherTest {
     }
 
     @Test
-    void anImageIsSeenWhenEverySubscriberHasAppliedIt() {
+    void publishesImageAfterAllSubscribersAppliedIt() {
         var publisher =
                 publisher((_, image) ->
-                        heard.add(
+                        received.add(
                                 image.topics().byName().keySet()
                                         + " seen "
                                         + view.image().topics().byName().keySet()));
@@ -49,32 +49,32 @@ class MetadataPublisherTest {
         publisher.onCommitted(topic(1, "b"));
         tasks.runDue();
 
-        assertThat(heard).containsExactly("[a] seen []", "[a, b] seen [a]");
+        assertThat(received).containsExactly("[a] seen []", "[a, b] seen [a]");
         assertThat(view.image().topics().byName()).containsKeys("a", "b");
         assertThat(publisher.appliedOffset()).isEqualTo(1);
         assertThat(publisher.first()).isCompleted();
     }
 
     @Test
-    void whatWasCommittedAtTheStartBecomesOneImage() {
+    void mergesBatchesCommittedBeforeStartupIntoOneImage() {
         committedEnd = 3;
-        var publisher = publisher((delta, _) -> heard.add("" + delta.topics().changed().size()));
+        var publisher = publisher((delta, _) -> received.add("" + delta.topics().changed().size()));
 
         publisher.onCommitted(topic(0, "a"));
         publisher.onCommitted(topic(1, "b"));
         tasks.runDue();
-        assertThat(heard).isEmpty();
+        assertThat(received).isEmpty();
         assertThat(publisher.first()).isNotCompleted();
 
         publisher.onCommitted(topic(2, "c"));
         tasks.runDue();
-        assertThat(heard).containsExactly("3");
+        assertThat(received).containsExactly("3");
         assertThat(publisher.first()).isCompleted();
     }
 
     /// Without snapshots, the metadata log of a broker-only node would grow without bound.
     @Test
-    void theLogIsSnapshottedWhenItHasGrownAndThePastIsRead() {
+    void writesSnapshotsBySizeOnceCaughtUp() {
         committedEnd = 4;
         var publisher = publisher();
         var written = new ArrayList<Long>();
@@ -94,25 +94,25 @@ class MetadataPublisherTest {
     }
 
     @Test
-    void aSubscriberThatThrowsHindersNeitherTheOthersNorTheImage() {
+    void failingSubscriberDoesNotBlockOthersOrPublication() {
         var publisher =
                 publisher(
                         (_, _) -> {
                             throw new IllegalStateException("a bug");
                         },
-                        (_, image) -> heard.add("" + image.topics().byName().keySet()));
+                        (_, image) -> received.add("" + image.topics().byName().keySet()));
 
         publisher.onCommitted(topic(0, "a"));
         publisher.onCommitted(topic(1, "b"));
         tasks.runDue();
 
-        assertThat(heard).containsExactly("[a]", "[a, b]");
+        assertThat(received).containsExactly("[a]", "[a, b]");
         assertThat(publisher.appliedOffset()).isEqualTo(1);
         assertThat(view.image().topics().byName()).containsKeys("a", "b");
     }
 
     @Test
-    void whoAwaitsAnOffsetIsToldWhenItIsApplied() {
+    void completesWaiterWhenOffsetIsApplied() {
         var publisher = publisher();
         var second = publisher.whenApplied(1);
         publisher.onCommitted(topic(0, "a"));
@@ -127,13 +127,13 @@ class MetadataPublisherTest {
     }
 
     @Test
-    void whoAwaitsWhatTheMetadataShowsIsToldWhenEverybodySeesIt() {
+    void completesWaiterWhenMatchingImageIsPublished() {
         var publisher = publisher();
-        var shown = publisher.whenImageMatches(image -> image.topics().topic("b") != null);
+        var matched = publisher.whenImageMatches(image -> image.topics().topic("b") != null);
         publisher.onCommitted(topic(0, "a"));
         tasks.runDue();
-        assertThat(shown).isNotCompleted();
-        var seen = shown.thenApply(_ -> view.image().topics().topic("b"));
+        assertThat(matched).isNotCompleted();
+        var seen = matched.thenApply(_ -> view.image().topics().topic("b"));
 
         publisher.onCommitted(topic(1, "b"));
         tasks.runDue();
@@ -146,12 +146,12 @@ class MetadataPublisherTest {
     }
 
     @Test
-    void whoGaveUpIsForgotten() {
+    void removesAbandonedWaiter() {
         var publisher = publisher();
-        var givenUp = publisher.whenApplied(5);
+        var abandoned = publisher.whenApplied(5);
         tasks.runDue();
         assertThat(publisher.waiterCount()).isEqualTo(1);
-        givenUp.complete(null);
+        abandoned.complete(null);
 
         publisher.onCommitted(topic(0, "a"));
         tasks.runDue();
@@ -159,7 +159,7 @@ class MetadataPublisherTest {
     }
 
     @Test
-    void whenTheNodeStopsNobodyWaitsAndLateMetadataDoesNoHarm() {
+    void failsWaitersAndIgnoresBatchesAfterShutdown() {
         var publisher = publisher();
         queue.close();
 

@@ -68,8 +68,8 @@ class NodePartsTest {
         }
     }
 
-    private final class Rival extends Recorder {
-        Rival(RequestHandler<?, ?> handler) {
+    private final class ConflictingPart extends Recorder {
+        ConflictingPart(RequestHandler<?, ?> handler) {
             super("rival", handler);
         }
     }
@@ -158,7 +158,7 @@ class NodePartsTest {
         var parts =
                 NodeParts.of(
                         new Recorder("a", new Handler<>(Apis.FETCH, ListenerRole.BROKER)),
-                        NodeParts.of(new Rival(new Handler<>(Apis.FETCH, ListenerRole.BROKER))));
+                        NodeParts.of(new ConflictingPart(new Handler<>(Apis.FETCH, ListenerRole.BROKER))));
 
         assertThatIllegalStateException()
                 .isThrownBy(parts::handlers)
@@ -168,13 +168,13 @@ class NodePartsTest {
 
     @Test
     void twoPartsMayServeOneApiOnListenersOfDifferentRoles() {
-        var ofBroker = new Handler<>(Apis.FETCH, ListenerRole.BROKER);
-        var ofQuorum = new Handler<>(Apis.FETCH, ListenerRole.CONTROLLER);
+        var brokerHandler = new Handler<>(Apis.FETCH, ListenerRole.BROKER);
+        var quorumHandler = new Handler<>(Apis.FETCH, ListenerRole.CONTROLLER);
 
-        var parts = NodeParts.of(new Recorder("a", ofBroker), new Rival(ofQuorum));
+        var parts = NodeParts.of(new Recorder("a", brokerHandler), new ConflictingPart(quorumHandler));
         var dispatcher = new RequestDispatcher(parts.handlers());
 
-        assertThat(dispatcher.handler(ListenerRole.BROKER, ApiKey.FETCH)).isSameAs(ofBroker);
-        assertThat(dispatcher.handler(ListenerRole.CONTROLLER, ApiKey.FETCH)).isSameAs(ofQuorum);
+        assertThat(dispatcher.handler(ListenerRole.BROKER, ApiKey.FETCH)).isSameAs(brokerHandler);
+        assertThat(dispatcher.handler(ListenerRole.CONTROLLER, ApiKey.FETCH)).isSameAs(quorumHandler);
     }
 }

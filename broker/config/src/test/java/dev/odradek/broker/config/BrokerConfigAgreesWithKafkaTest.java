@@ -62,7 +62,7 @@ class BrokerConfigAgreesWithKafkaTest {
                 COMBINED + "early.start.listeners=PLAINTEXT",
                 BROKER + "advertised.listeners=PLAINTEXT://h:1;listeners=PLAINTEXT://0.0.0.0:9092",
             })
-    void whatKafkaAcceptsWeAcceptWithTheSameListeners(String properties) {
+    void acceptsWhatKafkaAcceptsWithSameListeners(String properties) {
         Map<String, String> map = map(properties);
         KafkaConfig theirs = new KafkaConfig(map, false);
 
@@ -85,7 +85,7 @@ class BrokerConfigAgreesWithKafkaTest {
     }
 
     @Test
-    void ofAVoterThatIsNamedTwiceTheLastAddressCounts() {
+    void lastAddressWinsForDuplicateVoter() {
         Map<String, String> map =
                 map(COMBINED + "controller.quorum.voters=1@a:9093,2@b:9093,1@c:9094,2@b:9093");
         var theirs = new KafkaConfig(map, false).quorumConfig().voters();
@@ -160,9 +160,9 @@ class BrokerConfigAgreesWithKafkaTest {
                 COMBINED + "group.coordinator.rebalance.protocols=consumer",
                 COMBINED + "group.coordinator.rebalance.protocols=classic,unknown",
             })
-    void whatKafkaRefusesWeRefuseInOneLine(String properties) {
+    void rejectsWhatKafkaRejectsWithOneLineError(String properties) {
         Map<String, String> map = map(properties);
-        assertThatThrownBy(() -> kafkaWithItsParts(map)).isInstanceOf(Exception.class);
+        assertThatThrownBy(() -> fullyParsedKafkaConfig(map)).isInstanceOf(Exception.class);
 
         assertThatThrownBy(() -> BrokerConfig.of(map))
                 .isInstanceOf(InvalidSettingException.class)
@@ -172,7 +172,7 @@ class BrokerConfigAgreesWithKafkaTest {
     }
 
     @Test
-    void groupSettingsOutsideTheirBoundsAreRefusedAsByKafka() {
+    void rejectsOutOfRangeGroupSettingsLikeKafka() {
         for (String wrong :
                 List.of(
                         "group.consumer.heartbeat.interval.ms=100",
@@ -183,7 +183,7 @@ class BrokerConfigAgreesWithKafkaTest {
                         "group.streams.num.standby.replicas=3",
                         "group.streams.assignment.interval.ms=20000")) {
             Map<String, String> map = map(COMBINED + wrong);
-            assertThatThrownBy(() -> kafkaWithItsParts(map))
+            assertThatThrownBy(() -> fullyParsedKafkaConfig(map))
                     .as(wrong)
                     .isInstanceOf(Exception.class);
             assertThatThrownBy(() -> BrokerConfig.of(map))
@@ -193,7 +193,7 @@ class BrokerConfigAgreesWithKafkaTest {
         }
     }
 
-    private static Object kafkaWithItsParts(Map<String, String> map) {
+    private static Object fullyParsedKafkaConfig(Map<String, String> map) {
         var config = new KafkaConfig(map, false);
         config.maxConnectionsPerIpOverrides();
         return config;

@@ -17,7 +17,7 @@ class ConsumerGroupConfigTest {
     }
 
     @Test
-    void aGroupHasItsOwnSettingsWithinTheBoundsOfTheBroker() {
+    void groupOverridesAreClampedToBrokerBounds() {
         BrokerConfig broker =
                 broker(
                         Map.of(

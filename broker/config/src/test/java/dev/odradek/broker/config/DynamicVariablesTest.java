@@ -84,7 +84,7 @@ class DynamicVariablesTest {
     }
 
     @Test
-    void resolvesStoredVariablesOfBothLevels() {
+    void resolvesVariablesInClusterDefaultsAndBrokerOverrides() {
         BrokerConfig config =
                 broker.withDynamic(
                         Map.of("log.retention.ms", "${env:RETENTION}"),
@@ -113,9 +113,9 @@ class DynamicVariablesTest {
 
     @Test
     void validatesTheValueAndStoresTheVariable() {
-        Map<String, String> judged = new HashMap<>();
+        Map<String, String> validated = new HashMap<>();
         BrokerConfig config =
-                broker.withUpdateValidator(wanted -> judged.putAll(wanted.effective()));
+                broker.withUpdateValidator(wanted -> validated.putAll(wanted.effective()));
         Map<String, String> wanted =
                 Map.of(PASSWORD, variable("secret"), "message.max.bytes", variable("size"));
 
@@ -123,7 +123,7 @@ class DynamicVariablesTest {
                 .isInstanceOfSatisfying(
                         ChangeOutcome.Accepted.class,
                         accepted -> assertThat(accepted.stored()).isEqualTo(wanted));
-        assertThat(judged).containsEntry(PASSWORD, "Hunter2,Swordfish");
+        assertThat(validated).containsEntry(PASSWORD, "Hunter2,Swordfish");
     }
 
     @Test
@@ -164,7 +164,7 @@ class DynamicVariablesTest {
     }
 
     @Test
-    void keepsAllRecordsIfTheRetentionCannotBeResolvedAtTheStart() throws IOException {
+    void retainsAllRecordsIfRetentionCannotBeResolvedAtStartup() throws IOException {
         Files.delete(values);
 
         BrokerConfig config =
@@ -219,7 +219,7 @@ class DynamicVariablesTest {
     }
 
     @Test
-    void anErrorOfTheRunningNodeDoesNotQuotePartOfAValue() {
+    void updateValidationErrorDoesNotLeakPartOfValue() {
         BrokerConfig config =
                 broker.withUpdateValidator(_ -> {
                     throw new InvalidSettingException("Cannot load SWORDFISH");

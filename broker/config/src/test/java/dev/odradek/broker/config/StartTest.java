@@ -25,7 +25,7 @@ public class StartTest {
     @TempDir Path dir;
 
     @Test
-    void aRangeIsNamedWithTheSettingAndTheValue() {
+    void rangeErrorNamesSettingAndValue() {
         assertThatThrownBy(() -> with("num.network.threads", "0"))
                 .hasMessage(
                         "Invalid value 0 for configuration num.network.threads: must be a 32-bit"
@@ -33,7 +33,7 @@ public class StartTest {
     }
 
     @Test
-    void anUnknownSettingIsAWarningWithWhatWasMeant() {
+    void warnsAboutUnknownSettingWithSuggestion() {
         List<String> warnings = with("num.netwrok.threads", "4").startupWarnings();
 
         assertThat(warnings)
@@ -43,13 +43,13 @@ public class StartTest {
     }
 
     @Test
-    void nobodyGuessesAtWhatIsFarFromEverything() {
+    void omitsSuggestionWhenNoSettingIsSimilar() {
         assertThat(with("my.own.thing", "4").startupWarnings())
                 .containsExactly("Unknown settings are ignored: my.own.thing");
     }
 
     @Test
-    void settingsNotActedUponAreNamedInOneLineUnlessTheyAreDefaults() {
+    void warnsOnceAboutUnimplementedSettingsWithNonDefaultValues() {
         Map<String, String> properties = minimal();
         properties.put("replica.lag.time.max.ms", "2000");
         properties.put("share.coordinator.append.linger.ms", "5");
@@ -65,7 +65,7 @@ public class StartTest {
             strings = {
                 "remote.log.storage.system.enable=true",
             })
-    void whatProtectsDataOrAccessRefusesTheStart(String property) {
+    void refusesToStartWithTieredStorageEnabled(String property) {
         int equals = property.indexOf('=');
         assertThatThrownBy(
                         () -> with(property.substring(0, equals), property.substring(equals + 1)))
@@ -74,7 +74,7 @@ public class StartTest {
     }
 
     @Test
-    void theAuthorizerReadsSettingsThatTheBrokerDoesNotHave() {
+    void parsesAuthorizerSettingsWithoutWarnings() {
         Map<String, String> properties = minimal();
         properties.put(
                 "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
@@ -93,7 +93,7 @@ public class StartTest {
     }
 
     @Test
-    void aSuperUserWithoutATypeRefusesTheStart() {
+    void rejectsSuperUserWithoutPrincipalType() {
         Map<String, String> properties = minimal();
         properties.put(
                 "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
@@ -107,7 +107,7 @@ public class StartTest {
 
     /// These settings are typically left in the file after encryption is turned off.
     @Test
-    void whatNoListenerUsesDoesNotMatter() {
+    void ignoresSecuritySettingsThatNoListenerUses() {
         Map<String, String> properties = minimal();
         properties.put("ssl.keystore.location", "/not/there.jks");
         properties.put("ssl.keystore.password", "secret");
@@ -122,7 +122,7 @@ public class StartTest {
     }
 
     @Test
-    void certificatesThatNobodyIsAskedForAreMissed() {
+    void warnsThatGlobalClientAuthDoesNotApplyToSaslListener() {
         Map<String, String> properties = minimal();
         properties.put("listener.security.protocol.map", "PLAINTEXT:SASL_SSL,CONTROLLER:PLAINTEXT");
         properties.put("ssl.client.auth", "required");
@@ -136,7 +136,7 @@ public class StartTest {
     }
 
     @Test
-    void aListenerThatTheRoleDoesNotUseMaySpeakAnything() {
+    void allowsAnyProtocolOnListenerUnusedByRole() {
         Map<String, String> broker = only("broker", "PLAINTEXT://localhost:9092");
         broker.put("controller.quorum.voters", "2@localhost:9093");
         broker.put("controller.listener.names", "CONTROLLER,CTL_SSL");
@@ -158,7 +158,7 @@ public class StartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"create.topic.policy.class.name", "alter.config.policy.class.name"})
-    void aPolicyMattersOnControllersOnly(String setting) {
+    void policyAppliesOnlyToControllers(String setting) {
         Map<String, String> broker = only("broker", "PLAINTEXT://localhost:9092");
         broker.put("controller.quorum.voters", "2@localhost:9093");
         broker.put(setting, "com.example.Policy");
@@ -181,7 +181,7 @@ public class StartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void aFileIsReadWithAMarkOfItsEncodingAndWithout(String encoding) throws IOException {
+    void loadsFileWithAndWithoutByteOrderMark(String encoding) throws IOException {
         String text = "node.id=1\r\nbroker.rack=a\r\n";
         for (String mark : List.of("", "\uFEFF")) {
             Path file = Files.writeString(dir.resolve("p"), mark + text, Charset.forName(encoding));
@@ -192,7 +192,7 @@ public class StartTest {
     }
 
     @Test
-    void aDirectoryKeepsTheNameThatKafkaReads() throws IOException {
+    void decodesNonAsciiDirectoryNameLikeKafka() throws IOException {
         for (String mark : List.of("", "\uFEFF")) {
             Path file = Files.writeString(dir.resolve("p"), mark + "#\nlog.dirs=/gr\u00F6\u00DFe");
             var theirs = Utils.loadProps(file.toString());
@@ -203,7 +203,7 @@ public class StartTest {
     }
 
     @Test
-    void whatHoldsForAllListenersIsNamedWhenItIsSetForOne() {
+    void warnsAboutGlobalSettingWithListenerPrefix() {
         Map<String, String> properties = minimal();
         properties.put("listener.name.plaintext.num.network.threads", "8");
         properties.put("listener.name.plaintext.num.io.threads", "8");
@@ -215,7 +215,7 @@ public class StartTest {
     }
 
     @Test
-    void valuesThatAreHardlyMeantAreNamed() {
+    void warnsAboutSuspiciousValues() {
         Map<String, String> properties = minimal();
         properties.put("log.dirs", "/a,/a");
         properties.put("listener.name.plaintext.max.connections", "0");
@@ -229,7 +229,7 @@ public class StartTest {
     /// An unpaired surrogate stands in for any character that the locale cannot encode.
     @ParameterizedTest
     @ValueSource(strings = {"log.dirs", "log.dir", "metadata.log.dir"})
-    void aPathThatCannotBeSaysWhichSettingHasItAndWhatToDo(String setting) {
+    void invalidPathErrorNamesSettingAndRemedy(String setting) {
         BrokerConfig config = with(setting, "/data/\uD800");
 
         assertThatThrownBy(() -> List.of(config.logDirs(), config.metadataLogDir()))

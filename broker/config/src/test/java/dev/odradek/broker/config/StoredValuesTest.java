@@ -45,7 +45,7 @@ class StoredValuesTest {
     }
 
     @Test
-    void aPolicyThatIsNamedTwiceCompactsAndDeletesNothing() {
+    void duplicateCompactPolicyDoesNotEnableDeletion() {
         TopicConfig topic = topic(Map.of("cleanup.policy", "compact,compact"));
 
         assertThat(topic.isCompacted()).isTrue();
@@ -54,7 +54,7 @@ class StoredValuesTest {
     }
 
     @Test
-    void blanksAroundAValueDoNotCount() {
+    void ignoresWhitespaceAroundValues() {
         TopicConfig topic =
                 topic(
                         Map.of(
@@ -71,8 +71,8 @@ class StoredValuesTest {
     }
 
     @Test
-    void whatCannotBeReadKeepsTheRecords() {
-        BrokerConfig hasty =
+    void unparsableValuesFallBackToRetainingRecords() {
+        BrokerConfig shortRetention =
                 broker.withDynamic(
                         Map.of(
                                 "log.retention.ms", "1000",
@@ -82,7 +82,7 @@ class StoredValuesTest {
 
         TopicConfig topic =
                 TopicConfig.of(
-                        hasty,
+                        shortRetention,
                         Map.of(
                                 "cleanup.policy", "compact,tier",
                                 "retention.ms", "one year",
@@ -102,7 +102,7 @@ class StoredValuesTest {
     }
 
     @Test
-    void aNumberThatIsNoLongerAllowedIsTheNearestThatIs() {
+    void clampsOutOfRangeNumber() {
         BrokerConfig changed = broker.withDynamic(Map.of("log.segment.bytes", "500000"), Map.of());
 
         assertThat(topic(Map.of("segment.bytes", "500000")).segmentBytes()).isEqualTo(1048576);
@@ -113,7 +113,7 @@ class StoredValuesTest {
     }
 
     @Test
-    void oneThatDoesNotFitTheFileLeavesTheOthersInPlace() {
+    void ignoresOnlyTheValueThatConflictsWithStaticConfig() {
         BrokerConfig changed =
                 StartTest.with("log.dirs", "/a")
                         .withDynamic(
@@ -130,7 +130,7 @@ class StoredValuesTest {
     }
 
     @Test
-    void theyDoNotStandInTheWayOfOtherChanges() {
+    void invalidStoredValuesDoNotBlockOtherChanges() {
         var old =
                 Map.of(
                         "message.format.version", "3.0-IV1",
@@ -170,14 +170,14 @@ class StoredValuesTest {
                 "listener.name.plaintext.max.connection.creation.rate",
                 "log.cleaner.threads",
             })
-    void whatOnlyAFileMayTurnOffIsLeftOn(String name) {
+    void ignoresStoredLimitBelowOne(String name) {
         Setting<?> setting =
                 requireNonNull(Settings.find(Scope.BROKER, BrokerSynonyms.baseName(name)));
-        for (String nothing : List.of("0", " 0", "-7")) {
+        for (String belowOne : List.of("0", " 0", "-7")) {
             for (BrokerConfig changed :
                     List.of(
-                            broker.withDynamic(Map.of(name, nothing), Map.of()),
-                            broker.withDynamic(Map.of(), Map.of(name, nothing)))) {
+                            broker.withDynamic(Map.of(name, belowOne), Map.of()),
+                            broker.withDynamic(Map.of(), Map.of(name, belowOne)))) {
                 assertThat(changed.getForListener("PLAINTEXT", setting))
                         .isEqualTo(broker.get(setting));
                 assertThat(changed.problems())
@@ -190,7 +190,7 @@ class StoredValuesTest {
     }
 
     @Test
-    void theControllerReadsThemAsTheBrokersDo() {
+    void controllerParsesStoredValuesLikeBrokers() {
         var rules = new ClusterConfigRules(() -> broker);
         ConfigsImage configs =
                 new ConfigsImage(

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ThreadCountsTest {
     @ParameterizedTest
     @CsvSource({"1, 2, 0", "2, 2, 0", "4, 4, 4", "16, 16, 8", "64, 64, 32"})
-    void kafkasDefaultsUseAllProcessors(int processors, int clients, int replication) {
+    void kafkaDefaultsUseAllProcessors(int processors, int clients, int replication) {
         for (Map<String, String> settings :
                 List.of(
                         Map.<String, String>of(),
@@ -25,7 +25,7 @@ class ThreadCountsTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1, 2", "2, 4, 6", "8, 16, 24", "16, 32, 32", "2147483647, 2147483647, 32"})
-    void otherValuesAreAddedUp(String network, String io, int clients) {
+    void sumsNonDefaultThreadCounts(String network, String io, int clients) {
         ThreadCounts counts =
                 counts(32, Map.of("num.network.threads", network, "num.io.threads", io));
         assertThat(counts.clientLoops()).isEqualTo(clients);
@@ -47,7 +47,7 @@ class ThreadCountsTest {
 
     @ParameterizedTest
     @CsvSource({"2, 2, 2, 8", "8, 3, 8, 8", "64, 16, 16, 16"})
-    void poolsGetWhatKafkaHasOrAQuarterOfTheMachine(
+    void poolSizesAreKafkaDefaultsOrQuarterOfProcessors(
             int processors, int network, int handler, int blocking) {
         ThreadCounts counts = counts(processors, Map.of());
 
@@ -57,7 +57,7 @@ class ThreadCountsTest {
     }
 
     @Test
-    void replicaFetchersGetLoopsOfTheirOwn() {
+    void replicaFetchersGetDedicatedEventLoops() {
         assertThat(counts(32, Map.of("num.replica.fetchers", "24")).replicationLoops())
                 .isEqualTo(24);
     }

@@ -28,8 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests which browser requests the console accepts, and its protection against cross-site
 /// requests.
 class ConsolePagesTest {
-    private static final InetAddress HERE = InetAddress.ofLiteral("127.0.0.1");
-    private static final InetAddress ELSEWHERE = InetAddress.ofLiteral("10.0.0.7");
+    private static final InetAddress LOCAL = InetAddress.ofLiteral("127.0.0.1");
+    private static final InetAddress REMOTE = InetAddress.ofLiteral("10.0.0.7");
 
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
@@ -64,7 +64,7 @@ class ConsolePagesTest {
     }
 
     /// Records the response that the browser receives.
-    private static final class Got implements HttpPages.Responder {
+    private static final class RecordedResponse implements HttpPages.Responder {
         private int status;
         private Map<String, String> headers = Map.of();
         private String content = "";
@@ -93,15 +93,15 @@ class ConsolePagesTest {
         }
     }
 
-    private Got ask(HttpPages.Request request) {
-        var got = new Got();
-        pages.handle(request, got);
+    private RecordedResponse exchange(HttpPages.Request request) {
+        var response = new RecordedResponse();
+        pages.handle(request, response);
         tasks.runForMs(1_000);
-        return got;
+        return response;
     }
 
     private static HttpPages.Request get(String path, String... headers) {
-        return TestAccess.get(path, Map.of(), headers(headers), HERE);
+        return TestAccess.get(path, Map.of(), headers(headers), LOCAL);
     }
 
     private static HttpPages.Request post(String path, String body, String... headers) {
@@ -114,7 +114,7 @@ class ConsolePagesTest {
                 path,
                 Map.of(),
                 all,
-                TestAccess.from(HERE),
+                TestAccess.from(LOCAL),
                 body.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -140,9 +140,9 @@ class ConsolePagesTest {
         "'', 403",
         ":9404, 403",
     })
-    void onlyItsOwnNamesAreAnswered(String host, int status) {
-        assertThat(ask(get("/console/api/me", "host", host)).status).isEqualTo(status);
-        assertThat(ask(get("/console/tested.js", "host", host)).status).isEqualTo(status);
+    void servesOnlyAllowedHosts(String host, int status) {
+        assertThat(exchange(get("/console/api/me", "host", host)).status).isEqualTo(status);
+        assertThat(exchange(get("/console/tested.js", "host", host)).status).isEqualTo(status);
     }
 
     @ParameterizedTest
@@ -162,8 +162,8 @@ class ConsolePagesTest {
         "content-type, '', 403",
         "content-type, application/json; charset=utf-8, 200",
     })
-    void otherSitesChangeNothing(String header, String value, int status) {
-        assertThat(ask(post("/console/api/do", "{}", header, value)).status).isEqualTo(status);
+    void rejectsCrossSitePost(String header, String value, int status) {
+        assertThat(exchange(post("/console/api/do", "{}", header, value)).status).isEqualTo(status);
     }
 
     @ParameterizedTest
@@ -176,36 +176,36 @@ class ConsolePagesTest {
                 "''|400",
                 "{\"text\":\"a\"|400",
             })
-    void aBodyIsAnObject(String body, int status) {
-        Got got = ask(post("/console/api/do", body));
-        assertThat(got.status).isEqualTo(status);
-        assertThat(Json.object(got.content)).containsKey(status == 200 ? "text" : "message");
-        assertThat(got.headers).containsEntry("Content-Type", "application/json; charset=utf-8");
+    void requiresJsonObjectBody(String body, int status) {
+        RecordedResponse response = exchange(post("/console/api/do", body));
+        assertThat(response.status).isEqualTo(status);
+        assertThat(Json.object(response.content)).containsKey(status == 200 ? "text" : "message");
+        assertThat(response.headers).containsEntry("Content-Type", "application/json; charset=utf-8");
     }
 
     @Test
-    void whatIsNotThereIsSaid() {
-        assertThat(ask(get("/console/api/none")).status).isEqualTo(404);
-        assertThat(ask(get("/console/api/do")).status).isEqualTo(404);
-        assertThat(ask(post("/console/api/see", "{}")).status).isEqualTo(404);
-        Got bug = ask(get("/console/api/bug"));
+    void reportsUnknownOperationsAndInternalErrors() {
+        assertThat(exchange(get("/console/api/none")).status).isEqualTo(404);
+        assertThat(exchange(get("/console/api/do")).status).isEqualTo(404);
+        assertThat(exchange(post("/console/api/see", "{}")).status).isEqualTo(404);
+        RecordedResponse bug = exchange(get("/console/api/bug"));
         assertThat(bug.status).isEqualTo(500);
         assertThat(bug.content).contains("UNKNOWN_SERVER_ERROR").doesNotContain("secret");
     }
 
     @Test
-    void onlyThisMachineNeedsNoLogin() {
-        var fromElsewhere = TestAccess.get("/console/api/see", Map.of(), headers(), ELSEWHERE);
-        assertThat(ask(fromElsewhere).status).isEqualTo(401);
-        assertThat(ask(get("/console/api/see", "x-forwarded-for", "10.0.0.7")).status)
+    void onlyLocalClientsGetAnonymousAccess() {
+        var fromRemote = TestAccess.get("/console/api/see", Map.of(), headers(), REMOTE);
+        assertThat(exchange(fromRemote).status).isEqualTo(401);
+        assertThat(exchange(get("/console/api/see", "x-forwarded-for", "10.0.0.7")).status)
                 .isEqualTo(401);
-        var me = TestAccess.get("/console/api/me", Map.of(), headers(), ELSEWHERE);
-        assertThat(ask(me).content).contains("\"loginNeeded\":true", "\"clusterId\":null");
-        assertThat(pages.bodyBytesMax(fromElsewhere)).isLessThan(10_000);
+        var me = TestAccess.get("/console/api/me", Map.of(), headers(), REMOTE);
+        assertThat(exchange(me).content).contains("\"loginNeeded\":true", "\"clusterId\":null");
+        assertThat(pages.bodyBytesMax(fromRemote)).isLessThan(10_000);
         assertThat(pages.bodyBytesMax(get("/console/api/see"))).isGreaterThan(1_000_000);
         assertThat(pages.bodyBytesMax(get("/metrics"))).isEqualTo(HttpPages.NO_POST);
         // No listener has a password mechanism.
-        assertThat(ask(post("/console/api/login", "{\"user\":\"a\",\"password\":\"b\"}")).status)
+        assertThat(exchange(post("/console/api/login", "{\"user\":\"a\",\"password\":\"b\"}")).status)
                 .isEqualTo(403);
     }
 
@@ -222,18 +222,18 @@ class ConsolePagesTest {
         "host, 10.1.2.3:8080",
         "referer, https://kafka.example.com/console/index.html",
     })
-    void aLocalProxyGetsNoAnonymousAccess(String header, String value) {
-        assertThat(ask(get("/console/api/see", header, value)).status).isEqualTo(401);
+    void localProxyGetsNoAnonymousAccess(String header, String value) {
+        assertThat(exchange(get("/console/api/see", header, value)).status).isEqualTo(401);
     }
 
     @Test
     void http10GetsNoAnonymousAccess() {
-        var transport = new HttpPages.Transport(TestAccess.from(HERE).peer(), null, true);
+        var transport = new HttpPages.Transport(TestAccess.from(LOCAL).peer(), null, true);
         var request =
                 new HttpPages.Request(
                         false, "/console/api/see", Map.of(), headers(), transport, new byte[0]);
 
-        assertThat(ask(request).status).isEqualTo(401);
+        assertThat(exchange(request).status).isEqualTo(401);
     }
 
     /// Status 401 means that the host and origin were accepted. An empty value means that the
@@ -268,25 +268,25 @@ class ConsolePagesTest {
                         "sec-fetch-site",
                         site);
 
-        assertThat(ask(request).status).isEqualTo(status);
+        assertThat(exchange(request).status).isEqualTo(status);
     }
 
     @Test
-    void requestsAreBounded() {
-        var waiting = new ArrayList<Got>();
+    void limitsConcurrentRequests() {
+        var waiting = new ArrayList<RecordedResponse>();
         for (int i = 0; i < ConsolePages.REQUESTS_MAX; i++) {
-            waiting.add(ask(get("/console/api/wait")));
+            waiting.add(exchange(get("/console/api/wait")));
         }
-        assertThat(ask(get("/console/api/see")).status).isEqualTo(503);
+        assertThat(exchange(get("/console/api/see")).status).isEqualTo(503);
         later.complete(new JsonObject());
         waiting.forEach(each -> statuses.add(each.status));
         assertThat(statuses).containsOnly(200);
-        assertThat(ask(get("/console/api/see")).status).isEqualTo(200);
+        assertThat(exchange(get("/console/api/see")).status).isEqualTo(200);
     }
 
     @Test
-    void filesAreKeptByBrowsersUntilTheyChange() {
-        Got file = ask(get("/console/tested.js"));
+    void servesFilesWithEtagAndSecurityHeaders() {
+        RecordedResponse file = exchange(get("/console/tested.js"));
         assertThat(file.status).isEqualTo(200);
         assertThat(file.content).startsWith("export const tested");
         assertThat(file.headers)
@@ -295,14 +295,14 @@ class ConsolePagesTest {
                         "Content-Security-Policy",
                         policy -> assertThat(policy).contains("default-src 'none'"));
         String tag = file.headers.getOrDefault("ETag", "");
-        Got again = ask(get("/console/tested.js", "if-none-match", tag));
+        RecordedResponse again = exchange(get("/console/tested.js", "if-none-match", tag));
         assertThat(again.status).isEqualTo(304);
         assertThat(again.content).isEmpty();
     }
 
     @Test
-    void whatTheFirstPageNamesIsNeverAskedForAgain() {
-        Got page = ask(get("/console/index.html"));
+    void filesReferencedByIndexPageAreCachedAsImmutable() {
+        RecordedResponse page = exchange(get("/console/index.html"));
         assertThat(page.headers).containsEntry("Cache-Control", "no-cache");
         List<String> named =
                 Pattern.compile("/console/[^\"]+")
@@ -313,13 +313,13 @@ class ConsolePagesTest {
         // This module is only imported transitively.
         assertThat(named).anyMatch(path -> path.endsWith("/ui/bytes.js"));
         for (String path : named) {
-            assertThat(ask(get(path)).headers)
+            assertThat(exchange(get(path)).headers)
                     .as(path)
                     .containsEntry("Cache-Control", "max-age=31536000, immutable");
         }
-        Got ofAnotherRelease = ask(get("/console/v1-00000000/main.js"));
-        assertThat(ofAnotherRelease.status).isEqualTo(200);
-        assertThat(ofAnotherRelease.headers).containsEntry("Cache-Control", "no-cache");
+        RecordedResponse otherRelease = exchange(get("/console/v1-00000000/main.js"));
+        assertThat(otherRelease.status).isEqualTo(200);
+        assertThat(otherRelease.headers).containsEntry("Cache-Control", "no-cache");
     }
 
     @ParameterizedTest
@@ -339,7 +339,7 @@ class ConsolePagesTest {
                 "..%2ftested.js",
                 "tested",
             })
-    void nothingElseIsServed(String name) {
-        assertThat(ask(get("/console/" + name)).status).isEqualTo(404);
+    void rejectsUnknownFilesAndPathTraversal(String name) {
+        assertThat(exchange(get("/console/" + name)).status).isEqualTo(404);
     }
 }

@@ -24,17 +24,17 @@ class ConsoleTest {
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
     private boolean isReady;
-    private boolean takesAnybody = true;
+    private boolean allowsAnonymous = true;
     private @Nullable MetricsText text = new MetricsText(new Metrics(), null, null);
-    private String answer = "";
+    private String response = "";
 
     private String get(String path, String... names) {
-        return ask(path, null, names);
+        return request(path, null, names);
     }
 
-    private String ask(String path, @Nullable String authorization, String... names) {
+    private String request(String path, @Nullable String authorization, String... names) {
         var queue = tasks.queue("timer", 10);
-        var access = TestAccess.of(takesAnybody, clock, queue);
+        var access = TestAccess.of(allowsAnonymous, clock, queue);
         var console =
                 new Console(
                         access,
@@ -45,7 +45,7 @@ class ConsoleTest {
                         tasks.pool("m", 1),
                         queue,
                         100);
-        answer = "";
+        response = "";
         console.handle(
                 TestAccess.get(
                         path,
@@ -55,17 +55,17 @@ class ConsoleTest {
                 new HttpPages.Responder() {
                     @Override
                     public void text(int status, String line) {
-                        answer += status + " " + line;
+                        response += status + " " + line;
                     }
 
                     @Override
                     public void requireAuthentication(String line) {
-                        answer += "401 " + line;
+                        response += "401 " + line;
                     }
 
                     @Override
                     public void send(int status, Map<String, String> headers, byte[] content) {
-                        answer += status;
+                        response += status;
                     }
 
                     @Override
@@ -76,15 +76,15 @@ class ConsoleTest {
                         } catch (IOException e) {
                             throw new UncheckedIOException(e);
                         }
-                        answer += "200 " + bytes.toString(StandardCharsets.UTF_8);
+                        response += "200 " + bytes.toString(StandardCharsets.UTF_8);
                     }
                 });
         tasks.runForMs(1_000);
-        return answer;
+        return response;
     }
 
     @Test
-    void aNodeIsLiveBeforeItIsReady() {
+    void nodeIsLiveBeforeItIsReady() {
         assertThat(get("/health/live")).isEqualTo("200 live");
         assertThat(get("/health/ready")).isEqualTo("503 not ready");
         isReady = true;
@@ -93,7 +93,7 @@ class ConsoleTest {
     }
 
     @Test
-    void namesCanBeChosen() {
+    void namesParameterSelectsMetricNames() {
         assertThat(get("/metrics")).startsWith("200 ").contains("jvm_memory_used_bytes");
         assertThat(get("/metrics", "confluent", "kafka_exporter")).contains("jvm_threads_current");
         assertThat(get("/metrics", "kafka_exporter")).isEqualTo("200 ");
@@ -104,19 +104,19 @@ class ConsoleTest {
     }
 
     @Test
-    void whereAllLogInNobodyIsLetInWithout() {
-        takesAnybody = false;
+    void metricsRequireAuthenticationWithoutAnonymousListener() {
+        allowsAnonymous = false;
         assertThat(get("/metrics")).startsWith("403 Metrics require authentication.");
-        assertThat(ask("/metrics", "Basic YTpi")).startsWith("401 ");
-        assertThat(ask("/metrics", "Basic %%%")).startsWith("401 ");
-        assertThat(ask("/metrics", "Bearer x")).startsWith("401 ");
+        assertThat(request("/metrics", "Basic YTpi")).startsWith("401 ");
+        assertThat(request("/metrics", "Basic %%%")).startsWith("401 ");
+        assertThat(request("/metrics", "Bearer x")).startsWith("401 ");
         assertThat(get("/health/live")).isEqualTo("200 live");
     }
 
     /// The table in that script performs each operation with the keyboard only. `ConsoleIT` runs
     /// it.
     @Test
-    void everyChangeIsTriedWithoutAMouse() throws IOException {
+    void everyPostOperationHasKeyboardTest() throws IOException {
         Path script = Path.of("../../compat-tests/src/test/resources/console/keyboard.mjs");
         assertThat(OperationTable.rows())
                 .filteredOn(OperationTable.Row::isPost)

@@ -21,32 +21,32 @@ import org.junit.jupiter.api.Test;
 
 /// Tests how the console parses input values and renders output values.
 class ConsoleValuesTest {
-    private static @Nullable JsonObject shown(byte[] bytes) {
+    private static @Nullable JsonObject render(byte[] bytes) {
         ByteBuf buffer = Unpooled.wrappedBuffer(bytes);
         return RecordText.of(buffer, 0, bytes.length);
     }
 
     @Test
-    void bytesAreTextWhereTheyAreUtf8() {
-        assertThat(shown("ü\u0000".getBytes(StandardCharsets.UTF_8)))
+    void rendersUtf8AsTextAndOtherBytesAsBase64() {
+        assertThat(render("ü\u0000".getBytes(StandardCharsets.UTF_8)))
                 .isEqualTo(Map.of("text", "ü\u0000"));
-        assertThat(shown(new byte[0])).isEqualTo(Map.of("text", ""));
-        assertThat(shown(new byte[] {'a', (byte) 0xC3})).isEqualTo(Map.of("base64", "YcM="));
+        assertThat(render(new byte[0])).isEqualTo(Map.of("text", ""));
+        assertThat(render(new byte[] {'a', (byte) 0xC3})).isEqualTo(Map.of("base64", "YcM="));
         assertThat(RecordText.of(Unpooled.EMPTY_BUFFER, 0, -1)).isNull();
     }
 
     @Test
-    void whatIsLongIsCutOffWithinACharacterToo() {
+    void truncatesLongValueAtCharacterBoundary() {
         String text = "x" + "ü".repeat(RecordText.SHOWN_BYTES_MAX);
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        assertThat(shown(bytes))
+        assertThat(render(bytes))
                 .containsEntry("truncated", true)
                 .containsEntry("bytes", bytes.length)
                 .containsEntry("text", text.substring(0, RecordText.SHOWN_BYTES_MAX / 2));
     }
 
     @Test
-    void keysGoWhereKafkasProducersSendThem() {
+    void keyHashMatchesKafkaProducer() {
         var random = new Random(7);
         for (int length = 0; length < 40; length++) {
             byte[] key = new byte[length];
@@ -56,12 +56,12 @@ class ConsoleValuesTest {
     }
 
     @Test
-    void aWrongFieldIsNamed() {
+    void errorNamesInvalidField() {
         Input input = Input.of("{\"n\":5000000000,\"s\":\"x\",\"l\":[1],\"o\":{\"a\":null}}");
         assertThat(input.number("n", 0, Long.MAX_VALUE)).isEqualTo(5_000_000_000L);
         assertThat(input.settings("o")).containsOnlyKeys("a");
         assertThat(input.numbers("l")).containsExactly(1);
-        for (Runnable wrong :
+        for (Runnable invalid :
                 List.<Runnable>of(
                         () -> input.number("n", 0, 10),
                         () -> input.number("s", 0, 10),
@@ -71,14 +71,14 @@ class ConsoleValuesTest {
                         () -> input.texts("l"),
                         () -> input.objects("l"),
                         () -> input.object("s"))) {
-            assertThatThrownBy(wrong::run)
+            assertThatThrownBy(invalid::run)
                     .isInstanceOf(ConsoleException.class)
                     .hasMessageMatching("(n|s|l|none) (must be|is missing).*");
         }
     }
 
     @Test
-    void listsComeInPages() {
+    void paginatesLists() {
         var names = List.of("a", "b", "c", "d", "e");
         var first = new Listing("", null, 2).page(names, each -> each, each -> each);
         assertThat(first).isEqualTo(page(5, List.of("a", "b"), "b"));

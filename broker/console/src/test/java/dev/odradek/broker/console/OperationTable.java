@@ -16,8 +16,8 @@ import java.util.Random;
 public final class OperationTable {
     private OperationTable() {}
 
-    /// @param needs the required permissions, such as `DESCRIBE TOPIC`
-    public record Row(String path, boolean isPost, List<String> needs) {}
+    /// @param permissions the required permissions, such as `DESCRIBE TOPIC`
+    public record Row(String path, boolean isPost, List<String> permissions) {}
 
     /// Returns a row for each operation. The operations are created but never invoked.
     @SuppressWarnings("NullAway") // Dependencies that only invocations need are null.
@@ -44,14 +44,14 @@ public final class OperationTable {
                         _ -> {});
         var node = new ConsoleNode(context, null, (_, _) -> {}, null);
         var access = TestAccess.of(true, clock, queue);
-        var means = new ConsoleOperations.Dependencies(tasks.pool("test", 1), _ -> {}, _ -> false);
-        return ConsoleOperations.all(node, access, means).stream()
+        var dependencies = new ConsoleOperations.Dependencies(tasks.pool("test", 1), _ -> {}, _ -> false);
+        return ConsoleOperations.all(node, access, dependencies).stream()
                 .map(each ->
                         new Row(
                                 each.path(),
                                 each.isPost(),
                                 each.declaredPermissions().stream()
-                                        .map(right -> right.operation() + " " + right.resource())
+                                        .map(permission -> permission.operation() + " " + permission.resource())
                                         .toList()))
                 .toList();
     }

@@ -46,17 +46,17 @@ class AddPartitionsToTxnSenderTest {
                         throw new AssertionError("the coordinator is not local");
                     });
 
-    private void coordinate() {
+    private void electCoordinator() {
         cluster.topic(InternalTopics.TRANSACTION_STATE, TOPIC_ID)
                 .partition(TOPIC_ID, 0, 2, List.of(2));
     }
 
     /// Submits a request and returns the list that receives its result.
-    private List<Map<TopicPartition, ErrorCode>> ask(String id, TransactionSupport support) {
-        var answers = new ArrayList<Map<TopicPartition, ErrorCode>>();
+    private List<Map<TopicPartition, ErrorCode>> submit(String id, TransactionSupport support) {
+        var results = new ArrayList<Map<TopicPartition, ErrorCode>>();
         sender.submit(
-                new ClientTransaction(id, 7, (short) 0, support), List.of(ORDERS), answers::add);
-        return answers;
+                new ClientTransaction(id, 7, (short) 0, support), List.of(ORDERS), results::add);
+        return results;
     }
 
     private FakePeers.Received next() {
@@ -83,18 +83,18 @@ class AddPartitionsToTxnSenderTest {
     }
 
     @Test
-    void withoutACoordinatorNobodyIsAsked() {
-        assertThat(ask("a", TransactionSupport.SUPPORTS_ABORTABLE))
+    void failsWithoutCoordinator() {
+        assertThat(submit("a", TransactionSupport.SUPPORTS_ABORTABLE))
                 .containsExactly(Map.of(ORDERS, ErrorCode.COORDINATOR_NOT_AVAILABLE));
     }
 
     @Test
-    void whatIsAskedTogetherIsOneRequest() {
-        coordinate();
-        var a = ask("a", TransactionSupport.SUPPORTS_ABORTABLE);
-        var b = ask("b", TransactionSupport.BROKER_ADDS_PARTITIONS);
+    void batchesConcurrentTransactionsIntoOneRequest() {
+        electCoordinator();
+        var a = submit("a", TransactionSupport.SUPPORTS_ABORTABLE);
+        var b = submit("b", TransactionSupport.BROKER_ADDS_PARTITIONS);
         tasks.runDue();
-        peers.last().agree(5, Apis.ADD_PARTITIONS_TO_TXN);
+        peers.last().negotiateVersions(5, Apis.ADD_PARTITIONS_TO_TXN);
 
         FakePeers.Received received = next();
         AddPartitionsToTxnRequest request = received.read(Apis.ADD_PARTITIONS_TO_TXN);
@@ -105,7 +105,7 @@ class AddPartitionsToTxnSenderTest {
         var response = new AddPartitionsToTxnResponse();
         response.resultsByTransaction().add(result("b", ErrorCode.PRODUCER_FENCED));
         response.resultsByTransaction().add(result("a", ErrorCode.NONE));
-        peers.last().answer(received, response);
+        peers.last().respond(received, response);
         tasks.runDue();
 
         assertThat(a).containsExactly(Map.of());
@@ -113,60 +113,60 @@ class AddPartitionsToTxnSenderTest {
     }
 
     @Test
-    void partitionsThatAreAddedToTheTopicMoveNoTransactionalId() {
-        coordinate();
+    void addingPartitionsToStateTopicDoesNotMoveTransactionalIds() {
+        electCoordinator();
         for (int added = 1; added < 10; added++) {
             cluster.partition(TOPIC_ID, added, -1, List.of(2));
         }
-        assertThat(ask("a", TransactionSupport.SUPPORTS_ABORTABLE)).isEmpty();
+        assertThat(submit("a", TransactionSupport.SUPPORTS_ABORTABLE)).isEmpty();
         tasks.runDue();
-        peers.last().agree(5, Apis.ADD_PARTITIONS_TO_TXN);
+        peers.last().negotiateVersions(5, Apis.ADD_PARTITIONS_TO_TXN);
 
         assertThat(ids(next().read(Apis.ADD_PARTITIONS_TO_TXN))).containsExactly("a");
     }
 
     @Test
-    void aTransactionalIdIsInARequestOnce() {
-        coordinate();
-        ask("a", TransactionSupport.SUPPORTS_ABORTABLE);
-        ask("a", TransactionSupport.SUPPORTS_ABORTABLE);
+    void includesTransactionalIdOncePerRequest() {
+        electCoordinator();
+        submit("a", TransactionSupport.SUPPORTS_ABORTABLE);
+        submit("a", TransactionSupport.SUPPORTS_ABORTABLE);
         tasks.runDue();
-        peers.last().agree(5, Apis.ADD_PARTITIONS_TO_TXN);
+        peers.last().negotiateVersions(5, Apis.ADD_PARTITIONS_TO_TXN);
 
         assertThat(ids(next().read(Apis.ADD_PARTITIONS_TO_TXN))).containsExactly("a");
         assertThat(ids(next().read(Apis.ADD_PARTITIONS_TO_TXN))).containsExactly("a");
     }
 
     @Test
-    void aCoordinatorThatMayNotBeAskedRefusesForAll() {
-        coordinate();
-        var a = ask("a", TransactionSupport.SUPPORTS_ABORTABLE);
+    void mapsClusterAuthorizationFailureToInvalidTxnState() {
+        electCoordinator();
+        var a = submit("a", TransactionSupport.SUPPORTS_ABORTABLE);
         tasks.runDue();
-        peers.last().agree(5, Apis.ADD_PARTITIONS_TO_TXN);
-        short refused = ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code();
-        peers.last().answer(next(), new AddPartitionsToTxnResponse().errorCode(refused));
+        peers.last().negotiateVersions(5, Apis.ADD_PARTITIONS_TO_TXN);
+        short denied = ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code();
+        peers.last().respond(next(), new AddPartitionsToTxnResponse().errorCode(denied));
         tasks.runDue();
 
         assertThat(a).containsExactly(Map.of(ORDERS, ErrorCode.INVALID_TXN_STATE));
     }
 
     @Test
-    void aCoordinatorThatIsTooOldIsNotWaitedFor() {
-        coordinate();
-        var a = ask("a", TransactionSupport.SUPPORTS_ABORTABLE);
+    void skipsVerificationIfCoordinatorIsTooOld() {
+        electCoordinator();
+        var a = submit("a", TransactionSupport.SUPPORTS_ABORTABLE);
         tasks.runDue();
-        peers.last().agree(3, Apis.ADD_PARTITIONS_TO_TXN);
+        peers.last().negotiateVersions(3, Apis.ADD_PARTITIONS_TO_TXN);
         tasks.runDue();
 
         assertThat(a).containsExactly(Map.of());
     }
 
     @Test
-    void aCoordinatorThatIsGoneIsToldAsALostConnection() {
-        coordinate();
-        var a = ask("a", TransactionSupport.SUPPORTS_ABORTABLE);
+    void reportsUnreachableCoordinatorAsNetworkException() {
+        electCoordinator();
+        var a = submit("a", TransactionSupport.SUPPORTS_ABORTABLE);
         tasks.runDue();
-        peers.last().end(PeerEvents.DisconnectCause.REFUSED);
+        peers.last().disconnect(PeerEvents.DisconnectCause.REFUSED);
         tasks.runDue();
 
         assertThat(a).containsExactly(Map.of(ORDERS, ErrorCode.NETWORK_EXCEPTION));

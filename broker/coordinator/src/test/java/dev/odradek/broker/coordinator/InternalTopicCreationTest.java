@@ -27,8 +27,8 @@ class InternalTopicCreationTest {
     private final TestConnection connection = new TestConnection(tasks, ListenerRole.BROKER);
     private final Set<String> denied = new HashSet<>();
     private boolean isBroken;
-    private final List<CreateTopicsRequest> asked = new ArrayList<>();
-    private final List<Consumer<CreateTopicsResponse>> answers = new ArrayList<>();
+    private final List<CreateTopicsRequest> requests = new ArrayList<>();
+    private final List<Consumer<CreateTopicsResponse>> callbacks = new ArrayList<>();
     private final InternalTopicCreation creation =
             new InternalTopicCreation(
                     tasks.pool("rights", 1),
@@ -38,77 +38,77 @@ class InternalTopicCreationTest {
                         allowed.removeAll(denied);
                         return allowed;
                     },
-                    (request, answer) -> {
+                    (request, callback) -> {
                         if (isBroken) {
                             throw new IllegalStateException("a bug");
                         }
-                        asked.add(request);
-                        answers.add(answer);
+                        requests.add(request);
+                        callbacks.add(callback);
                     },
                     1_000);
 
     /// Simulates a heartbeat that needs the topics, and returns the status detail for the member.
     private String heartbeat(String... names) {
-        var told = new ArrayList<String>();
+        var details = new ArrayList<String>();
         creation.create(
                 new RequestClient(new RequestContext((short) 0, 1, "c", 0, connection.state())),
                 List.of(names).stream().map(name -> new CreatableTopic().name(name)).toList(),
                 HEARTBEAT_MS,
-                told::add);
+                details::add);
         tasks.runDue();
-        assertThat(told).hasSize(1);
-        return told.getFirst();
+        assertThat(details).hasSize(1);
+        return details.getFirst();
     }
 
-    private void answer(ErrorCode error, String message) {
+    private void respond(ErrorCode error, String message) {
         var result =
                 new CreateTopicsResponse.CreatableTopicResult()
                         .name("a")
                         .errorCode(error.code())
                         .errorMessage(message);
-        answers.getLast().accept(new CreateTopicsResponse().topics(List.of(result)));
+        callbacks.getLast().accept(new CreateTopicsResponse().topics(List.of(result)));
     }
 
     @Test
-    void topicsAreAskedForOnceUntilTheControllerHasAnswered() {
+    void requestsTopicsOnceUntilControllerResponds() {
         assertThat(heartbeat("a", "b")).isEmpty();
         assertThat(heartbeat("a", "b")).isEmpty();
-        assertThat(asked).hasSize(1);
-        assertThat(asked.getFirst().topics()).hasSize(2);
+        assertThat(requests).hasSize(1);
+        assertThat(requests.getFirst().topics()).hasSize(2);
 
-        answer(ErrorCode.NONE, "");
+        respond(ErrorCode.NONE, "");
         assertThat(heartbeat("a")).isEmpty();
-        assertThat(asked).hasSize(2);
+        assertThat(requests).hasSize(2);
     }
 
     @Test
-    void membersHearWhyATopicIsNotCreatedUntilItIsTriedAgain() {
+    void reportsCreationFailureToMembersUntilRetry() {
         heartbeat("a");
-        answer(ErrorCode.INVALID_REPLICATION_FACTOR, "3 replicas, 1 broker");
+        respond(ErrorCode.INVALID_REPLICATION_FACTOR, "3 replicas, 1 broker");
 
         assertThat(heartbeat("a", "b")).isEqualTo("Creation failed: a (3 replicas, 1 broker).");
-        assertThat(asked.getLast().topics()).extracting(CreatableTopic::name).containsExactly("b");
+        assertThat(requests.getLast().topics()).extracting(CreatableTopic::name).containsExactly("b");
 
         tasks.runForMs(2 * HEARTBEAT_MS);
         assertThat(heartbeat("a")).isEmpty();
-        assertThat(asked.getLast().topics()).extracting(CreatableTopic::name).containsExactly("a");
+        assertThat(requests.getLast().topics()).extracting(CreatableTopic::name).containsExactly("a");
     }
 
     @Test
-    void aControllerThatCouldNotBeAskedIsAskedOnceMore() {
+    void retriesAfterControllerCallThrows() {
         isBroken = true;
         assertThat(heartbeat("a")).isEmpty();
         isBroken = false;
 
         assertThat(heartbeat("a")).isEmpty();
-        assertThat(asked).hasSize(1);
+        assertThat(requests).hasSize(1);
     }
 
     @Test
-    void nothingIsCreatedForAMemberThatMayNotCreateAllOfIt() {
+    void createsNothingUnlessAllTopicsAreAuthorized() {
         denied.add("b");
 
         assertThat(heartbeat("a", "b")).isEqualTo("Unauthorized to CREATE on topics b.");
-        assertThat(asked).isEmpty();
+        assertThat(requests).isEmpty();
     }
 }

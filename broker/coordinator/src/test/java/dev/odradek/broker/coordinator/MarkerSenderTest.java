@@ -101,39 +101,39 @@ class MarkerSenderTest {
 
     /// Writes markers and returns the map that receives the results.
     private Map<TopicPartition, ErrorCode> write(long producerId, TopicPartition... partitions) {
-        var answers = new HashMap<TopicPartition, ErrorCode>();
+        var results = new HashMap<TopicPartition, ErrorCode>();
         sender.write(
                 new TransactionMarkers(
                         producerId, (short) 5, 7, true, (short) 2, Arrays.asList(partitions)),
-                answers::putAll);
+                results::putAll);
         tasks.runDue();
-        return answers;
+        return results;
     }
 
-    private WriteTxnMarkersRequest answer(ErrorCode error) {
+    private WriteTxnMarkersRequest respond(ErrorCode error) {
         var received = peers.last().next();
         WriteTxnMarkersRequest request = received.read(Apis.WRITE_TXN_MARKERS);
-        peers.last().answer(received, response(request, error));
+        peers.last().respond(received, response(request, error));
         tasks.runDue();
         return request;
     }
 
     private void connect() {
         tasks.runDue();
-        peers.last().agree(2, Apis.WRITE_TXN_MARKERS);
+        peers.last().negotiateVersions(2, Apis.WRITE_TXN_MARKERS);
         tasks.runDue();
     }
 
     @Test
-    void aPartitionOfThisBrokersNeedsNoConnection() {
+    void writesLocalMarkerWithoutConnection() {
         assertThat(write(9, partition(0))).containsEntry(partition(0), ErrorCode.NONE);
 
-        assertThat(peers.tries()).isZero();
+        assertThat(peers.connectAttempts()).isZero();
         assertThat(led.log().logEndOffset()).isEqualTo(1);
     }
 
     @Test
-    void aMarkerThatABugKeepsFromBeingWrittenIsAnsweredSoThatItIsTriedAgain() {
+    void reportsUnexpectedExceptionSoMarkerIsRetried() {
         isBroken = true;
         assertThat(write(9, partition(0)))
                 .containsEntry(partition(0), ErrorCode.UNKNOWN_SERVER_ERROR);
@@ -143,12 +143,12 @@ class MarkerSenderTest {
     }
 
     @Test
-    void eachLeaderGetsItsOwn() {
-        var answers = write(9, partition(0), partition(1));
-        assertThat(answers).containsOnlyKeys(partition(0));
+    void sendsEachLeaderItsOwnMarkers() {
+        var results = write(9, partition(0), partition(1));
+        assertThat(results).containsOnlyKeys(partition(0));
         connect();
 
-        var request = answer(ErrorCode.NOT_ENOUGH_REPLICAS);
+        var request = respond(ErrorCode.NOT_ENOUGH_REPLICAS);
 
         var marker = request.markers().getFirst();
         assertThat(marker.topics().getFirst().partitionIndexes()).containsExactly(1);
@@ -157,42 +157,42 @@ class MarkerSenderTest {
         assertThat(marker.coordinatorEpoch()).isEqualTo(7);
         assertThat(marker.transactionResult()).isTrue();
         assertThat(marker.transactionVersion()).isEqualTo((byte) 2);
-        assertThat(answers).containsEntry(partition(1), ErrorCode.NOT_ENOUGH_REPLICAS);
+        assertThat(results).containsEntry(partition(1), ErrorCode.NOT_ENOUGH_REPLICAS);
     }
 
     @Test
-    void markersGatherWhileOthersAreUnderWay() {
-        var answers = new ArrayList<Map<TopicPartition, ErrorCode>>();
+    void batchesMarkersWhileRequestsAreInFlight() {
+        var results = new ArrayList<Map<TopicPartition, ErrorCode>>();
         for (int producerId = 0; producerId < 10; producerId++) {
-            answers.add(write(producerId, partition(1)));
+            results.add(write(producerId, partition(1)));
         }
         connect();
 
         for (int i = 0; i < 4; i++) {
-            assertThat(answer(ErrorCode.NONE).markers()).hasSize(1);
+            assertThat(respond(ErrorCode.NONE).markers()).hasSize(1);
         }
-        assertThat(answer(ErrorCode.NONE).markers()).hasSize(6);
+        assertThat(respond(ErrorCode.NONE).markers()).hasSize(6);
 
-        assertThat(answers).allMatch(each -> each.equals(Map.of(partition(1), ErrorCode.NONE)));
+        assertThat(results).allMatch(each -> each.equals(Map.of(partition(1), ErrorCode.NONE)));
     }
 
     @Test
-    void markersThatGatheredForABrokerThatIsFencedSinceAreNotSentThere() {
-        var answers = new ArrayList<Map<TopicPartition, ErrorCode>>();
+    void doesNotSendQueuedMarkersToFencedBroker() {
+        var results = new ArrayList<Map<TopicPartition, ErrorCode>>();
         for (int producerId = 0; producerId < 6; producerId++) {
-            answers.add(write(producerId, partition(1)));
+            results.add(write(producerId, partition(1)));
         }
         connect();
         cluster.fence(2);
 
-        answer(ErrorCode.NONE);
+        respond(ErrorCode.NONE);
 
-        assertThat(answers.subList(4, 6))
+        assertThat(results.subList(4, 6))
                 .allMatch(each -> each.equals(Map.of(partition(1), ErrorCode.NETWORK_EXCEPTION)));
     }
 
     @Test
-    void whatIsDeletedNeedsNoMarkerAndWhatHasNoLeaderWaits() {
+    void skipsDeletedPartitionAndFailsLeaderlessOne() {
         assertThat(write(9, partition(2), partition(3), partition(4)))
                 .containsOnly(
                         Map.entry(partition(2), ErrorCode.NETWORK_EXCEPTION),
@@ -201,12 +201,12 @@ class MarkerSenderTest {
     }
 
     @Test
-    void aBrokerThatIsGoneIsToldOf() {
-        var answers = write(9, partition(1));
+    void reportsUnreachableBrokerAsNetworkException() {
+        var results = write(9, partition(1));
         tasks.runDue();
-        peers.last().end(PeerEvents.DisconnectCause.REFUSED);
+        peers.last().disconnect(PeerEvents.DisconnectCause.REFUSED);
         tasks.runDue();
 
-        assertThat(answers).containsEntry(partition(1), ErrorCode.NETWORK_EXCEPTION);
+        assertThat(results).containsEntry(partition(1), ErrorCode.NETWORK_EXCEPTION);
     }
 }

@@ -25,7 +25,7 @@ final class MemoryLog implements CoordinatorLog {
     private int batchBytesMax = 1_000_000;
     private @Nullable Codec codec;
     private @Nullable ErrorCode rejection;
-    private @Nullable Error broken;
+    private @Nullable Error nextFailure;
 
     MemoryLog(int partition, int leaderEpoch) {
         this.partition = partition;
@@ -58,8 +58,8 @@ final class MemoryLog implements CoordinatorLog {
     }
 
     /// Makes the next append throw `error`.
-    void breakOnce(Error error) {
-        broken = error;
+    void failNextAppend(Error error) {
+        nextFailure = error;
     }
 
     MemoryLog maxBatchBytes(int value) {
@@ -124,9 +124,9 @@ final class MemoryLog implements CoordinatorLog {
 
     @Override
     public AppendResult append(ByteBuf batch, VerificationGuard guard, int transactionVersion) {
-        Error thrown = broken;
+        Error thrown = nextFailure;
         if (thrown != null) {
-            broken = null;
+            nextFailure = null;
             throw thrown;
         }
         if (rejection != null && appendsAllowed-- <= 0) {

@@ -19,42 +19,42 @@ class ShardTimersTest {
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
     private final ShardTimers timers = new ShardTimers(tasks.queue("shard", 10), clock);
-    private final List<TimerKey> over = new ArrayList<>();
+    private final List<TimerKey> fired = new ArrayList<>();
 
     @BeforeEach
     void listen() {
-        timers.onTimer(over::add);
+        timers.onTimer(fired::add);
     }
 
     @Test
-    void aTimerThatIsPutOffRunsOutThen() {
+    void postponedTimerFiresAtNewDeadline() {
         timers.schedule(KEY, 100);
         tasks.runForMs(60);
         assertThat(timers.postpone(KEY, 100)).isTrue();
         tasks.runForMs(99);
-        assertThat(over).isEmpty();
+        assertThat(fired).isEmpty();
         tasks.runForMs(1);
-        assertThat(over).containsExactly(KEY);
+        assertThat(fired).containsExactly(KEY);
     }
 
     @Test
-    void aTimerThatDoesNotRunCannotBePutOff() {
+    void cannotPostponeInactiveTimer() {
         assertThat(timers.postpone(KEY, 100)).isFalse();
         timers.schedule(KEY, 100);
         timers.cancel(KEY);
         assertThat(timers.postpone(KEY, 100)).isFalse();
         timers.schedule(KEY, 10);
         tasks.runForMs(10);
-        assertThat(over).containsExactly(KEY);
+        assertThat(fired).containsExactly(KEY);
         assertThat(timers.postpone(KEY, 100)).isFalse();
     }
 
     @Test
-    void onlyItsOwnerBringsATimerForward() {
+    void onlyScheduleMovesDeadlineEarlier() {
         timers.schedule(KEY, 100);
         assertThat(timers.postpone(KEY, 50)).isFalse();
         timers.schedule(KEY, 50);
         tasks.runForMs(50);
-        assertThat(over).containsExactly(KEY);
+        assertThat(fired).containsExactly(KEY);
     }
 }

@@ -28,14 +28,14 @@ import org.junit.jupiter.api.Test;
 /// Covers a local share coordinator and a remote one, which the test simulates.
 class ShareStateSenderTest {
     private static final Uuid TOPIC_ID = new Uuid(1, 2);
-    private static final Endpoint HERE = new Endpoint(1, "host1", 9092);
-    private static final Endpoint THERE = new Endpoint(2, "host2", 9092);
+    private static final Endpoint LOCAL = new Endpoint(1, "host1", 9092);
+    private static final Endpoint REMOTE = new Endpoint(2, "host2", 9092);
 
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
     private final FakePeers peers = new FakePeers(tasks.queue("loop", 1000));
     private final List<CoordinatorType> created = new ArrayList<>();
-    private LookupResult coordinator = new LookupResult.Found(THERE);
+    private LookupResult coordinator = new LookupResult.Found(REMOTE);
     private final ShareCoordinator local = TestShares.open(clock, tasks, TOPIC_ID);
     private final ShareStateSender sender =
             new ShareStateSender(
@@ -61,7 +61,7 @@ class ShareStateSenderTest {
                             10_000));
 
     private List<ReadShareGroupStateResponse> read(String groupId, int... partitions) {
-        var answers = new ArrayList<ReadShareGroupStateResponse>();
+        var responses = new ArrayList<ReadShareGroupStateResponse>();
         var parts = new ArrayList<Part<ReadShareGroupStateRequest.PartitionData>>();
         for (int partition : partitions) {
             parts.add(
@@ -69,8 +69,8 @@ class ShareStateSenderTest {
                             TOPIC_ID,
                             new ReadShareGroupStateRequest.PartitionData().partition(partition)));
         }
-        sender.read(ShareStateApis.READ.request(groupId, parts), answers::add);
-        return answers;
+        sender.read(ShareStateApis.READ.request(groupId, parts), responses::add);
+        return responses;
     }
 
     private List<ErrorCode> write(int partition, long startOffset, long offset) {
@@ -88,11 +88,11 @@ class ShareStateSenderTest {
                         .stateBatches(List.of(batch));
         sender.write(
                 ShareStateApis.WRITE.request("g", List.of(new Part<>(TOPIC_ID, data))),
-                response -> errors.add(ShareStateApis.WRITE.error(answer(response))));
+                response -> errors.add(ShareStateApis.WRITE.error(firstResult(response))));
         return errors;
     }
 
-    private static WriteShareGroupStateResponse.PartitionResult answer(
+    private static WriteShareGroupStateResponse.PartitionResult firstResult(
             WriteShareGroupStateResponse response) {
         return ShareStateApis.WRITE.results(response).getFirst().content();
     }
@@ -104,16 +104,16 @@ class ShareStateSenderTest {
     }
 
     private static ReadShareGroupStateResponse state(long startOffset, int... partitions) {
-        var answers = new ArrayList<Part<ReadShareGroupStateResponse.PartitionResult>>();
+        var responses = new ArrayList<Part<ReadShareGroupStateResponse.PartitionResult>>();
         for (int partition : partitions) {
-            answers.add(
+            responses.add(
                     new Part<>(
                             TOPIC_ID,
                             new ReadShareGroupStateResponse.PartitionResult()
                                     .partition(partition)
                                     .startOffset(startOffset + partition)));
         }
-        return ShareStateApis.READ.response(answers);
+        return ShareStateApis.READ.response(responses);
     }
 
     private static WriteShareGroupStateResponse written(ErrorCode error, int partition) {
@@ -132,84 +132,84 @@ class ShareStateSenderTest {
     }
 
     @Test
-    void partitionsOfOneCoordinatorGoInOneRequestAndComeBackInOrder() {
-        var answers = read("g", 1, 0);
+    void batchesPartitionsOfOneCoordinatorAndKeepsTheirOrder() {
+        var responses = read("g", 1, 0);
         tasks.runDue();
-        peers.last().agree(1, Apis.READ_SHARE_GROUP_STATE);
+        peers.last().negotiateVersions(1, Apis.READ_SHARE_GROUP_STATE);
         FakePeers.Received request = next();
 
         assertThat(partitions(request.read(Apis.READ_SHARE_GROUP_STATE))).containsExactly(1, 0);
-        peers.last().answer(request, state(100, 0, 1));
+        peers.last().respond(request, state(100, 0, 1));
         tasks.runDue();
 
-        assertThat(answers).containsExactly(state(100, 1, 0));
+        assertThat(responses).containsExactly(state(100, 1, 0));
     }
 
     @Test
-    void groupsDoNotShareARequestAndOthersWaitWhileTwoAreUnderWay() {
+    void separatesGroupsAndLimitsInFlightRequestsToTwo() {
         read("a", 0);
         read("b", 0);
         read("c", 0);
         read("c", 1);
         tasks.runDue();
-        peers.last().agree(1, Apis.READ_SHARE_GROUP_STATE);
+        peers.last().negotiateVersions(1, Apis.READ_SHARE_GROUP_STATE);
         FakePeers.Received first = next();
         FakePeers.Received second = next();
 
         assertThat(first.read(Apis.READ_SHARE_GROUP_STATE).groupId()).isEqualTo("a");
         assertThat(second.read(Apis.READ_SHARE_GROUP_STATE).groupId()).isEqualTo("b");
-        assertThat(peers.last().waiting()).isZero();
-        peers.last().answer(first, state(0, 0));
+        assertThat(peers.last().pendingRequests()).isZero();
+        peers.last().respond(first, state(0, 0));
         assertThat(partitions(next().read(Apis.READ_SHARE_GROUP_STATE))).containsExactly(0, 1);
     }
 
     @Test
-    void theTopicIsCreatedAndTheCoordinatorLookedForAgain() {
+    void createsStateTopicAndRetriesCoordinatorLookup() {
         coordinator = new LookupResult.NoTopic();
-        var answers = read("g", 0);
+        var responses = read("g", 0);
         assertThat(created).containsExactly(CoordinatorType.SHARE);
         coordinator = new LookupResult.NoLeader();
         tasks.runForMs(100);
-        coordinator = new LookupResult.Found(THERE);
+        coordinator = new LookupResult.Found(REMOTE);
         tasks.runForMs(100);
-        peers.last().agree(1, Apis.READ_SHARE_GROUP_STATE);
-        peers.last().answer(next(), state(5, 0));
+        peers.last().negotiateVersions(1, Apis.READ_SHARE_GROUP_STATE);
+        peers.last().respond(next(), state(5, 0));
         tasks.runDue();
 
-        assertThat(answers).containsExactly(state(5, 0));
+        assertThat(responses).containsExactly(state(5, 0));
     }
 
     @Test
-    void aCoordinatorThatMovesIsFollowed() {
+    void retriesAfterNotCoordinator() {
         var errors = write(0, 0, 7);
         tasks.runDue();
-        peers.last().agree(1, Apis.WRITE_SHARE_GROUP_STATE);
-        peers.last().answer(next(), written(ErrorCode.NOT_COORDINATOR, 0));
+        peers.last().negotiateVersions(1, Apis.WRITE_SHARE_GROUP_STATE);
+        peers.last().respond(next(), written(ErrorCode.NOT_COORDINATOR, 0));
         tasks.runDue();
         assertThat(errors).isEmpty();
 
         tasks.runForMs(100);
-        peers.last().answer(next(), written(ErrorCode.NONE, 0));
+        peers.last().respond(next(), written(ErrorCode.NONE, 0));
         tasks.runDue();
         assertThat(errors).containsExactly(ErrorCode.NONE);
     }
 
     @Test
-    void aLostConnectionIsNoAnswer() {
+    void retriesAfterLostConnection() {
         var errors = write(0, 0, 7);
         tasks.runDue();
-        peers.last().end(PeerEvents.DisconnectCause.REFUSED);
+        peers.last().disconnect(PeerEvents.DisconnectCause.REFUSED);
         tasks.runForMs(2_000);
         assertThat(errors).isEmpty();
-        peers.last().agree(1, Apis.WRITE_SHARE_GROUP_STATE);
-        peers.last().answer(next(), written(ErrorCode.FENCED_LEADER_EPOCH, 0));
+        peers.last().negotiateVersions(1, Apis.WRITE_SHARE_GROUP_STATE);
+        peers.last().respond(next(), written(ErrorCode.FENCED_LEADER_EPOCH, 0));
         tasks.runDue();
 
         assertThat(errors).containsExactly(ErrorCode.FENCED_LEADER_EPOCH);
     }
 
     @Test
-    void withoutACoordinatorThereIsAnErrorInTheEnd() {
+    void failsEventuallyWithoutCoordinator() {
         coordinator = new LookupResult.NoLeader();
         var first = write(0, 0, 7);
         var second = write(0, 0, 8);
@@ -223,15 +223,15 @@ class ShareStateSenderTest {
 
     /// Separate writes could be reordered by a retry.
     @Test
-    void writesToAPartitionThatWaitBecomeOne() {
+    void mergesQueuedWritesToOnePartition() {
         var first = write(0, 0, 7);
         var second = write(0, 3, 8);
         var third = write(0, -1, 9);
         tasks.runDue();
-        peers.last().agree(1, Apis.WRITE_SHARE_GROUP_STATE);
+        peers.last().negotiateVersions(1, Apis.WRITE_SHARE_GROUP_STATE);
         FakePeers.Received request = next();
-        assertThat(peers.last().waiting()).isZero();
-        peers.last().answer(request, written(ErrorCode.NONE, 0));
+        assertThat(peers.last().pendingRequests()).isZero();
+        peers.last().respond(request, written(ErrorCode.NONE, 0));
         request = next();
         var data =
                 ShareStateApis.WRITE
@@ -243,7 +243,7 @@ class ShareStateSenderTest {
         assertThat(data.stateBatches())
                 .extracting(WriteShareGroupStateRequest.StateBatch::firstOffset)
                 .containsExactly(8L, 9L);
-        peers.last().answer(request, written(ErrorCode.NONE, 0));
+        peers.last().respond(request, written(ErrorCode.NONE, 0));
         tasks.runDue();
 
         assertThat(second).containsExactly(ErrorCode.NONE);
@@ -251,24 +251,24 @@ class ShareStateSenderTest {
     }
 
     @Test
-    void theCoordinatorOfThisBrokerNeedsNoConnection() {
-        coordinator = new LookupResult.Found(HERE);
+    void callsLocalCoordinatorWithoutConnection() {
+        coordinator = new LookupResult.Found(LOCAL);
         TestShares.leadAll(local);
         tasks.runDue();
-        var answers = new ArrayList<InitializeShareGroupStateResponse>();
+        var responses = new ArrayList<InitializeShareGroupStateResponse>();
         var data = new InitializeShareGroupStateRequest.PartitionData().startOffset(40);
         sender.initialize(
                 ShareStateApis.INITIALIZE.request(
                         "g", List.of(new Part<>(TOPIC_ID, data.partition(0)))),
-                answers::add);
+                responses::add);
         tasks.runDue();
         assertThat(write(0, 41, 42)).isEmpty();
         tasks.runDue();
         var read = read("g", 0);
         tasks.runDue();
 
-        assertThat(answers).hasSize(1);
-        assertThat(peers.tries()).isZero();
+        assertThat(responses).hasSize(1);
+        assertThat(peers.connectAttempts()).isZero();
         var state = ShareStateApis.READ.results(read.getFirst()).getFirst().content();
         assertThat(state.startOffset()).isEqualTo(41);
         assertThat(state.stateBatches())

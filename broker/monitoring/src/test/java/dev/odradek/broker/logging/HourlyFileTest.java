@@ -19,10 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 class HourlyFileTest {
     private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private final List<HourlyFile> opened = new ArrayList<>();
-    private final List<IOException> notRenamed = new ArrayList<>();
+    private final List<IOException> renameFailures = new ArrayList<>();
 
     @AfterEach
     void close() throws IOException {
@@ -32,7 +32,7 @@ class HourlyFileTest {
     }
 
     @Test
-    void eachHourHasItsFile() throws IOException {
+    void rollsFileEveryHour() throws IOException {
         HourlyFile file = file();
 
         write(file, "a", "2026-11-22T08:59:59.999Z");
@@ -50,8 +50,8 @@ class HourlyFileTest {
     }
 
     @Test
-    void aStartGoesOnWithTheFileOfItsHourAndPutsAnOlderOneAside() throws IOException {
-        Path path = Files.writeString(folder.resolve("server.log"), "before\n");
+    void restartAppendsWithinSameHourAndRollsOlderFile() throws IOException {
+        Path path = Files.writeString(directory.resolve("server.log"), "before\n");
         Files.setLastModifiedTime(path, FileTime.from(Instant.parse("2026-11-22T08:10:00Z")));
 
         write(file(), "a", "2026-11-22T08:50:00Z");
@@ -65,7 +65,7 @@ class HourlyFileTest {
 
     /// On 25 October 2026, clocks in Berlin go back from 3:00 to 2:00.
     @Test
-    void anHourThatComesTwiceKeepsAllItsLines() throws IOException {
+    void repeatedDaylightSavingHourLosesNoLines() throws IOException {
         HourlyFile file = file();
 
         write(file, "first", "2026-10-25T00:30:00Z");
@@ -74,16 +74,16 @@ class HourlyFileTest {
 
         assertThat(content("server.log.2026-10-25-02")).isEqualTo("first\n");
         assertThat(content("server.log")).isEqualTo("second\nthird\n");
-        assertThat(notRenamed).isEmpty();
+        assertThat(renameFailures).isEmpty();
     }
 
     @Test
-    void twoProcessesShareAFile() throws IOException {
+    void twoProcessesCanShareFile() throws IOException {
         HourlyFile one = file();
         HourlyFile other = file();
         write(one, "a", "2026-11-22T08:10:00Z");
         Files.setLastModifiedTime(
-                folder.resolve("server.log"), FileTime.from(Instant.parse("2026-11-22T08:10:00Z")));
+                directory.resolve("server.log"), FileTime.from(Instant.parse("2026-11-22T08:10:00Z")));
         write(other, "b", "2026-11-22T08:20:00Z");
 
         write(one, "c", "2026-11-22T09:10:00Z");
@@ -94,10 +94,10 @@ class HourlyFileTest {
     }
 
     @Test
-    void whoTakesTheFileAwayFindsANewOneAfterTheHour() throws IOException {
+    void recreatesDeletedFileAtNextRoll() throws IOException {
         HourlyFile file = file();
         write(file, "a", "2026-11-22T08:10:00Z");
-        Files.delete(folder.resolve("server.log"));
+        Files.delete(directory.resolve("server.log"));
 
         write(file, "b", "2026-11-22T09:10:00Z");
 
@@ -106,7 +106,7 @@ class HourlyFileTest {
     }
 
     @Test
-    void anInterruptedThreadWritesToo() throws IOException {
+    void writesFromInterruptedThread() throws IOException {
         HourlyFile file = file();
         Thread.currentThread().interrupt();
         try {
@@ -119,8 +119,8 @@ class HourlyFileTest {
     }
 
     @Test
-    void aFileThatCannotBeOpenedIsTriedAgain() throws IOException {
-        Path path = Files.createDirectory(folder.resolve("server.log"));
+    void retriesOpenAfterFailure() throws IOException {
+        Path path = Files.createDirectory(directory.resolve("server.log"));
         HourlyFile file = file();
         assertThatThrownBy(() -> write(file, "a", "2026-11-22T08:10:00Z"))
                 .isInstanceOf(IOException.class);
@@ -132,7 +132,7 @@ class HourlyFileTest {
     }
 
     private HourlyFile file() {
-        var file = new HourlyFile(folder.resolve("server.log"), BERLIN, notRenamed::add);
+        var file = new HourlyFile(directory.resolve("server.log"), BERLIN, renameFailures::add);
         opened.add(file);
         return file;
     }
@@ -142,12 +142,12 @@ class HourlyFileTest {
     }
 
     private List<String> names() throws IOException {
-        try (var files = Files.list(folder)) {
+        try (var files = Files.list(directory)) {
             return files.map(file -> file.getFileName().toString()).sorted().toList();
         }
     }
 
     private String content(String name) throws IOException {
-        return Files.readString(folder.resolve(name));
+        return Files.readString(directory.resolve(name));
     }
 }

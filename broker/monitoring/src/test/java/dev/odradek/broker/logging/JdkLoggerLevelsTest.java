@@ -33,7 +33,7 @@ class JdkLoggerLevelsTest {
         "TRACE,",
         "FATAL, ERROR"
     })
-    void aLevelLetsThroughWhatItsNameSays(String level, Level firstLeftOut) {
+    void levelEnablesItselfAndMoreSevereLevels(String level, Level firstDisabled) {
         levels.set(CHILD, level);
 
         assertThat(levels.all()).containsEntry(CHILD, level);
@@ -41,12 +41,12 @@ class JdkLoggerLevelsTest {
         for (Level each : Level.values()) {
             assertThat(logger.isEnabledForLevel(each))
                     .as(each.name())
-                    .isEqualTo(firstLeftOut == null || each.compareTo(firstLeftOut) < 0);
+                    .isEqualTo(firstDisabled == null || each.compareTo(firstDisabled) < 0);
         }
     }
 
     @Test
-    void aLoggerHasTheLevelOfTheOneAboveUntilItHasItsOwn() {
+    void loggerInheritsParentLevelUntilSet() {
         levels.set(PARENT, "ERROR");
         assertThat(levels.all()).containsEntry(CHILD, "ERROR");
 
@@ -56,7 +56,7 @@ class JdkLoggerLevelsTest {
     }
 
     @Test
-    void aLevelThatIsTakenBackIsThatOfTheStart() {
+    void resetRestoresStartupLevel() {
         var started = Logger.getLogger(PARENT);
         started.setLevel(java.util.logging.Level.INFO);
 
@@ -71,7 +71,7 @@ class JdkLoggerLevelsTest {
     }
 
     @Test
-    void theRootIsThereUnderKafkasName() {
+    void rootLoggerHasKafkaName() {
         assertThat(levels.all()).containsKey("root").doesNotContainKeys("", "global", "no.such");
     }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class KafkaLoggersTest {
-    private static final Set<String> OF_KAFKAS_FILE =
+    private static final Set<String> KAFKA_CONFIG_LOGGERS =
             Set.of(
                     "",
                     "kafka",
@@ -35,14 +35,14 @@ class KafkaLoggersTest {
         "org.apache.kafka.clients.NetworkClient, org.apache.kafka",
         "org.example.Mine, ''"
     })
-    void eachLoggerFollowsTheOneOfKafkasFileThatDoesItsWork(String ours, String expected) {
-        assertThat(KafkaLoggers.nearestConfigured(ours, OF_KAFKAS_FILE::contains))
+    void mapsEachLoggerToEquivalentInKafkaConfig(String ours, String expected) {
+        assertThat(KafkaLoggers.nearestConfigured(ours, KAFKA_CONFIG_LOGGERS::contains))
                 .isEqualTo(expected);
     }
 
     @Test
-    void allOfKafkasFileAreKnown() {
-        for (String name : OF_KAFKAS_FILE) {
+    void recognizesAllLoggersOfKafkaDefaultConfig() {
+        for (String name : KAFKA_CONFIG_LOGGERS) {
             assertThat(name.isEmpty() || !KafkaLoggers.equivalentsOf(name).isEmpty())
                     .as(name)
                     .isTrue();
@@ -50,7 +50,7 @@ class KafkaLoggersTest {
     }
 
     @Test
-    void theNearestCountsWhoeverNamedIt() {
+    void mostSpecificLoggerWinsAcrossKafkaAndOdradekNames() {
         Set<String> named = Set.of("kafka.server.KafkaApis", "dev.odradek.broker", "kafka");
         assertThat(KafkaLoggers.nearestConfigured("dev.odradek.broker.request.X", named::contains))
                 .isEqualTo("kafka.server.KafkaApis");
@@ -61,7 +61,7 @@ class KafkaLoggersTest {
     }
 
     @Test
-    void aNameOfKafkasStandsForLoggersOfOurs() {
+    void kafkaLoggerNameMapsToOdradekLoggers() {
         assertThat(KafkaLoggers.equivalentsOf("kafka.controller"))
                 .isEqualTo(List.of("dev.odradek.controller"));
         assertThat(KafkaLoggers.equivalentsOf("kafka.no.such")).isEmpty();

@@ -16,10 +16,10 @@ class LogConfigurationTest {
     /// [LogConfiguration] must be updated.
     private static final Path SHIPPED = Path.of("../../config/log4j2.yaml").toAbsolutePath();
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @Test
-    void theShippedFileIsKnownByHeart() throws IOException {
+    void recognizesShippedFileByDigest() throws IOException {
         assertThat(LogConfiguration.DEFAULTS)
                 .contains(LogConfiguration.digest(Files.readAllBytes(SHIPPED)));
         assertThat(isDefault(SHIPPED.toString())).isTrue();
@@ -28,7 +28,7 @@ class LogConfigurationTest {
     }
 
     @Test
-    void onlyWhatIsSaidCounts() throws IOException {
+    void digestIgnoresCommentsAndLineEndings() throws IOException {
         String text = Files.readString(SHIPPED);
         assertThat(isDefault(file("windows.yaml", "\ufeff" + text.replace("\n", "\r\n")))).isTrue();
         assertThat(isDefault(file("noted.yaml", "# mine\n\n" + text + "  \n"))).isTrue();
@@ -44,29 +44,29 @@ class LogConfigurationTest {
     }
 
     @Test
-    void whatIsNoFileIsNotKnown() {
-        assertThat(isDefault(folder.resolve("none.yaml").toString())).isFalse();
+    void unreadableLocationIsNotDefault() {
+        assertThat(isDefault(directory.resolve("none.yaml").toString())).isFalse();
         assertThat(isDefault("file:none.yaml")).isFalse();
         assertThat(isDefault("file:/a b%")).isFalse();
         assertThat(isDefault("a.yaml,b.yaml")).isFalse();
         assertThat(isDefault("classpath:log4j2.yaml")).isFalse();
-        assertThat(isDefault(folder.toString())).isFalse();
+        assertThat(isDefault(directory.toString())).isFalse();
         assertThat(isDefault("\0")).isFalse();
     }
 
     @Test
-    void onlyAFileCanBeMissing() {
+    void onlyFileLocationCanBeMissing() {
         assertThat(new LogConfiguration("file:none.yaml").isMissing()).isTrue();
-        assertThat(new LogConfiguration(folder + "/none.yaml").isMissing()).isTrue();
-        assertThat(new LogConfiguration(folder.toString()).isMissing()).isFalse();
+        assertThat(new LogConfiguration(directory + "/none.yaml").isMissing()).isTrue();
+        assertThat(new LogConfiguration(directory.toString()).isMissing()).isFalse();
         assertThat(new LogConfiguration("log4j.properties").isMissing()).isFalse();
         assertThat(new LogConfiguration("/a.yaml,/b.yaml").isMissing()).isFalse();
         assertThat(new LogConfiguration("classpath:a.yaml").isMissing()).isFalse();
     }
 
     @Test
-    void anEncodingThatLog4jCannotReadIsNamed() throws IOException {
-        Path file = folder.resolve("log4j2.properties");
+    void hintsAtUnsupportedEncoding() throws IOException {
+        Path file = directory.resolve("log4j2.properties");
         for (String marked :
                 List.of("\u00ff\u00fea\u0000", "\u00fe\u00ff\u0000a", "\u00ef\u00bb\u00bfa")) {
             Files.write(file, marked.getBytes(ISO_8859_1));
@@ -78,12 +78,12 @@ class LogConfigurationTest {
     }
 
     @Test
-    void bytesThatAreNoTextHaveADigestToo() {
+    void digestAcceptsBinaryContent() {
         assertThat(LogConfiguration.digest("\u0000\u00ff\n".getBytes(ISO_8859_1))).hasSize(64);
     }
 
     private String file(String name, String content) throws IOException {
-        return Files.writeString(folder.resolve(name), content, UTF_8).toString();
+        return Files.writeString(directory.resolve(name), content, UTF_8).toString();
     }
 
     private static boolean isDefault(String location) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LogOutputTest {
     private static final Instant NOW = Instant.parse("2026-11-22T08:10:00Z");
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private final ByteArrayOutputStream standard = new ByteArrayOutputStream();
     private final LogOutput output = new LogOutput(new PrintStream(standard, false, UTF_8));
@@ -43,16 +43,16 @@ class LogOutputTest {
         "kafka.authorizer.logger, kafka-authorizer.log, false",
         "kafka.request.logger, kafka-request.log, false",
     })
-    void aLineGoesToTheFileOfItsLogger(String logger, String file, boolean isOnStandardOutput)
+    void writesLineToFileOfItsLogger(String logger, String file, boolean isOnStandardOutput)
             throws IOException {
-        output.addFiles(folder, ZoneOffset.UTC, NOW);
+        output.addFiles(directory, ZoneOffset.UTC, NOW);
 
         log(logger, Level.INFO, "Grüße");
 
-        assertThat(folder.resolve(file))
+        assertThat(directory.resolve(file))
                 .content(UTF_8)
                 .matches("\\[2026-11-22 \\d\\d:10:00,000] INFO Grüße \\(" + logger + "\\)\n");
-        try (var files = Files.list(folder)) {
+        try (var files = Files.list(directory)) {
             assertThat(files.filter(each -> !each.endsWith(file)))
                     .hasSize(5)
                     .allSatisfy(each -> assertThat(each).isEmptyFile());
@@ -61,7 +61,7 @@ class LogOutputTest {
     }
 
     @Test
-    void withoutAFolderAllIsOnStandardOutput() {
+    void logsEverythingToStandardOutputWithoutLogDirectory() {
         log("dev.odradek.X", Level.WARNING, "one");
         log("kafka.request.logger", Level.FINE, "two");
 
@@ -72,8 +72,8 @@ class LogOutputTest {
     }
 
     @Test
-    void aFolderThatCannotBeIsSaidOnceAndTriedAgain() throws IOException {
-        Path logs = Files.writeString(folder.resolve("logs"), "a file");
+    void reportsUnusableDirectoryOnceAndRetries() throws IOException {
+        Path logs = Files.writeString(directory.resolve("logs"), "a file");
 
         assertThat(output.addFiles(logs, ZoneOffset.UTC, NOW))
                 .singleElement()
@@ -94,12 +94,12 @@ class LogOutputTest {
     }
 
     @Test
-    void aFullDiskIsSaidOnceAndNoLineIsLost() throws IOException {
+    void reportsFullDiskOnceAndLosesNoLines() throws IOException {
         Path full = Path.of("/dev/full");
         assumeThat(full).exists();
-        Files.createSymbolicLink(folder.resolve("server.log"), full);
+        Files.createSymbolicLink(directory.resolve("server.log"), full);
 
-        assertThat(output.addFiles(folder, ZoneOffset.UTC, NOW)).isEmpty();
+        assertThat(output.addFiles(directory, ZoneOffset.UTC, NOW)).isEmpty();
         log("dev.odradek.X", Level.WARNING, "one");
         log("dev.odradek.X", Level.WARNING, "two");
 
@@ -111,7 +111,7 @@ class LogOutputTest {
     }
 
     @Test
-    void anExceptionThatCannotBeToldHarmsNobody() {
+    void survivesExceptionThatCannotBeFormatted() {
         var entry = new LogRecord(Level.SEVERE, "failed");
         entry.setThrown(
                 new IllegalStateException() {

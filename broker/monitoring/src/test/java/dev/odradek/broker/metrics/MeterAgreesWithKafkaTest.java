@@ -16,7 +16,7 @@ final class MeterAgreesWithKafkaTest {
     private static final long SEED = 7;
 
     @Test
-    void theRatesAreTheSameWhoeverLooksAndWhenever() {
+    void ratesMatchYammerRegardlessOfReadTimes() {
         var random = new Random(SEED);
         var nanos = new AtomicLong();
         var meter =

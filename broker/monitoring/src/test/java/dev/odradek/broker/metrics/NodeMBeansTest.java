@@ -30,12 +30,12 @@ final class NodeMBeansTest {
     private final Map<String, Long> sizes = new HashMap<>(Map.of("a", 1L, ODD_TOPIC, 2L));
 
     private final Metrics metrics = new Metrics();
-    private int asked;
+    private int enumerations;
 
     /// Restores the state of a process in which no MBean server has been created yet.
     @BeforeEach
     @AfterEach
-    void forget() {
+    void resetMBeanServers() {
         System.clearProperty(BUILDER);
         MBeanServerFactory.findMBeanServer(null).forEach(MBeanServerFactory::releaseMBeanServer);
     }
@@ -45,7 +45,7 @@ final class NodeMBeansTest {
         metrics.addAll(
                 SIZES,
                 visitor -> {
-                    asked++;
+                    enumerations++;
                     sizes.forEach((topic, size) ->
                             visitor.metric(new Metric.Gauge(() -> size), topic, "0"));
                 });
@@ -59,7 +59,7 @@ final class NodeMBeansTest {
     }
 
     @Test
-    void aServerThatAnAgentAskedForBeforeMainHasTheMetrics() throws Exception {
+    void serverCreatedByAgentBeforeMainExposesMetrics() throws Exception {
         System.setProperty(BUILDER, NodeMBeans.class.getName());
         MBeanServer early = MBeanServerFactory.createMBeanServer();
 
@@ -69,7 +69,7 @@ final class NodeMBeansTest {
     }
 
     @Test
-    void theMBeansAreThoseThatThereAreJustNow() throws Exception {
+    void mbeansReflectCurrentMetrics() throws Exception {
         MBeanServer server = server();
         int before = server.getMBeanCount();
 
@@ -86,28 +86,28 @@ final class NodeMBeansTest {
     }
 
     @Test
-    void theOrderOfTheKeysIsKafkas() throws Exception {
+    void keyOrderMatchesKafka() throws Exception {
         assertThat(server().queryNames(new ObjectName("kafka.log:name=Size,topic=a,*"), null))
                 .extracting(ObjectName::toString)
                 .containsExactly("kafka.log:type=Log,name=Size,topic=a,partition=0");
     }
 
     @Test
-    void whoAsksForOneKindDoesNotHaveAllOthersMade() throws Exception {
+    void queryForOneTypeDoesNotEnumerateOthers() throws Exception {
         assertThat(server().queryNames(new ObjectName("kafka.log:type=LogManager,*"), null))
                 .hasSize(1);
-        assertThat(asked).isZero();
+        assertThat(enumerations).isZero();
     }
 
     @Test
-    void expressionsSeeTheValues() throws Exception {
+    void queryExpressionsSeeAttributeValues() throws Exception {
         var large = Query.gt(Query.attr("Value"), Query.value(1));
 
         assertThat(server().queryNames(new ObjectName("kafka.log:type=Log,*"), large)).hasSize(1);
     }
 
     @Test
-    void anMBeanHasItsAttributesAndNothingElse() throws Exception {
+    void mbeanIsReadOnlyAndRejectsUnknownAttributes() throws Exception {
         MBeanServer server = server();
         var bean = new ObjectName(OFFLINE);
 
@@ -127,7 +127,7 @@ final class NodeMBeansTest {
     }
 
     @Test
-    void theMBeansOfOthersAreThereToo() throws Exception {
+    void exposesForeignMBeansAlongsideMetrics() throws Exception {
         MBeanServer server = server();
         var own = new ObjectName("test:type=Own");
 

@@ -2,7 +2,7 @@ package dev.odradek.broker.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.dispatch.CaughtReply;
+import dev.odradek.broker.dispatch.CapturingResponder;
 import dev.odradek.broker.dispatch.ConnectionState;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.codec.Uuid;
@@ -68,13 +68,13 @@ class ClientMetricsAgreeWithKafkaTest {
     }
 
     /// Kafka logs a stack trace for each invalid push.
-    private static final Logger THEIR_LOG = Logger.getLogger(ClientMetricsManager.class.getName());
+    private static final Logger KAFKA_LOG = Logger.getLogger(ClientMetricsManager.class.getName());
 
     @Test
-    void clientsAreToldTheSame() throws Exception {
-        THEIR_LOG.setLevel(Level.OFF);
+    void responsesMatchKafka() throws Exception {
+        KAFKA_LOG.setLevel(Level.OFF);
         Set<Short> seen = new TreeSet<>();
-        new Play().play(Long.getLong("seed", 1), seen);
+        new Scenario().run(Long.getLong("seed", 1), seen);
         assertThat(seen)
                 .containsExactly(
                         Stream.of(
@@ -89,25 +89,25 @@ class ClientMetricsAgreeWithKafkaTest {
                                 .toArray(Short[]::new));
     }
 
-    private static final class Play {
-        private final TestPushes world = new TestPushes();
+    private static final class Scenario {
+        private final TestPushes fixture = new TestPushes();
         private final ClientMetrics ours =
-                new ClientMetrics(world.clock, new Random(2), BYTES_MAX, 1 << 20, () -> null);
-        private final GetTelemetrySubscriptionsHandler asking =
+                new ClientMetrics(fixture.clock, new Random(2), BYTES_MAX, 1 << 20, () -> null);
+        private final GetTelemetrySubscriptionsHandler subscriptionsHandler =
                 new GetTelemetrySubscriptionsHandler(ours);
-        private final PushTelemetryHandler pushing =
-                new PushTelemetryHandler(ours, world.tasks.pool("pushes", 1));
+        private final PushTelemetryHandler pushHandler =
+                new PushTelemetryHandler(ours, fixture.tasks.pool("pushes", 1));
         private final List<byte[]> payloads = new ArrayList<>();
 
         private final class VirtualTime implements Time {
             @Override
             public long milliseconds() {
-                return world.clock.wallMs();
+                return fixture.clock.wallMs();
             }
 
             @Override
             public long nanoseconds() {
-                return world.clock.nanoTime();
+                return fixture.clock.nanoTime();
             }
 
             @Override
@@ -123,7 +123,7 @@ class ClientMetricsAgreeWithKafkaTest {
 
         /// @param seen collects the error codes of the push responses
         @SuppressWarnings("try") // Kafka's close() declares Exception.
-        void play(long seed, Set<Short> seen) throws Exception {
+        void run(long seed, Set<Short> seen) throws Exception {
             var random = new Random(seed);
             var full = TestPushes.metrics(TestPushes.gauge("x".repeat(BYTES_MAX), 1));
             payloads.add(new byte[0]);
@@ -148,8 +148,8 @@ class ClientMetricsAgreeWithKafkaTest {
                                 new Client(new Uuid(i, random.nextLong()), connection(i, round)));
                     }
                     for (int step = 0; step < STEPS; step++) {
-                        world.tasks.runForMs(random.nextInt(PAUSE_MS_MAX));
-                        String what = "seed " + seed + ", round " + round + ", step " + step;
+                        fixture.tasks.runForMs(random.nextInt(PAUSE_MS_MAX));
+                        String description = "seed " + seed + ", round " + round + ", step " + step;
                         Client client = clients.get(random.nextInt(CLIENTS));
                         switch (random.nextInt(20)) {
                             case 0 -> subscribe(theirs, random);
@@ -162,8 +162,8 @@ class ClientMetricsAgreeWithKafkaTest {
                                                 clients.indexOf(client),
                                                 ROUNDS + STEPS * round + step);
                             }
-                            case 2, 3, 4, 5, 6, 7 -> ask(theirs, client, what);
-                            default -> seen.add(push(theirs, client, random, what));
+                            case 2, 3, 4, 5, 6, 7 -> getSubscriptions(theirs, client, description);
+                            default -> seen.add(push(theirs, client, random, description));
                         }
                     }
                 }
@@ -171,7 +171,7 @@ class ClientMetricsAgreeWithKafkaTest {
         }
 
         private ConnectionState connection(int client, int number) {
-            return world.connection("h:1-h:" + (50_000 + client) + "-loop-" + number);
+            return fixture.connection("h:1-h:" + (50_000 + client) + "-loop-" + number);
         }
 
         private void subscribe(ClientMetricsManager theirs, Random random) {
@@ -188,10 +188,10 @@ class ClientMetricsAgreeWithKafkaTest {
             var properties = new Properties();
             properties.putAll(settings);
             theirs.updateSubscription(name, properties);
-            world.subscribe(ours, name, settings);
+            fixture.subscribe(ours, name, settings);
         }
 
-        private void ask(ClientMetricsManager theirs, Client client, String what) {
+        private void getSubscriptions(ClientMetricsManager theirs, Client client, String description) {
             var expected =
                     theirs.processGetTelemetrySubscriptionRequest(
                                     new Builder(
@@ -201,24 +201,24 @@ class ClientMetricsAgreeWithKafkaTest {
                                             .build(),
                                     context(client, ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS))
                             .data();
-            var reply = new CaughtReply<GetTelemetrySubscriptionsResponse>();
-            asking.handle(
+            var reply = new CapturingResponder<GetTelemetrySubscriptionsResponse>();
+            subscriptionsHandler.handle(
                     TestPushes.request(client.connection, "c1"),
                     new GetTelemetrySubscriptionsRequest().clientInstanceId(client.id),
                     reply);
-            GetTelemetrySubscriptionsResponse answer = reply.get();
+            GetTelemetrySubscriptionsResponse response = reply.get();
 
             assertThat(
                             List.of(
-                                    answer.errorCode(),
-                                    kafka(answer.clientInstanceId()),
-                                    answer.subscriptionId(),
-                                    answer.acceptedCompressionTypes(),
-                                    answer.pushIntervalMs(),
-                                    answer.telemetryMaxBytes(),
-                                    answer.deltaTemporality(),
-                                    answer.requestedMetrics()))
-                    .as(what)
+                                    response.errorCode(),
+                                    kafka(response.clientInstanceId()),
+                                    response.subscriptionId(),
+                                    response.acceptedCompressionTypes(),
+                                    response.pushIntervalMs(),
+                                    response.telemetryMaxBytes(),
+                                    response.deltaTemporality(),
+                                    response.requestedMetrics()))
+                    .as(description)
                     .isEqualTo(
                             List.of(
                                     expected.errorCode(),
@@ -229,12 +229,12 @@ class ClientMetricsAgreeWithKafkaTest {
                                     expected.telemetryMaxBytes(),
                                     expected.deltaTemporality(),
                                     expected.requestedMetrics()));
-            if (answer.errorCode() == 0) {
-                client.subscription = answer.subscriptionId();
+            if (response.errorCode() == 0) {
+                client.subscription = response.subscriptionId();
             }
         }
 
-        private short push(ClientMetricsManager theirs, Client client, Random random, String what) {
+        private short push(ClientMetricsManager theirs, Client client, Random random, String description) {
             int payload = random.nextInt(payloads.size());
             byte[] metrics = payloads.get(payload);
             // Use the payload's actual codec, or occasionally gzip by mistake.
@@ -262,8 +262,8 @@ class ClientMetricsAgreeWithKafkaTest {
                                     theirRequest, context(client, ApiKeys.PUSH_TELEMETRY))
                             .data()
                             .errorCode();
-            var reply = new CaughtReply<PushTelemetryResponse>();
-            pushing.handle(
+            var reply = new CapturingResponder<PushTelemetryResponse>();
+            pushHandler.handle(
                     TestPushes.request(client.connection, "c1"),
                     new PushTelemetryRequest()
                             .clientInstanceId(id)
@@ -272,9 +272,9 @@ class ClientMetricsAgreeWithKafkaTest {
                             .compressionType(codec)
                             .metrics(metrics),
                     reply);
-            world.tasks.runDue();
+            fixture.tasks.runDue();
 
-            assertThat(reply.get().errorCode()).as(what).isEqualTo(expected);
+            assertThat(reply.get().errorCode()).as(description).isEqualTo(expected);
             return expected;
         }
     }

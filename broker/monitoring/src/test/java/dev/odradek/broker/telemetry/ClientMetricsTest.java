@@ -1,6 +1,6 @@
 package dev.odradek.broker.telemetry;
 
-import static dev.odradek.broker.telemetry.TestPushes.added;
+import static dev.odradek.broker.telemetry.TestPushes.deltaSum;
 import static dev.odradek.broker.telemetry.TestPushes.compressed;
 import static dev.odradek.broker.telemetry.TestPushes.gauge;
 import static dev.odradek.broker.telemetry.TestPushes.metrics;
@@ -31,33 +31,33 @@ class ClientMetricsTest {
     private static final int BYTES_MAX = 100_000;
     private static final int INTERVAL_MS = 30_000;
 
-    private final TestPushes world = new TestPushes();
-    private final ConnectionState connection = world.connection("h:1-h:2-loop-0");
+    private final TestPushes fixture = new TestPushes();
+    private final ConnectionState connection = fixture.connection("h:1-h:2-loop-0");
     private final RequestContext context = TestPushes.request(connection, "app");
     private ClientMetrics clients = of(1 << 20, null);
 
     private ClientMetrics of(long valueBytes, @Nullable ReceiverPlugins receivers) {
-        var made =
+        var created =
                 new ClientMetrics(
-                        world.clock, new Random(1), BYTES_MAX, valueBytes, () -> receivers);
-        world.subscribe(made, "all", Map.of());
-        world.subscribe(
-                made, "all", Map.of("metrics", "*", "interval.ms", Integer.toString(INTERVAL_MS)));
-        return made;
+                        fixture.clock, new Random(1), BYTES_MAX, valueBytes, () -> receivers);
+        fixture.subscribe(created, "all", Map.of());
+        fixture.subscribe(
+                created, "all", Map.of("metrics", "*", "interval.ms", Integer.toString(INTERVAL_MS)));
+        return created;
     }
 
-    private GetTelemetrySubscriptionsResponse ask(RequestContext from, Uuid id) {
+    private GetTelemetrySubscriptionsResponse getSubscriptions(RequestContext from, Uuid id) {
         return clients.getSubscriptions(
                 from, new GetTelemetrySubscriptionsRequest().clientInstanceId(id));
     }
 
     /// Pushes metrics the way the request handler does.
     private ErrorCode push(
-            GetTelemetrySubscriptionsResponse told, CompressionType codec, byte[] metrics) {
+            GetTelemetrySubscriptionsResponse subscription, CompressionType codec, byte[] metrics) {
         var request =
                 new PushTelemetryRequest()
-                        .clientInstanceId(told.clientInstanceId())
-                        .subscriptionId(told.subscriptionId())
+                        .clientInstanceId(subscription.clientInstanceId())
+                        .subscriptionId(subscription.subscriptionId())
                         .compressionType(codec.id)
                         .metrics(metrics);
         PushAdmission admission = clients.admit(context, request);
@@ -66,8 +66,8 @@ class ClientMetricsTest {
                 : admission.error();
     }
 
-    private ErrorCode push(GetTelemetrySubscriptionsResponse told, MetricsData metrics) {
-        return push(told, CompressionType.NONE, metrics.toByteArray());
+    private ErrorCode push(GetTelemetrySubscriptionsResponse subscription, MetricsData metrics) {
+        return push(subscription, CompressionType.NONE, metrics.toByteArray());
     }
 
     private List<ClientMetric> values() {
@@ -77,10 +77,10 @@ class ClientMetricsTest {
     }
 
     @Test
-    void aNewClientGetsAnIdOfItsOwn() {
+    void assignsUniqueInstanceIdToNewClient() {
         connection.software(new ClientSoftware("apache-kafka-java", "4.3.1"));
-        var first = ask(context, Uuid.ZERO);
-        var second = ask(context, Uuid.ZERO);
+        var first = getSubscriptions(context, Uuid.ZERO);
+        var second = getSubscriptions(context, Uuid.ZERO);
 
         assertThat(first.clientInstanceId()).isNotIn(Uuid.ZERO, second.clientInstanceId());
         assertThat(first.requestedMetrics()).containsExactly("*");
@@ -88,18 +88,18 @@ class ClientMetricsTest {
     }
 
     @Test
-    void whatIsAddedIsSummedUpAndGaugesAreReplaced() {
-        var told = ask(context, Uuid.ZERO);
+    void accumulatesDeltaSumsAndReplacesGauges() {
+        var subscription = getSubscriptions(context, Uuid.ZERO);
         for (int i = 1; i <= 3; i++) {
-            assertThat(push(told, metrics(added("total", i), gauge("now", i))))
+            assertThat(push(subscription, metrics(deltaSum("total", i), gauge("now", i))))
                     .isEqualTo(ErrorCode.NONE);
-            world.tasks.runForMs(INTERVAL_MS);
+            fixture.tasks.runForMs(INTERVAL_MS);
         }
 
         var attributes = Map.of("group_id", "g", "topic", "t");
         var client =
                 new PushingClient(
-                        told.clientInstanceId(),
+                        subscription.clientInstanceId(),
                         "app",
                         new ClientSoftware("unknown", "unknown"),
                         "127.0.0.1",
@@ -109,56 +109,56 @@ class ClientMetricsTest {
                         new ClientMetric(client, "total", attributes, true, 6),
                         new ClientMetric(client, "now", attributes, false, 3));
         assertThat(clients.counts())
-                .containsExactly(new ClientMetrics.Counts(told.clientInstanceId(), 0, 3, 0, 0, 0));
+                .containsExactly(new ClientMetrics.Counts(subscription.clientInstanceId(), 0, 3, 0, 0, 0));
     }
 
     @Test
-    void whatIsPushedNoMoreGoesAfterSomeIntervals() {
-        var told = ask(context, Uuid.ZERO);
-        assertThat(push(told, metrics(gauge("once", 1), gauge("often", 1))))
+    void expiresMetricsThatAreNoLongerPushed() {
+        var subscription = getSubscriptions(context, Uuid.ZERO);
+        assertThat(push(subscription, metrics(gauge("once", 1), gauge("often", 1))))
                 .isEqualTo(ErrorCode.NONE);
         for (int i = 0; i < 4; i++) {
-            world.tasks.runForMs(INTERVAL_MS);
-            assertThat(push(told, metrics(gauge("often", 1)))).isEqualTo(ErrorCode.NONE);
+            fixture.tasks.runForMs(INTERVAL_MS);
+            assertThat(push(subscription, metrics(gauge("often", 1)))).isEqualTo(ErrorCode.NONE);
         }
         assertThat(values()).extracting(ClientMetric::name).containsExactly("often");
 
-        world.tasks.runForMs(3 * INTERVAL_MS);
+        fixture.tasks.runForMs(3 * INTERVAL_MS);
         assertThat(values()).isEmpty();
         assertThat(clients.instanceCount()).isZero();
     }
 
     @Test
-    void aClientThatLeavesIsForgottenAndItsValuesAMinuteLater() {
-        assertThat(push(ask(context, Uuid.ZERO), metrics(gauge("last", 1))))
+    void removesInstanceOnDisconnectAndValuesOneMinuteLater() {
+        assertThat(push(getSubscriptions(context, Uuid.ZERO), metrics(gauge("last", 1))))
                 .isEqualTo(ErrorCode.NONE);
         connection.closed();
 
         assertThat(clients.instanceCount()).isZero();
         assertThat(values()).hasSize(1);
-        world.tasks.runForMs(60_000);
+        fixture.tasks.runForMs(60_000);
         assertThat(values()).isEmpty();
     }
 
     @Test
-    void aClientThatHasComeBackThroughAnotherConnectionStays() {
-        var told = ask(context, Uuid.ZERO);
-        ConnectionState second = world.connection("h:1-h:3-loop-1");
-        world.tasks.runForMs(INTERVAL_MS);
-        var again = ask(TestPushes.request(second, "app"), told.clientInstanceId());
+    void keepsInstanceThatReconnected() {
+        var subscription = getSubscriptions(context, Uuid.ZERO);
+        ConnectionState second = fixture.connection("h:1-h:3-loop-1");
+        fixture.tasks.runForMs(INTERVAL_MS);
+        var again = getSubscriptions(TestPushes.request(second, "app"), subscription.clientInstanceId());
         connection.closed();
 
-        assertThat(again.subscriptionId()).isEqualTo(told.subscriptionId());
+        assertThat(again.subscriptionId()).isEqualTo(subscription.subscriptionId());
         assertThat(clients.instanceCount()).isEqualTo(1);
         second.closed();
         assertThat(clients.instanceCount()).isZero();
     }
 
     @Test
-    void onlySoManyClientsAreRemembered() {
-        var first = ask(context, Uuid.ZERO);
+    void limitsNumberOfClientInstances() {
+        var first = getSubscriptions(context, Uuid.ZERO);
         for (int i = 0; i < ClientInstances.INSTANCES_MAX; i++) {
-            var _ = ask(context, Uuid.ZERO);
+            var _ = getSubscriptions(context, Uuid.ZERO);
         }
 
         assertThat(clients.instanceCount()).isEqualTo(ClientInstances.INSTANCES_MAX);
@@ -168,33 +168,33 @@ class ClientMetricsTest {
     }
 
     @Test
-    void longNamesOfClientsAreCut() {
-        var talkative = TestPushes.request(connection, "x".repeat(30_000));
+    void truncatesLongClientId() {
+        var longId = TestPushes.request(connection, "x".repeat(30_000));
 
-        assertThat(PushingClient.of(Uuid.ZERO, talkative).clientId()).hasSize(1024);
+        assertThat(PushingClient.of(Uuid.ZERO, longId).clientId()).hasSize(1024);
     }
 
     @Test
-    void aPatternThatTakesForEverMeansNobody() {
-        world.subscribe(clients, "slow", Map.of("metrics", "a", "match", "client_id=(x+x+)+y"));
-        world.subscribe(clients, "all", Map.of());
+    void catastrophicPatternMatchesNoClient() {
+        fixture.subscribe(clients, "slow", Map.of("metrics", "a", "match", "client_id=(x+x+)+y"));
+        fixture.subscribe(clients, "all", Map.of());
 
-        assertThat(ask(TestPushes.request(connection, "x".repeat(1_000)), Uuid.ZERO))
+        assertThat(getSubscriptions(TestPushes.request(connection, "x".repeat(1_000)), Uuid.ZERO))
                 .extracting(GetTelemetrySubscriptionsResponse::requestedMetrics)
                 .isEqualTo(List.of());
     }
 
     @ParameterizedTest
     @EnumSource(CompressionType.class)
-    void everyCodecIsReadButNoMoreThanTheBound(CompressionType codec) {
+    void decodesEveryCodecUpToSizeLimit(CompressionType codec) {
         MetricsData bomb = metrics(gauge("x".repeat(BYTES_MAX), 1));
-        var told = ask(context, Uuid.ZERO);
+        var subscription = getSubscriptions(context, Uuid.ZERO);
 
-        assertThat(push(told, codec, compressed(metrics(gauge("some", 1)), codec)))
+        assertThat(push(subscription, codec, compressed(metrics(gauge("some", 1)), codec)))
                 .isEqualTo(ErrorCode.NONE);
         assertThat(values()).extracting(ClientMetric::name).containsExactly("some");
-        world.tasks.runForMs(INTERVAL_MS);
-        assertThat(push(told, codec, compressed(bomb, codec)))
+        fixture.tasks.runForMs(INTERVAL_MS);
+        assertThat(push(subscription, codec, compressed(bomb, codec)))
                 .isEqualTo(
                         codec == CompressionType.NONE
                                 ? ErrorCode.TELEMETRY_TOO_LARGE
@@ -202,37 +202,37 @@ class ClientMetricsTest {
     }
 
     @Test
-    void bytesThatAreNoMetricsAreRefusedUnlessAClassOfTheUsersTakesThem() {
+    void rejectsInvalidPayloadUnlessPluginAcceptsIt() {
         byte[] bytes = {1, 2, 3};
-        assertThat(push(ask(context, Uuid.ZERO), CompressionType.NONE, bytes))
+        assertThat(push(getSubscriptions(context, Uuid.ZERO), CompressionType.NONE, bytes))
                 .isEqualTo(ErrorCode.INVALID_RECORD);
         assertThat(clients.counts().getFirst().exportErrors()).isEqualTo(1);
 
         List<Push> seen = new ArrayList<>();
         clients = of(1 << 20, seen::add);
-        assertThat(push(ask(context, Uuid.ZERO), CompressionType.NONE, bytes))
+        assertThat(push(getSubscriptions(context, Uuid.ZERO), CompressionType.NONE, bytes))
                 .isEqualTo(ErrorCode.NONE);
         assertThat(seen).extracting(Push::metrics).containsExactly(bytes);
         assertThat(seen).extracting(Push::intervalMs).containsExactly(INTERVAL_MS);
     }
 
     @Test
-    void whatAClassOfTheUsersRefusesIsNotKept() {
+    void discardsPushThatPluginRejects() {
         clients = of(1 << 20, _ -> false);
 
-        assertThat(push(ask(context, Uuid.ZERO), metrics(gauge("some", 1))))
+        assertThat(push(getSubscriptions(context, Uuid.ZERO), metrics(gauge("some", 1))))
                 .isEqualTo(ErrorCode.INVALID_RECORD);
         assertThat(values()).isEmpty();
     }
 
     @Test
-    void theMemoryForValuesIsBoundedAndTheNewestStay() {
+    void boundsValueMemoryAndKeepsNewestClients() {
         clients = of(40_000, null);
         List<Uuid> ids = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            var told = ask(context, Uuid.ZERO);
-            ids.add(told.clientInstanceId());
-            assertThat(push(told, metrics(gauge("a", 1), gauge("b", 1)))).isEqualTo(ErrorCode.NONE);
+            var subscription = getSubscriptions(context, Uuid.ZERO);
+            ids.add(subscription.clientInstanceId());
+            assertThat(push(subscription, metrics(gauge("a", 1), gauge("b", 1)))).isEqualTo(ErrorCode.NONE);
         }
         List<Uuid> kept =
                 values().stream().map(each -> each.client().instanceId()).distinct().toList();
@@ -245,21 +245,21 @@ class ClientMetricsTest {
         for (int i = 0; i < 500; i++) {
             greedy.add(gauge("metric-" + i, 1));
         }
-        var told = ask(context, Uuid.ZERO);
-        assertThat(push(told, metrics(greedy.toArray(Metric[]::new)))).isEqualTo(ErrorCode.NONE);
+        var subscription = getSubscriptions(context, Uuid.ZERO);
+        assertThat(push(subscription, metrics(greedy.toArray(Metric[]::new)))).isEqualTo(ErrorCode.NONE);
         assertThat(values())
-                .filteredOn(each -> each.client().instanceId().equals(told.clientInstanceId()))
+                .filteredOn(each -> each.client().instanceId().equals(subscription.clientInstanceId()))
                 .hasSizeBetween(5, 25);
         assertThat(values()).hasSizeGreaterThan(25);
     }
 
     @Test
     void keepsOnlyMetricsThatASubscriptionRequests() {
-        world.subscribe(clients, "all", Map.of("metrics", "producer.,consumer.lag"));
+        fixture.subscribe(clients, "all", Map.of("metrics", "producer.,consumer.lag"));
 
         ErrorCode error =
                 push(
-                        ask(context, Uuid.ZERO),
+                        getSubscriptions(context, Uuid.ZERO),
                         metrics(
                                 gauge("producer.rate", 1),
                                 gauge("consumer.lag.max", 2),
@@ -273,9 +273,9 @@ class ClientMetricsTest {
 
     @Test
     void keepsNothingFromAClientThatNoSubscriptionMatches() {
-        world.subscribe(clients, "all", Map.of("metrics", "*", "match", "client_id=other"));
+        fixture.subscribe(clients, "all", Map.of("metrics", "*", "match", "client_id=other"));
 
-        assertThat(push(ask(context, Uuid.ZERO), metrics(gauge("unrequested", 1))))
+        assertThat(push(getSubscriptions(context, Uuid.ZERO), metrics(gauge("unrequested", 1))))
                 .isEqualTo(ErrorCode.NONE);
 
         assertThat(values()).isEmpty();

@@ -1,6 +1,6 @@
 package dev.odradek.broker.telemetry;
 
-import static dev.odradek.broker.telemetry.TestPushes.added;
+import static dev.odradek.broker.telemetry.TestPushes.deltaSum;
 import static dev.odradek.broker.telemetry.TestPushes.gauge;
 import static dev.odradek.broker.telemetry.TestPushes.metrics;
 import static dev.odradek.broker.telemetry.TestPushes.text;
@@ -36,8 +36,8 @@ class MetricsReaderTest {
     }
 
     @Test
-    void gaugesAndSumsAreReadWithTheAttributesOfClientAndMetric() {
-        byte[] data = metrics(gauge("some.gauge", -1.5), added("some.total", 3)).toByteArray();
+    void readsGaugesAndSumsWithResourceAndPointAttributes() {
+        byte[] data = metrics(gauge("some.gauge", -1.5), deltaSum("some.total", 3)).toByteArray();
 
         assertThat(MetricsReader.read(data))
                 .containsExactly(
@@ -47,7 +47,7 @@ class MetricsReaderTest {
     }
 
     @Test
-    void everyKindOfNumberAndAttributeIsRead() {
+    void readsEveryNumberAndAttributeType() {
         var point =
                 NumberDataPoint.newBuilder()
                         .setAsInt(-7)
@@ -82,7 +82,7 @@ class MetricsReaderTest {
     }
 
     @Test
-    void whatIsNoNumberIsLeftOut() {
+    void skipsPointsWithoutNumericValue() {
         var histogram =
                 Metric.newBuilder()
                         .setName("h")
@@ -117,20 +117,20 @@ class MetricsReaderTest {
         "0F, unsupported wire type 7",
         "0A0212050A0000, invalid length of 5 bytes",
     })
-    void whatIsBrokenIsRefused(String bytes, String problem) {
+    void rejectsMalformedProtobuf(String bytes, String problem) {
         assertThatThrownBy(() -> MetricsReader.read(HexFormat.of().parseHex(bytes)))
                 .isInstanceOf(MalformedMetricsException.class)
                 .hasMessageStartingWith(problem + " at byte ");
     }
 
     @Test
-    void whatIsCutOffOrOverwrittenIsReadOrRefusedAndNothingElse() {
-        byte[] whole = metrics(gauge("a.gauge", 1), added("a.total", 2)).toByteArray();
-        int refused = 0;
+    void truncatedOrCorruptInputIsReadOrRejectedCleanly() {
+        byte[] whole = metrics(gauge("a.gauge", 1), deltaSum("a.total", 2)).toByteArray();
+        int rejected = 0;
         for (int length = 0; length < whole.length; length++) {
-            refused += isRefused(Arrays.copyOf(whole, length)) ? 1 : 0;
+            rejected += isRejected(Arrays.copyOf(whole, length)) ? 1 : 0;
         }
-        assertThat(refused).isEqualTo(whole.length - 1);
+        assertThat(rejected).isEqualTo(whole.length - 1);
 
         var random = new Random(Long.getLong("seed", 1));
         for (int i = 0; i < 20_000; i++) {
@@ -138,12 +138,12 @@ class MetricsReaderTest {
             for (int changes = random.nextInt(4); changes >= 0; changes--) {
                 changed[random.nextInt(changed.length)] = (byte) random.nextInt();
             }
-            refused += isRefused(changed) ? 1 : 0;
+            rejected += isRejected(changed) ? 1 : 0;
         }
-        assertThat(refused).isGreaterThan(whole.length);
+        assertThat(rejected).isGreaterThan(whole.length);
     }
 
-    private static boolean isRefused(byte[] bytes) {
+    private static boolean isRejected(byte[] bytes) {
         try {
             var _ = MetricsReader.read(bytes);
             return false;
@@ -153,7 +153,7 @@ class MetricsReaderTest {
     }
 
     @Test
-    void listsWithinListsAreNotFollowed() {
+    void doesNotDescendIntoNestedLists() {
         var deep = AnyValue.newBuilder().setStringValue("end");
         for (int i = 0; i < 50; i++) {
             var list = deep.build();
@@ -168,7 +168,7 @@ class MetricsReaderTest {
     }
 
     @Test
-    void valuesAttributesAndTextsAreBounded() {
+    void limitsPointsAttributesAndStringLengths() {
         var plain = NumberDataPoint.newBuilder().setAsDouble(1);
         var many = new NumberDataPoint.Builder[MetricsReader.POINTS_MAX + 5];
         Arrays.fill(many, plain);

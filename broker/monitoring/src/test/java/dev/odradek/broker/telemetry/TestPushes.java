@@ -92,7 +92,7 @@ final class TestPushes {
                 .build();
     }
 
-    static Metric added(String name, double value) {
+    static Metric deltaSum(String name, double value) {
         return Metric.newBuilder()
                 .setName(name)
                 .setSum(

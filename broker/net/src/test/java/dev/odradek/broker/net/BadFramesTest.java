@@ -26,16 +26,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BadFramesTest {
     private final TestNode node =
             new TestNode(
-                    new ToyHandler<>(
+                    new StubHandler<>(
                             Apis.METADATA,
                             (_, _, reply) -> reply.send(new MetadataResponse().clusterId("toy"))),
-                    new ToyHandler<>(
+                    new StubHandler<>(
                             Apis.BROKER_HEARTBEAT,
                             Set.of(ListenerRole.CONTROLLER),
                             (_, _, reply) -> reply.send(new BrokerHeartbeatResponse())));
 
     @AfterEach
-    void aGoodClientIsServedAndNothingLeaks() throws IOException {
+    void assertValidClientIsServedAndNothingLeaks() throws IOException {
         try (var good = new RawClient(node.server.port("CLIENTS"))) {
             good.send(Apis.METADATA, 9, 1, new MetadataRequest());
             assertThat(good.receive(Apis.METADATA, 9, 1).clusterId()).isEqualTo("toy");
@@ -69,7 +69,7 @@ class BadFramesTest {
         "array of -2,                      MALFORMED,       0000000e 00030001 00000001 ffff fffffffe",
         "no body,                          MALFORMED,       0000000a 00030000 00000001 ffff",
     })
-    void theConnectionIsClosedWithoutAnAnswer(String what, CloseReason reason, String hex)
+    void closesConnectionWithoutResponse(String what, CloseReason reason, String hex)
             throws IOException {
         RawClient client = node.client();
 
@@ -80,7 +80,7 @@ class BadFramesTest {
     }
 
     @Test
-    void bytesAfterTheBodyAreNotLookedAt() throws IOException {
+    void ignoresTrailingBytesAfterBody() throws IOException {
         RawClient client = node.client();
         byte[] frame = RawClient.frame(Apis.METADATA, 9, 7, new MetadataRequest());
         ByteBuffer longer = ByteBuffer.allocate(frame.length + 100);
@@ -92,7 +92,7 @@ class BadFramesTest {
     }
 
     @Test
-    void aClientIdThatIsNoUtf8IsAccepted() throws IOException {
+    void acceptsClientIdWithInvalidUtf8() throws IOException {
         RawClient client = node.client();
 
         client.sendHex("00000010 00030000 00000009 0002 c328 00000000");
@@ -101,7 +101,7 @@ class BadFramesTest {
     }
 
     @Test
-    void answersThatAreDueLeaveBeforeTheConnectionCloses() throws IOException {
+    void sendsPendingResponsesBeforeClosing() throws IOException {
         RawClient client = node.client();
         byte[] good = RawClient.frame(Apis.METADATA, 9, 7, new MetadataRequest());
         ByteBuffer both = ByteBuffer.allocate(good.length + 4).put(good).putInt(-1);
@@ -113,7 +113,7 @@ class BadFramesTest {
     }
 
     @Test
-    void announcedBytesTakeNoMemoryBeforeTheyCome() throws IOException {
+    void doesNotAllocateDeclaredSizeBeforeBytesArrive() throws IOException {
         List<RawClient> clients = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             RawClient client = node.client();
@@ -134,7 +134,7 @@ class BadFramesTest {
     }
 
     @Test
-    void aFrameOfEmptyTagsIsRefusedCheaply() throws IOException {
+    void rejectsFrameOfEmptyTagsCheaply() throws IOException {
         RawClient client = node.client();
         int size = 40_000_000;
         ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + size);
@@ -148,7 +148,7 @@ class BadFramesTest {
     }
 
     @Test
-    void apiVersionsOfAnUnknownVersionIsAnsweredAsKafkaAnswers() throws IOException {
+    void respondsToUnknownApiVersionsVersionLikeKafka() throws IOException {
         for (short version : new short[] {99, 5, -1}) {
             RawClient client = node.client();
             byte[] frame = RawClient.frame(Apis.API_VERSIONS, 3, 77, software("a", "1"));
@@ -165,7 +165,7 @@ class BadFramesTest {
 
     @ParameterizedTest
     @CsvSource({"'', 1", "a b, 1", "-a, 1", "a, ''", "a, 1;2", "ä, 1"})
-    void softwareNamesThatKafkaRefusesAreRefused(String name, String version) throws IOException {
+    void rejectsSoftwareNamesThatKafkaRejects(String name, String version) throws IOException {
         RawClient client = node.client();
 
         client.send(Apis.API_VERSIONS, 3, 1, software(name, version));

@@ -39,7 +39,7 @@ class LargeResponsesTest {
     private final AtomicInteger requests = new AtomicInteger();
     private final List<Integer> built = new CopyOnWriteArrayList<>();
     private final List<WeakReference<MetadataResponse>> responses = new CopyOnWriteArrayList<>();
-    private final TestNode node = new TestNode(new ToyHandler<>(Apis.METADATA, this::handle));
+    private final TestNode node = new TestNode(new StubHandler<>(Apis.METADATA, this::handle));
 
     @AfterEach
     void close() throws IOException {
@@ -48,7 +48,7 @@ class LargeResponsesTest {
     }
 
     @Test
-    void onlyLargeResponsesLeaveTheLoopAndAllKeepTheirOrder() throws IOException {
+    void buildsOnlyLargeResponsesOffEventLoopAndKeepsOrder() throws IOException {
         RawClient client = node.client();
         send(client, 1, LARGE);
         send(client, 2, SMALL);
@@ -60,7 +60,7 @@ class LargeResponsesTest {
     }
 
     @Test
-    void requestsWaitForAWorkerAndSmallerOnesGoFirst() throws IOException {
+    void queuesLargeResponsesSmallestFirst() throws IOException {
         RawClient first = blockTheWorker();
         RawClient huge = queued(2, HUGE);
         RawClient large = queued(3, LARGE);
@@ -77,7 +77,7 @@ class LargeResponsesTest {
     }
 
     @Test
-    void aRequestThatHasWaitedLongIsNotOvertaken() throws IOException {
+    void longWaitingRequestIsNotOvertaken() throws IOException {
         blockTheWorker();
         queued(2, HUGE);
         node.clock.advance(Duration.ofSeconds(10));
@@ -89,7 +89,7 @@ class LargeResponsesTest {
     }
 
     @Test
-    void nothingIsBuiltForAClientThatHasDisconnected() throws IOException {
+    void buildsNothingForDisconnectedClient() throws IOException {
         blockTheWorker();
         queued(2, LARGE).close();
         TestNode.await("the connection is closed", () -> node.server.connectionCount() == 1);
@@ -101,7 +101,7 @@ class LargeResponsesTest {
     }
 
     @Test
-    void aClientThatDoesNotReadHoldsOneEncodedResponseAndNoWorker() throws IOException {
+    void slowClientHoldsOneEncodedResponseAndNoWorker() throws IOException {
         RawClient slow = pipelineHugeRequests();
         RawClient other = queued(10, LARGE);
         receive(other, 10);
@@ -119,7 +119,7 @@ class LargeResponsesTest {
     }
 
     @Test
-    void aClientThatNeverReadsIsClosedAsIdle() throws IOException {
+    void closesClientThatNeverReadsAsIdle() throws IOException {
         pipelineHugeRequests();
 
         TestNode.await(
@@ -133,7 +133,7 @@ class LargeResponsesTest {
     }
 
     @Test
-    void aFailedBuildClosesItsConnectionAndFreesTheWorker() throws IOException {
+    void failedBuildClosesConnectionAndFreesWorker() throws IOException {
         assertThat(queued(FAILS, LARGE).isClosedByNode()).isTrue();
         assertThat(node.closed(CloseReason.BUG)).isEqualTo(1);
 

@@ -26,8 +26,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class ListenersTest {
-    private static final ToyHandler<?, ?> METADATA =
-            new ToyHandler<>(
+    private static final StubHandler<?, ?> METADATA =
+            new StubHandler<>(
                     Apis.METADATA,
                     (context, _, reply) ->
                             reply.send(new MetadataResponse().clusterId(context.listener())));
@@ -39,7 +39,7 @@ class ListenersTest {
     }
 
     @Test
-    void theJdksTransportServesAsWell() throws IOException {
+    void servesRequestsWithNioTransport() throws IOException {
         var config = NetworkConfig.defaults().withNativeTransport(false);
         try (var node = new TestNode(config, ConnectionLimits.NONE, METADATA)) {
             RawClient client = node.client("PEERS");
@@ -49,7 +49,7 @@ class ListenersTest {
     }
 
     @Test
-    void clientsWaitInTheBacklogUntilTheNodeServes() throws Exception {
+    void clientsWaitInBacklogUntilNodeStartsServing() throws Exception {
         try (var server = open(listener("127.0.0.1", 0));
                 var client = new RawClient(server.port("A"))) {
             client.send(Apis.METADATA, 9, 1, new MetadataRequest());
@@ -66,7 +66,7 @@ class ListenersTest {
     }
 
     @Test
-    void clientsAreTurnedAwayFromANodeThatTakesLong() throws Exception {
+    void rejectsConnectionsDuringSlowStartup() throws Exception {
         try (var server = open(listener("127.0.0.1", 0));
                 var waiting = new RawClient(server.port("A"))) {
             server.rejectConnections(ListenerRole.CONTROLLER);
@@ -87,7 +87,7 @@ class ListenersTest {
     }
 
     @Test
-    void anEmptyHostIsEveryAddress() throws Exception {
+    void emptyHostBindsAllInterfaces() throws Exception {
         try (var server = open(listener("", 0))) {
             server.serve(ListenerRole.BROKER);
             assertReachable("127.0.0.1", server.port("A"));
@@ -98,7 +98,7 @@ class ListenersTest {
     }
 
     @Test
-    void ipv6Works() throws Exception {
+    void bindsIpv6Address() throws Exception {
         assumeTrue(hasIpv6(), "this machine has no IPv6");
         try (var server = open(listener("::1", 0))) {
             server.serve(ListenerRole.BROKER);
@@ -107,7 +107,7 @@ class ListenersTest {
     }
 
     @Test
-    void aPortInUseIsNamedWithAdvice() throws Exception {
+    void reportsPortInUseWithAdvice() throws Exception {
         try (var first = open(listener("127.0.0.1", 0))) {
             int port = first.port("A");
             for (boolean epoll : new boolean[] {true, false}) {
@@ -128,21 +128,21 @@ class ListenersTest {
     }
 
     @Test
-    void anAddressOfAnotherMachineIsNamed() {
+    void reportsNonLocalAddress() {
         assertThatThrownBy(() -> open(listener("192.0.2.1", 0)))
                 .isInstanceOf(BindFailedException.class)
                 .hasMessageContaining("192.0.2.1:0: the address does not belong to this machine");
     }
 
     @Test
-    void aHostWithoutAddressIsNamed() {
+    void reportsUnresolvableHost() {
         assertThatThrownBy(() -> open(listener("no-such-host.invalid", 0)))
                 .isInstanceOf(BindFailedException.class)
                 .hasMessageContaining("no-such-host.invalid:0: the host name could not be resolved");
     }
 
     @Test
-    void aPortCanBeBoundAgainAtOnce() throws Exception {
+    void portCanBeReboundImmediately() throws Exception {
         int port;
         try (var server = open(listener("127.0.0.1", 0))) {
             server.serve(ListenerRole.BROKER);

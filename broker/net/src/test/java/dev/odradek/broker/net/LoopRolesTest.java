@@ -40,7 +40,7 @@ class LoopRolesTest {
     }
 
     @Test
-    void replicationUsesTheClientLoopsIfItHasNone() throws IOException {
+    void replicationFallsBackToClientLoops() throws IOException {
         try (TestNode node = node(new LoopCounts(2, 0))) {
             assertThat(loopOf(node.client("PEERS"))).matches("network-[01]");
             assertThat(node.server.peers().loops())
@@ -50,7 +50,7 @@ class LoopRolesTest {
     }
 
     @Test
-    void aBlockedClientLoopDelaysNeitherControllersNorBrokers() throws Exception {
+    void blockedClientLoopDelaysNeitherControllersNorBrokers() throws Exception {
         try (TestNode node = node(new LoopCounts(1, 1))) {
             try {
                 node.client().send(Apis.METADATA, 12, BLOCK, new MetadataRequest());
@@ -89,7 +89,7 @@ class LoopRolesTest {
     }
 
     @Test
-    void aLoopStartsWithItsFirstConnection() throws IOException {
+    void eventLoopStartsOnFirstConnection() throws IOException {
         try (TestNode node = node(new LoopCounts(40, 0))) {
             node.server.sweep();
             assertThat(threadNames()).doesNotContain("network-39");
@@ -117,7 +117,7 @@ class LoopRolesTest {
         return new TestNode(
                 NetworkConfig.defaults().withLoops(counts),
                 ConnectionLimits.NONE,
-                new ToyHandler<>(
+                new StubHandler<>(
                         Apis.METADATA,
                         Set.of(ListenerRole.values()),
                         (context, _, reply) -> {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /// Tests the connection and event loop metrics under their Kafka names.
 class NetworkMetersTest {
     private final TestNode node = new TestNode();
-    private final ReadMetrics metrics = new ReadMetrics();
+    private final TestMetrics metrics = new TestMetrics();
 
     @BeforeEach
     void addMetrics() {
@@ -43,7 +43,7 @@ class NetworkMetersTest {
     }
 
     @Test
-    void connectionsAndTheirBytesCount() throws IOException {
+    void countsConnectionsAndBytes() throws IOException {
         RawClient client = node.client();
         client.send(
                 Apis.API_VERSIONS,
@@ -77,7 +77,7 @@ class NetworkMetersTest {
     }
 
     @Test
-    void anEventLoopThatHasNothingToDoIsIdle() {
+    void reportsUnusedEventLoopAsIdle() {
         node.clock.advance(Duration.ofMinutes(1));
         node.server.sweep();
 

@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 
 class NodeListenersTest {
     @Test
-    void aListenerThatClientsShareWithBrokersIsNotPrivileged() {
+    void listenerSharedWithClientsIsNotPrivileged() {
         assertThat(privileged("PLAINTEXT://:9092,CONTROLLER://:9093", "PLAINTEXT")).isEmpty();
     }
 
     @Test
-    void aListenerOfBrokersAloneIsPrivileged() {
+    void dedicatedInterBrokerListenerIsPrivileged() {
         assertThat(privileged("CLIENTS://:9092,BROKERS://:9094,CONTROLLER://:9093", "BROKERS"))
                 .containsExactly("BROKERS");
     }

@@ -39,27 +39,27 @@ import org.junit.jupiter.api.Test;
 class PipelineTest {
     private final List<Responder<MetadataResponse>> waiting = new CopyOnWriteArrayList<>();
     private final AtomicReference<@Nullable Throwable> thrown = new AtomicReference<>();
-    private final List<Held> produced = new CopyOnWriteArrayList<>();
+    private final List<HeldProduce> produced = new CopyOnWriteArrayList<>();
     private final TestNode node =
             new TestNode(
-                    new ToyHandler<>(Apis.METADATA, (_, _, reply) -> waiting.add(reply)),
-                    new ToyProduce(),
-                    new ToyHandler<>(
+                    new StubHandler<>(Apis.METADATA, (_, _, reply) -> waiting.add(reply)),
+                    new StubProduceHandler(),
+                    new StubHandler<>(
                             Apis.FETCH,
                             (_, _, _) -> {
                                 throw new IllegalStateException("planted");
                             }),
-                    new ToyHandler<>(
+                    new StubHandler<>(
                             Apis.LIST_OFFSETS,
                             (_, _, _) -> {
                                 throw new OutOfMemoryError("planted");
                             }),
-                    new ToyHandler<>(
+                    new StubHandler<>(
                             Apis.FETCH_SNAPSHOT,
-                            (_, _, reply) -> reply.send(answerWithoutMemory())));
+                            (_, _, reply) -> reply.send(outOfMemoryResponse())));
 
     /// Returns a response whose serialization throws OutOfMemoryError.
-    private static FetchSnapshotResponse answerWithoutMemory() {
+    private static FetchSnapshotResponse outOfMemoryResponse() {
         var partition =
                 new FetchSnapshotResponse.PartitionSnapshot()
                         .unalignedRecords(() -> {
@@ -74,7 +74,7 @@ class PipelineTest {
 
     /// A Produce handler that retains request frames and supplies its own response for unexpected
     /// failures.
-    private final class ToyProduce implements RequestHandler<ProduceRequest, ProduceResponse> {
+    private final class StubProduceHandler implements RequestHandler<ProduceRequest, ProduceResponse> {
         @Override
         public Api<ProduceRequest, ProduceResponse> api() {
             return Apis.PRODUCE;
@@ -99,19 +99,19 @@ class PipelineTest {
         }
     }
 
-    private record Held(ByteBuf records, Responder<ProduceResponse> reply, TaskQueue loop) {
+    private record HeldProduce(ByteBuf records, Responder<ProduceResponse> reply, TaskQueue loop) {
         void finishReading() {
             loop.execute(reply.frameProgress()::finished);
         }
     }
 
     @AfterEach
-    void nothingLeaks() throws IOException {
+    void closeAndCheckForLeaks() throws IOException {
         node.close();
     }
 
     @Test
-    void answersLeaveInTheOrderOfTheRequests() throws IOException {
+    void sendsResponsesInRequestOrder() throws IOException {
         RawClient client = node.client();
         for (int id = 0; id < 20; id++) {
             client.send(Apis.METADATA, 9, id, new MetadataRequest());
@@ -128,7 +128,7 @@ class PipelineTest {
     }
 
     @Test
-    void aRequestWithoutAnAnswerIsLeftOut() throws IOException {
+    void skipsRequestWithoutResponse() throws IOException {
         RawClient client = node.client();
         for (int id = 0; id < 3; id++) {
             client.send(Apis.METADATA, 9, id, new MetadataRequest());
@@ -144,7 +144,7 @@ class PipelineTest {
     }
 
     @Test
-    void aHandlerMayCloseTheConnection() throws IOException {
+    void handlerCanCloseConnection() throws IOException {
         RawClient client = node.client();
         client.send(Apis.METADATA, 9, 1, new MetadataRequest());
         client.send(Apis.METADATA, 9, 2, new MetadataRequest());
@@ -159,7 +159,7 @@ class PipelineTest {
     }
 
     @Test
-    void aSecondAnswerIsABug() throws IOException {
+    void completingRequestTwiceViolatesInvariant() throws IOException {
         RawClient client = node.client();
         client.send(Apis.METADATA, 9, 1, new MetadataRequest());
         TestNode.await("the request has started", () -> waiting.size() == 1);
@@ -171,7 +171,7 @@ class PipelineTest {
     }
 
     @Test
-    void aThrottledClientIsAnsweredAtOnceAndNotReadForThatTime() throws IOException {
+    void throttledClientGetsResponseImmediatelyAndIsMuted() throws IOException {
         RawClient client = node.client();
         client.send(Apis.METADATA, 9, 1, new MetadataRequest());
         TestNode.await("the request has started", () -> waiting.size() == 1);
@@ -185,7 +185,7 @@ class PipelineTest {
     }
 
     @Test
-    void ofTwoTimesTheOneThatEndsLastCounts() throws IOException {
+    void longestOverlappingThrottleApplies() throws IOException {
         RawClient client = node.client();
         client.send(Apis.METADATA, 9, 1, new MetadataRequest());
         client.send(Apis.METADATA, 9, 2, new MetadataRequest());
@@ -202,7 +202,7 @@ class PipelineTest {
     }
 
     @Test
-    void noMoreThanTheBoundOfRequestsWait() throws IOException {
+    void limitsOutstandingRequests() throws IOException {
         RawClient client = node.client();
         int sent = 3 * RequestFlow.MAX_OUTSTANDING;
         for (int id = 0; id < sent; id++) {
@@ -222,7 +222,7 @@ class PipelineTest {
     }
 
     @Test
-    void anAnswerAfterTheClientLeftIsDropped() throws IOException {
+    void dropsResponseAfterDisconnect() throws IOException {
         RawClient client = node.client();
         client.send(Apis.METADATA, 9, 1, new MetadataRequest());
         TestNode.await("the request has started", () -> waiting.size() == 1);
@@ -233,7 +233,7 @@ class PipelineTest {
     }
 
     @Test
-    void aProduceReleasesItsMemoryAndStartsTheNextRequestBeforeItsResponse() throws IOException {
+    void produceReleasesMemoryAndStartsNextRequestBeforeResponding() throws IOException {
         RawClient client = node.client();
         byte[] first = bytes(100_000, 1);
         byte[] second = bytes(30_000, 2);
@@ -259,7 +259,7 @@ class PipelineTest {
     /// The client sends more requests than may be outstanding, so the connection is not being read
     /// when it closes.
     @Test
-    void requestsOfAClientThatHasLeftStillStartInOrder() throws IOException {
+    void requestsOfDisconnectedClientStillStartInOrder() throws IOException {
         int count = 2 * RequestFlow.MAX_OUTSTANDING;
         var frames = new ByteArrayOutputStream();
         for (int id = 0; id < count; id++) {
@@ -279,7 +279,7 @@ class PipelineTest {
     }
 
     @Test
-    void requestsThatArrivedBeforeAResetStillStart() throws IOException {
+    void requestsReceivedBeforeResetStillStart() throws IOException {
         RawClient client = node.client();
         var frames = new ByteArrayOutputStream();
         frames.write(RawClient.frame(Apis.PRODUCE, 9, 1, produceRequest(0, bytes(10, 1))));
@@ -297,7 +297,7 @@ class PipelineTest {
     }
 
     @Test
-    void aConnectionIsReadAgainAfterADelayedRequestFailedInItsHandler() throws IOException {
+    void resumesReadingAfterDelayedRequestFailsInHandler() throws IOException {
         RawClient client = node.client();
         for (int id = 0; id < 2; id++) {
             client.send(Apis.PRODUCE, 9, id, produceRequest(1, bytes(0, 0)));
@@ -306,7 +306,7 @@ class PipelineTest {
     }
 
     @Test
-    void aBugInAHandlerIsAnErrorReply() throws IOException {
+    void handlerExceptionProducesErrorResponse() throws IOException {
         RawClient client = node.client();
         client.send(Apis.FETCH, 12, 1, new FetchRequest());
 
@@ -314,7 +314,7 @@ class PipelineTest {
     }
 
     @Test
-    void aHandlerSaysWhatABugIsAnsweredWith() throws IOException {
+    void handlerChoosesResponseForUnexpectedException() throws IOException {
         RawClient client = node.client();
         client.send(Apis.PRODUCE, 9, 1, produceRequest(-1, bytes(0, 0)));
 
@@ -324,7 +324,7 @@ class PipelineTest {
     }
 
     @Test
-    void aHandlerMayCloseTheConnectionAfterABug() throws IOException {
+    void handlerCanCloseConnectionAfterUnexpectedException() throws IOException {
         RawClient client = node.client();
         client.send(Apis.PRODUCE, 9, 1, produceRequest(0, bytes(0, 0)));
 
@@ -333,7 +333,7 @@ class PipelineTest {
     }
 
     @Test
-    void aRequestThatMemoryDoesNotSufficeForEndsItsConnectionAlone() throws IOException {
+    void outOfMemoryInHandlerClosesOnlyItsConnection() throws IOException {
         RawClient client = node.client();
         client.send(Apis.LIST_OFFSETS, 7, 1, new ListOffsetsRequest());
         assertThat(client.isClosedByNode()).isTrue();
@@ -345,7 +345,7 @@ class PipelineTest {
     }
 
     @Test
-    void anAnswerThatMemoryDoesNotSufficeForEndsItsConnection() throws IOException {
+    void outOfMemoryWhileWritingResponseClosesConnection() throws IOException {
         RawClient client = node.client();
         client.send(Apis.FETCH_SNAPSHOT, 1, 1, new FetchSnapshotRequest());
         client.send(Apis.FETCH, 12, 2, new FetchRequest());
@@ -355,7 +355,7 @@ class PipelineTest {
     }
 
     @Test
-    void closingWaitsForAnswersThatAreDue() throws Exception {
+    void shutdownWaitsForPendingResponses() throws Exception {
         RawClient client = node.client();
         client.send(Apis.METADATA, 9, 1, new MetadataRequest());
         TestNode.await("the request has started", () -> waiting.size() == 1);
@@ -381,7 +381,7 @@ class PipelineTest {
             reply.frameProgress().delayed();
             throw new IllegalStateException("planted");
         }
-        produced.add(new Held(records.buffer(), reply, context.loop()));
+        produced.add(new HeldProduce(records.buffer(), reply, context.loop()));
     }
 
     private static ProduceRequest produceRequest(int acks, byte[] records) {

@@ -20,7 +20,7 @@ import java.util.HexFormat;
 
 /// A blocking client that sends arbitrary bytes, whether or not they form valid requests.
 public final class RawClient implements AutoCloseable {
-    private static final int WAIT_MS = 10_000;
+    private static final int TIMEOUT_MS = 10_000;
 
     private final Socket socket = new Socket();
     private final DataInputStream in;
@@ -43,8 +43,8 @@ public final class RawClient implements AutoCloseable {
         if (receiveBufferBytes > 0) {
             socket.setReceiveBufferSize(receiveBufferBytes);
         }
-        socket.connect(new InetSocketAddress(InetAddress.getByName(address), port), WAIT_MS);
-        socket.setSoTimeout(WAIT_MS);
+        socket.connect(new InetSocketAddress(InetAddress.getByName(address), port), TIMEOUT_MS);
+        socket.setSoTimeout(TIMEOUT_MS);
         socket.setTcpNoDelay(true);
         in = new DataInputStream(socket.getInputStream());
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.text.LogNames;
 import dev.odradek.broker.dispatch.Responder;
-import dev.odradek.broker.fixture.CaughtLog;
+import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.FetchRequest;
 import dev.odradek.wire.message.FetchResponse;
@@ -31,14 +31,14 @@ class RequestLogTest {
     private final List<String> values = new CopyOnWriteArrayList<>();
     private final TestNode node =
             new TestNode(
-                    new ToyHandler<>(Apis.METADATA, (_, _, reply) -> waiting.add(reply)),
-                    new ToyHandler<>(
+                    new StubHandler<>(Apis.METADATA, (_, _, reply) -> waiting.add(reply)),
+                    new StubHandler<>(
                             Apis.FETCH,
                             (_, request, reply) -> {
-                                pass(request.maxWaitMs());
+                                advanceMs(request.maxWaitMs());
                                 reply.send(new FetchResponse());
                             }),
-                    new ToyHandler<>(
+                    new StubHandler<>(
                             Apis.INCREMENTAL_ALTER_CONFIGS,
                             (_, request, reply) -> {
                                 request.resources()
@@ -48,7 +48,7 @@ class RequestLogTest {
                                                                 values.add(config.value())));
                                 reply.send(new IncrementalAlterConfigsResponse());
                             }));
-    private final CaughtLog log = new CaughtLog(LogNames.REQUESTS, Level.FINE);
+    private final CapturedLog log = new CapturedLog(LogNames.REQUESTS, Level.FINE);
 
     @AfterEach
     void close() throws IOException {
@@ -57,12 +57,12 @@ class RequestLogTest {
     }
 
     @Test
-    void aLineIsAsInKafka() throws IOException {
+    void requestLogLineMatchesKafkaFormat() throws IOException {
         RawClient client = node.client();
         client.send(Apis.METADATA, 9, 7, new MetadataRequest());
         TestNode.await("the request is pending", () -> waiting.size() == 1);
         node.server.sweep(); // Ensures that the handler has returned.
-        pass(12);
+        advanceMs(12);
         waiting.getFirst().send(new MetadataResponse().clusterId("c"));
         client.receive(Apis.METADATA, 9, 7);
         TestNode.await("the request is logged", () -> !log.lines().isEmpty());
@@ -86,7 +86,7 @@ class RequestLogTest {
     }
 
     @Test
-    void passwordsAreHiddenInTheLogAndNowhereElse() throws IOException {
+    void redactsPasswordsOnlyInLog() throws IOException {
         var request = new IncrementalAlterConfigsRequest();
         request.resources().add(resource(TOPIC, "retention.ms", "5000"));
         request.resources()
@@ -104,15 +104,15 @@ class RequestLogTest {
     }
 
     @Test
-    void aSlowRequestIsLoggedWithWhereItsTimeWentAndOthersAreCounted() throws IOException {
+    void logsSlowRequestWithTimeBreakdownAndSuppressesRepeats() throws IOException {
         log.close();
-        try (var warnings = new CaughtLog(LogNames.REQUESTS, Level.WARNING)) {
+        try (var warnings = new CapturedLog(LogNames.REQUESTS, Level.WARNING)) {
             node.server.slowRequestThresholdMs(1000);
             RawClient client = node.client();
             for (int id = 0; id < 5; id++) {
                 slowMetadata(client, id);
             }
-            pass(60_000);
+            advanceMs(60_000);
             slowMetadata(client, 5);
             TestNode.await("the last request is logged", () -> warnings.lines().size() == 4);
 
@@ -125,9 +125,9 @@ class RequestLogTest {
     }
 
     @Test
-    void aFetchMayWaitAsLongAsItSays() throws IOException {
+    void fetchWithinMaxWaitIsNotSlow() throws IOException {
         log.close();
-        try (var warnings = new CaughtLog(LogNames.REQUESTS, Level.WARNING)) {
+        try (var warnings = new CapturedLog(LogNames.REQUESTS, Level.WARNING)) {
             node.server.slowRequestThresholdMs(1000);
             RawClient client = node.client();
             client.send(Apis.FETCH, 12, 1, new FetchRequest().maxWaitMs(5_000));
@@ -144,7 +144,7 @@ class RequestLogTest {
         client.send(Apis.METADATA, 9, id, new MetadataRequest());
         TestNode.await("the request is pending", () -> waiting.size() > before);
         node.server.sweep(); // Ensures that the handler has returned.
-        pass(1500);
+        advanceMs(1500);
         waiting.getLast().send(new MetadataResponse());
         client.receive(Apis.METADATA, 9, id);
         node.server.sweep(); // Ensures that the event loop has finished sending.
@@ -156,7 +156,7 @@ class RequestLogTest {
         return resource;
     }
 
-    private void pass(int ms) {
+    private void advanceMs(int ms) {
         node.clock.advance(Duration.ofMillis(ms));
     }
 }

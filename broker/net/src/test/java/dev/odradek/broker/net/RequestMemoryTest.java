@@ -22,22 +22,22 @@ class RequestMemoryTest {
 
     /// The size of a frame prefix that exceeds a partial reservation but fits in the socket
     /// buffers.
-    private static final int BEGINNING = 70_000;
+    private static final int PREFIX_BYTES = 70_000;
 
     private final TestNode node =
             new TestNode(
                     NetworkConfig.defaults().withRequestMemoryBytes(BUDGET).withIdleMs(20_000),
                     ConnectionLimits.NONE,
-                    new ToyHandler<>(
+                    new StubHandler<>(
                             Apis.METADATA, (_, _, reply) -> reply.send(new MetadataResponse())));
 
     @AfterEach
-    void nothingLeaks() throws IOException {
+    void closeAndCheckForLeaks() throws IOException {
         node.close();
     }
 
     @Test
-    void aRequestLargerThanAllMemoryFinishesAlone() throws IOException {
+    void acceptsSingleRequestLargerThanMemoryPool() throws IOException {
         RawClient client = node.client();
 
         client.send(frame(4 * BUDGET));
@@ -50,7 +50,7 @@ class RequestMemoryTest {
         RawClient steady = holder();
         List<RawClient> waiting = List.of(waiter(1), waiter(2), waiter(3));
 
-        int at = BEGINNING;
+        int at = PREFIX_BYTES;
         for (int step = 0; step < 40; step++, at += 1000) {
             steady.send(Arrays.copyOfRange(FRAME, at, at + 1000));
             roundTrip();
@@ -60,7 +60,7 @@ class RequestMemoryTest {
 
         finish(steady, at);
         for (RawClient client : waiting) {
-            finish(client, BEGINNING);
+            finish(client, PREFIX_BYTES);
         }
     }
 
@@ -77,7 +77,7 @@ class RequestMemoryTest {
     }
 
     @Test
-    void aSilentSenderIsClosedOnlyWhenOthersWaitForItsMemory() throws IOException {
+    void closesStalledSenderOnlyWhenOthersWaitForMemory() throws IOException {
         RawClient silent = holder();
         node.server.sweep();
         node.clock.advance(Duration.ofSeconds(10));
@@ -94,20 +94,20 @@ class RequestMemoryTest {
                 });
 
         assertThat(silent.isClosedByNode()).isTrue();
-        finish(waiting, BEGINNING);
+        finish(waiting, PREFIX_BYTES);
     }
 
     /// Returns a client whose incomplete request holds all the memory of its size class.
     private RawClient holder() throws IOException {
         RawClient client = node.client();
-        client.send(Arrays.copyOf(FRAME, BEGINNING));
+        client.send(Arrays.copyOf(FRAME, PREFIX_BYTES));
         TestNode.await("the request holds memory", () -> node.server.requestMemoryUsedBytes() >= FRAME.length);
         return client;
     }
 
     private RawClient waiter(int position) throws IOException {
         RawClient client = node.client();
-        client.send(Arrays.copyOf(FRAME, BEGINNING));
+        client.send(Arrays.copyOf(FRAME, PREFIX_BYTES));
         TestNode.await("the request waits for memory", () -> node.server.requestMemoryWaitingCount() == position);
         return client;
     }

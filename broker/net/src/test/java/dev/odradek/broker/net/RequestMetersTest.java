@@ -30,23 +30,23 @@ class RequestMetersTest {
     private final List<Responder<MetadataResponse>> waiting = new CopyOnWriteArrayList<>();
     private final TestNode node =
             new TestNode(
-                    new ToyHandler<>(
+                    new StubHandler<>(
                             Apis.METADATA,
                             (_, _, reply) -> {
-                                pass(5);
+                                advanceMs(5);
                                 waiting.add(reply);
                             }),
-                    new ToyHandler<>(
+                    new StubHandler<>(
                             Apis.LIST_OFFSETS,
                             (_, _, reply) -> {
-                                pass(7);
-                                reply.send(mixed());
+                                advanceMs(7);
+                                reply.send(responseWithMixedErrors());
                             }),
-                    new ToyHandler<>(
+                    new StubHandler<>(
                             Apis.FETCH,
                             EnumSet.allOf(ListenerRole.class),
                             (_, _, reply) -> reply.send(new FetchResponse())));
-    private final ReadMetrics metrics = new ReadMetrics();
+    private final TestMetrics metrics = new TestMetrics();
 
     RequestMetersTest() {
         RequestGauges.add(
@@ -64,10 +64,10 @@ class RequestMetersTest {
         client.send(Apis.METADATA, 9, 1, new MetadataRequest());
         client.send(Apis.METADATA, 9, 2, new MetadataRequest());
         TestNode.await("both requests are pending", () -> waiting.size() == 2);
-        pass(20);
+        advanceMs(20);
         waiting.get(1).send(new MetadataResponse().throttleTimeMs(3));
         node.server.sweep(); // The second response is now queued behind the first.
-        pass(30);
+        advanceMs(30);
         waiting.get(0).send(new MetadataResponse());
         client.receive(Apis.METADATA, 9, 1);
         client.receive(Apis.METADATA, 9, 2);
@@ -97,7 +97,7 @@ class RequestMetersTest {
     }
 
     @Test
-    void eachErrorInAnAnswerCounts() throws IOException {
+    void countsEachErrorInResponse() throws IOException {
         RawClient client = node.client();
         client.send(Apis.LIST_OFFSETS, 7, 1, new ListOffsetsRequest());
         client.receive(Apis.LIST_OFFSETS, 7, 1);
@@ -110,7 +110,7 @@ class RequestMetersTest {
     }
 
     @Test
-    void fetchesOfFollowersAndConsumersAreToldApart() throws IOException {
+    void countsFollowerAndConsumerFetchesSeparately() throws IOException {
         RawClient client = node.client();
         client.send(Apis.FETCH, 12, 1, new FetchRequest());
         client.receive(Apis.FETCH, 12, 1);
@@ -137,23 +137,23 @@ class RequestMetersTest {
     }
 
     @Test
-    void aRequestCountsWhenItsClientHasTakenAllOfTheAnswer() throws IOException {
+    void recordsRequestOnceResponseIsFullySent() throws IOException {
         RawClient client = node.slowClient();
         client.send(Apis.METADATA, 9, 1, new MetadataRequest());
         TestNode.await("the request is pending", () -> waiting.size() == 1);
         waiting.getFirst()
-                .send(new MetadataResponse().clusterId("x".repeat(30_000)).brokers(many()));
+                .send(new MetadataResponse().clusterId("x".repeat(30_000)).brokers(manyBrokers()));
         node.server.sweep();
         assertThat(value("TotalTimeMs", "Metadata", "Count")).isZero();
 
-        pass(100);
+        advanceMs(100);
         client.receive(Apis.METADATA, 9, 1);
         awaitCount("TotalTimeMs", "Metadata", 1);
         assertThat(value("ResponseSendTimeMs", "Metadata", "Max")).isEqualTo(100, ROUNDING);
     }
 
     @Test
-    void aRequestWithoutAnAnswerCountsAndOneThatNobodyHandlesDoesNot() throws IOException {
+    void countsRequestWithoutResponseButNotUnhandledRequest() throws IOException {
         RawClient client = node.client();
         client.send(Apis.METADATA, 9, 1, new MetadataRequest());
         TestNode.await("the request is pending", () -> waiting.size() == 1);
@@ -167,8 +167,8 @@ class RequestMetersTest {
     }
 
     @Test
-    void namesAreThoseOfTheListeners() {
-        var brokers = new ReadMetrics();
+    void registersMetricsOnlyForApisOfListeners() {
+        var brokers = new TestMetrics();
         RequestGauges.add(
                 brokers.metrics(), node.server.requests(), Set.of(Api.Listener.CONTROLLER));
 
@@ -180,12 +180,12 @@ class RequestMetersTest {
 
     /// Returns enough brokers that the response cannot be fully sent to a client that does not
     /// read.
-    private static List<MetadataResponse.MetadataResponseBroker> many() {
+    private static List<MetadataResponse.MetadataResponseBroker> manyBrokers() {
         var broker = new MetadataResponse.MetadataResponseBroker().host("h".repeat(30_000));
         return java.util.Collections.nCopies(400, broker);
     }
 
-    private static ListOffsetsResponse mixed() {
+    private static ListOffsetsResponse responseWithMixedErrors() {
         var topic = new ListOffsetsResponse.ListOffsetsTopicResponse().name("t");
         for (ErrorCode error :
                 List.of(ErrorCode.NONE, ErrorCode.NOT_LEADER_OR_FOLLOWER, ErrorCode.NONE)) {
@@ -197,7 +197,7 @@ class RequestMetersTest {
         return new ListOffsetsResponse().topics(List.of(topic));
     }
 
-    private void pass(int ms) {
+    private void advanceMs(int ms) {
         node.clock.advance(Duration.ofMillis(ms));
     }
 

@@ -99,11 +99,11 @@ public final class TestNode implements AutoCloseable {
     }
 
     /// Waits until `condition` holds, polling every millisecond.
-    public static void await(String what, BooleanSupplier claim) {
+    public static void await(String description, BooleanSupplier condition) {
         long end = System.nanoTime() + WAIT_NANOS;
-        while (!claim.getAsBoolean()) {
+        while (!condition.getAsBoolean()) {
             if (System.nanoTime() > end) {
-                throw new AssertionError("Timed out waiting until " + what);
+                throw new AssertionError("Timed out waiting until " + description);
             }
             LockSupport.parkNanos(1_000_000);
         }

@@ -61,14 +61,14 @@ class AssignorsTest {
     }
 
     @Test
-    void theClassIsToldWhoReadsWhatAndWhere() {
+    void customAssignorReceivesSubscriptionsAndRacks() {
         assertThat(assignor.name()).isEqualTo("near");
         assertThat(assignor.assign(group("near")))
                 .isEqualTo(Map.of("b", Map.of(TOPIC, Set.of(0, 2))));
     }
 
     @Test
-    void whereTheClassFailsMembersKeepWhatTheyHave() {
+    void membersKeepAssignmentWhenAssignorFails() {
         assertThat(assignor.assign(group(null)))
                 .isEqualTo(Map.of("a", Map.of(TOPIC, Set.of(0, 1, 2)), "b", Map.of()));
     }

@@ -77,7 +77,7 @@ class PluginsTest {
     }
 
     @Test
-    void whereNoClassIsNamedNothingIsAsked() {
+    void usesNoOpPoliciesWhenNoneIsConfigured() {
         BrokerConfig config = with("log.dirs", "/tmp/x");
 
         assertThat(plugins.topicPolicy(config)).isSameAs(TopicPolicy.NONE);
@@ -85,7 +85,7 @@ class PluginsTest {
     }
 
     @Test
-    void aTopicPolicyIsToldTheSettingsAndWhatKafkaTells() {
+    void topicPolicyReceivesSettingsAndKafkaRequestMetadata() {
         TopicPolicy policy =
                 plugins.topicPolicy(with(TOPIC_POLICY, UserClasses.RefusesTopics.class));
 
@@ -110,7 +110,7 @@ class PluginsTest {
     }
 
     @Test
-    void aConfigPolicyIsToldTheChangesWithNullForADeletion() {
+    void configPolicyReceivesNullForDeletedConfig() {
         ConfigPolicy policy =
                 plugins.configPolicy(with(CONFIG_POLICY, UserClasses.RefusesConfigs.class));
         Map<String, Optional<String>> changes = Map.of("retention.ms", Optional.empty());
@@ -127,7 +127,7 @@ class PluginsTest {
     }
 
     @Test
-    void aPolicyThatFailsRefusesAndTellsClientsNothing() {
+    void policyExceptionReturnsUnknownServerErrorWithoutMessage() {
         TopicPolicy policy =
                 plugins.topicPolicy(with(TOPIC_POLICY, UserClasses.RefusesTopics.class));
 
@@ -136,7 +136,7 @@ class PluginsTest {
     }
 
     @Test
-    void whatWasMadeIsClosedWithTheNode() {
+    void closesPluginsOnShutdown() {
         System.clearProperty(UserClasses.CLOSED);
         var _ = plugins.topicPolicy(with(TOPIC_POLICY, UserClasses.RefusesTopics.class));
 
@@ -156,7 +156,7 @@ class PluginsTest {
                     org.example.UserClasses$FailsAtOnce   | its constructor failed: java.lang.IllegalStateException: not today, at org.example
                     org.example.UserClasses$MissesASetting | its configure() failed: org.apache.kafka.common.config.ConfigException: my.url is missing
                     """)
-    void aClassThatCannotBeUsedIsRefusedInOneLine(String named, String problem) {
+    void rejectsUnusablePolicyClass(String named, String problem) {
         assertThatThrownBy(() -> plugins.topicPolicy(with(TOPIC_POLICY, named)))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageStartingWith(
@@ -176,7 +176,7 @@ class PluginsTest {
                     client.quota.callback.class | org.example.UserClasses$Echo | must implement org.apache.kafka.server.quota.ClientQuotaCallback
                     security.providers          | org.example.UserClasses$Echo | must implement org.apache.kafka.common.security.auth.SecurityProviderCreator
                     """)
-    void aClassForSecurityThatCannotBeUsedIsRefusedInOneLine(
+    void rejectsUnusableSecurityClass(
             String setting, String named, String problem) {
         BrokerConfig config = with(setting, named);
 
@@ -199,7 +199,7 @@ class PluginsTest {
     }
 
     @Test
-    void aCallbackHandlerThatIsNotThereIsNamedWithItsSetting() {
+    void missingCallbackHandlerErrorNamesSetting() {
         String setting = "listener.name.plaintext.plain.sasl.server.callback.handler.class";
         BrokerConfig config = with(setting, "com.example.Nowhere");
 
@@ -211,7 +211,7 @@ class PluginsTest {
     }
 
     @Test
-    void aMechanismOfTheUsersHasBothSides() {
+    void customMechanismWorksAsClientAndServer() {
         BrokerConfig config =
                 with(
                         Map.of(
@@ -232,14 +232,14 @@ class PluginsTest {
         assertThat(sasl.server("PLAINTEXT", "WORD").begin().next(new byte[0]))
                 .isInstanceOfSatisfying(
                         ServerExchange.Rejected.class,
-                        refused -> {
-                            assertThat(refused.errorMessage()).isNull();
-                            assertThat(refused.reason()).contains("not a word");
+                        rejected -> {
+                            assertThat(rejected.errorMessage()).isNull();
+                            assertThat(rejected.reason()).contains("not a word");
                         });
     }
 
     @Test
-    void withoutKafkasJarsOneLineSaysHowToGetThem() {
+    void explainsHowToGetMissingKafkaJars() {
         var named = new PluginClass(TOPIC_POLICY, "com.example.Policy");
         var loader = new PluginLoader(List.of());
 
@@ -260,7 +260,7 @@ class PluginsTest {
     }
 
     @Test
-    void aProviderOfTheUsersFillsInAndIsClosed() throws IOException {
+    void customConfigProviderResolvesVariablesAndIsClosed() throws IOException {
         System.clearProperty(UserClasses.CLOSED);
 
         assertThat(read("a=${e:p:k} ${e:l}\nb=${e:p:unknown}"))
@@ -270,7 +270,7 @@ class PluginsTest {
     }
 
     @Test
-    void aProviderThatFailsSaysWhatItWasAsked() {
+    void configProviderErrorNamesKeyAndPath() {
         assertThatThrownBy(() -> read("a=${e:broken:k}"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageStartingWith(

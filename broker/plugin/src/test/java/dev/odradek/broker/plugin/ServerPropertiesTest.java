@@ -24,7 +24,7 @@ class ServerPropertiesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"server", "broker", "controller"})
-    void theSamplesStartWithoutAWarningThatSurprises(String sample) {
+    void sampleConfigsProduceNoUnexpectedWarnings(String sample) {
         Path file = Path.of("../../config", sample + ".properties");
 
         BrokerConfig config = BrokerConfig.of(read(file, List.of(), Map.of()));
@@ -36,7 +36,7 @@ class ServerPropertiesTest {
     }
 
     @Test
-    void theCommandLineOverridesTheFile() throws IOException {
+    void commandLineOverridesFile() throws IOException {
         Path file = Files.writeString(dir.resolve("p"), "a = 1 \nb: 2\n# c=3\n");
 
         Map<String, String> values = read(file, List.of("b=4=5", "d", "e="), Map.of());
@@ -47,7 +47,7 @@ class ServerPropertiesTest {
     }
 
     @Test
-    void providersFillInValuesFromEnvironmentFileAndDirectory() throws IOException {
+    void resolvesVariablesFromEnvironmentFileAndDirectory() throws IOException {
         String kafka = "org.apache.kafka.common.config.provider.";
         Files.writeString(dir.resolve("rack"), "r9");
         Path secrets = Files.writeString(dir.resolve("secrets"), "port=9095\n");
@@ -75,7 +75,7 @@ class ServerPropertiesTest {
     }
 
     @Test
-    void aKeyDoesNotLeadOutOfTheDirectoryThatIsAllowed() throws IOException {
+    void keyCannotEscapeAllowedDirectory() throws IOException {
         Path allowed = Files.createDirectory(dir.resolve("allowed"));
         Files.writeString(dir.resolve("secret"), "s");
         Path file =
@@ -128,7 +128,7 @@ class ServerPropertiesTest {
     }
 
     @Test
-    void aProviderThatIsNotThereRefusesTheStart() throws IOException {
+    void refusesToStartWithMissingProviderClass() throws IOException {
         Path file =
                 Files.writeString(
                         dir.resolve("p"), "config.providers=v\nconfig.providers.v.class=com.V\n");
@@ -139,7 +139,7 @@ class ServerPropertiesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "ISO-8859-1"})
-    void aSecretKeepsItsLetters(String encoding) throws IOException {
+    void preservesNonAsciiCharactersInSecret(String encoding) throws IOException {
         String secret = "gr\u00FC\u00DFe";
         Path secrets =
                 Files.writeString(dir.resolve("s"), "p=" + secret, Charset.forName(encoding));
@@ -157,7 +157,7 @@ class ServerPropertiesTest {
     }
 
     @Test
-    void aMissingFileIsNamed() {
+    void errorNamesMissingFile() {
         assertThatThrownBy(() -> read(dir.resolve("no"), List.of(), Map.of()))
                 .hasMessage("Cannot read " + dir.resolve("no") + ": no such file");
     }

@@ -51,11 +51,11 @@ class ColdFetchTest {
     private final SimTasks tasks = new SimTasks(clock, new Random(3));
     private final SimDisk disk = new SimDisk(new Random(4), clock, MetadataOrder.JOURNALLED);
     private final TaskQueue loop = tasks.queue("loop", 100);
-    private final List<FetchResponse> answers = new ArrayList<>();
+    private final List<FetchResponse> responses = new ArrayList<>();
     private HandleCache handles;
     private Partition partition;
     private FetchService fetches;
-    private @Nullable Runnable giveUp;
+    private @Nullable Runnable cancel;
 
     @BeforeEach
     void open() throws IOException {
@@ -100,7 +100,7 @@ class ColdFetchTest {
         }
     }
 
-    private void ask(long offset) {
+    private void fetch(long offset) {
         var request =
                 new FetchRequest().minBytes(1).maxBytes(5_000).maxWaitMs(500).sessionEpoch(-1);
         var topic = new FetchRequest.FetchTopic().topic(TOPIC);
@@ -111,13 +111,13 @@ class ColdFetchTest {
                                 .partitionMaxBytes(5_000));
         request.topics().add(topic);
         loop.execute(() ->
-                giveUp =
+                cancel =
                         fetches.fetch(
                                 request,
                                 (short) 12,
                                 FetchAuthorization.ALLOW_ALL,
                                 loop,
-                                answers::add));
+                                responses::add));
     }
 
     private static PartitionData data(FetchResponse response) {
@@ -136,79 +136,79 @@ class ColdFetchTest {
     }
 
     @Test
-    void aWarmFetchIsAnsweredByTheLoopItself() {
-        ask(BATCHES / 2);
+    void servesCachedFetchOnEventLoop() {
+        fetch(BATCHES / 2);
         tasks.runDue();
 
-        assertThat(bytes(answers.getFirst())).isPositive();
+        assertThat(bytes(responses.getFirst())).isPositive();
         assertThat(disk.waits()).isZero();
-        release(answers.getFirst());
+        release(responses.getFirst());
     }
 
     @Test
-    void whereverAColdFetchBeginsTheLoopDoesNotWait() throws IOException {
+    void coldFetchNeverBlocksEventLoop() throws IOException {
         for (long offset = 0; offset < BATCHES; offset += 7) {
             evict();
             handles.close(); // also closes the cached file handles
             long before = disk.waits();
 
-            ask(offset);
+            fetch(offset);
             tasks.runDue();
 
-            FetchResponse answer = answers.removeFirst();
-            assertThat(data(answer).errorCode()).isZero();
-            assertThat(data(answer).records()).isInstanceOf(LogSlice.class);
+            FetchResponse response = responses.removeFirst();
+            assertThat(data(response).errorCode()).isZero();
+            assertThat(data(response).records()).isInstanceOf(LogSlice.class);
             assertThat(disk.waits()).isGreaterThan(before);
-            release(answer);
+            release(response);
         }
     }
 
     /// Validates the test above: without the page cache probe, the loop blocks and the disk detects
     /// it.
     @Test
-    void withoutTheProbeTheLoopIsCaughtWaiting() throws IOException {
-        ask(5);
+    void detectsBlockedEventLoopWithoutProbe() throws IOException {
+        fetch(5);
         tasks.runDue();
-        release(answers.removeFirst());
+        release(responses.removeFirst());
         evict();
         disk.breakProbe();
 
-        ask(5);
+        fetch(5);
         tasks.runDue();
 
-        assertThat(data(answers.getFirst()).errorCode())
+        assertThat(data(responses.getFirst()).errorCode())
                 .isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR.code());
     }
 
     @Test
-    void aClientThatLeavesMeanwhileLeavesNothingBehind() throws IOException {
+    void cancelsColdFetchWhenClientDisconnects() throws IOException {
         evict();
-        ask(5);
-        assertThat(tasks.runUntil(() -> giveUp != null, 0)).isTrue();
-        assertThat(answers).isEmpty();
-        Runnable end = giveUp;
+        fetch(5);
+        assertThat(tasks.runUntil(() -> cancel != null, 0)).isTrue();
+        assertThat(responses).isEmpty();
+        Runnable end = cancel;
         loop.execute(end == null ? () -> {} : end);
 
         tasks.runDue();
 
-        assertThat(answers).hasSize(1);
-        assertThat(answers.getFirst().responses()).isEmpty();
+        assertThat(responses).hasSize(1);
+        assertThat(responses.getFirst().responses()).isEmpty();
     }
 
     @Test
-    void whatIsAppendedWhileAWorkerReadsIsNotMissed() throws IOException {
+    void doesNotMissAppendDuringWorkerRead() throws IOException {
         evict();
-        ask(BATCHES);
+        fetch(BATCHES);
         tasks.runDue();
-        assertThat(answers).isEmpty();
+        assertThat(responses).isEmpty();
         partition.append(batch("a"), AppendOrigin.CLIENT, true);
         evict();
 
         tasks.runDue();
 
-        assertThat(bytes(answers.getFirst())).isPositive();
-        release(answers.getFirst());
+        assertThat(bytes(responses.getFirst())).isPositive();
+        release(responses.getFirst());
         tasks.runForMs(1_000);
-        assertThat(answers).hasSize(1);
+        assertThat(responses).hasSize(1);
     }
 }

@@ -43,11 +43,11 @@ class FetchContextTest {
         return FetchContext.open(sessions, request, false, false, 0, 0);
     }
 
-    private FetchResponse answer(FetchRequest request) {
-        return answer(open(request));
+    private FetchResponse respond(FetchRequest request) {
+        return respond(open(request));
     }
 
-    private FetchResponse answer(FetchContext context) {
+    private FetchResponse respond(FetchContext context) {
         List<PartitionRead> reads = new ArrayList<>();
         for (SessionPartition wanted : context.partitions(ReadBound.HIGH_WATERMARK)) {
             int index = wanted.key().partition();
@@ -66,7 +66,7 @@ class FetchContextTest {
         return context.buildResponse(reads, ReadBound.HIGH_WATERMARK);
     }
 
-    private static List<Integer> told(FetchResponse response) {
+    private static List<Integer> partitionsIn(FetchResponse response) {
         List<Integer> partitions = new ArrayList<>();
         response.responses()
                 .forEach(topic ->
@@ -79,35 +79,35 @@ class FetchContextTest {
     }
 
     @Test
-    void afterAFullAnswerOnlyNewsIsTold() {
-        var full = answer(request(0, 0, 0, 1));
-        assertThat(told(full)).containsExactly(0, 1);
+    void incrementalResponseContainsOnlyChangedPartitions() {
+        var full = respond(request(0, 0, 0, 1));
+        assertThat(partitionsIn(full)).containsExactly(0, 1);
         int id = full.sessionId();
         assertThat(id).isPositive();
 
-        assertThat(told(answer(request(id, 1)))).isEmpty();
+        assertThat(partitionsIn(respond(request(id, 1)))).isEmpty();
         highWatermarks[1] = 7;
-        assertThat(told(answer(request(id, 2)))).containsExactly(1);
-        assertThat(told(answer(request(id, 3)))).isEmpty();
+        assertThat(partitionsIn(respond(request(id, 2)))).containsExactly(1);
+        assertThat(partitionsIn(respond(request(id, 3)))).isEmpty();
     }
 
     @Test
-    void anErrorIsToldAgainAndItsEndIsNews() {
-        int id = answer(request(0, 0, 0, 1)).sessionId();
+    void repeatsErrorAndReportsRecovery() {
+        int id = respond(request(0, 0, 0, 1)).sessionId();
         errors[0] = ErrorCode.NOT_LEADER_OR_FOLLOWER;
 
-        assertThat(told(answer(request(id, 1)))).containsExactly(0);
-        assertThat(told(answer(request(id, 2)))).containsExactly(0);
+        assertThat(partitionsIn(respond(request(id, 1)))).containsExactly(0);
+        assertThat(partitionsIn(respond(request(id, 2)))).containsExactly(0);
         errors[0] = ErrorCode.NONE;
-        assertThat(told(answer(request(id, 3)))).containsExactly(0);
-        assertThat(told(answer(request(id, 4)))).isEmpty();
+        assertThat(partitionsIn(respond(request(id, 3)))).containsExactly(0);
+        assertThat(partitionsIn(respond(request(id, 4)))).isEmpty();
     }
 
     @Test
     void partitionsAreAddedAndForgotten() {
-        int id = answer(request(0, 0, 0)).sessionId();
+        int id = respond(request(0, 0, 0)).sessionId();
 
-        assertThat(told(answer(request(id, 1, 2)))).containsExactly(2);
+        assertThat(partitionsIn(respond(request(id, 1, 2)))).containsExactly(2);
         var forget = request(id, 2, 3);
         forget.forgottenTopicsData()
                 .add(new FetchRequest.ForgottenTopic().topic("t").partitions(List.of(0)));
@@ -117,22 +117,22 @@ class FetchContextTest {
     }
 
     @Test
-    void aSessionWithoutPartitionsEnds() {
-        int id = answer(request(0, 0, 0)).sessionId();
+    void closesSessionWithoutPartitions() {
+        int id = respond(request(0, 0, 0)).sessionId();
         var forget = request(id, 1);
         forget.forgottenTopicsData()
                 .add(new FetchRequest.ForgottenTopic().topic("t").partitions(List.of(0)));
 
-        assertThat(answer(forget).sessionId()).isZero();
+        assertThat(respond(forget).sessionId()).isZero();
         assertThat(sessions.size()).isZero();
     }
 
     @Test
-    void theServedGoToTheEndOfTheLine() {
-        int id = answer(request(0, 0, 0, 1, 2)).sessionId();
+    void movesServedPartitionsToEnd() {
+        int id = respond(request(0, 0, 0, 1, 2)).sessionId();
         records[0] = true;
 
-        answer(request(id, 1));
+        respond(request(id, 1));
 
         assertThat(open(request(id, 2)).partitions(ReadBound.HIGH_WATERMARK))
                 .extracting(p -> p.key().partition())
@@ -140,33 +140,33 @@ class FetchContextTest {
     }
 
     @Test
-    void whoIsOutOfStepIsRefused() {
-        assertThat(error(answer(request(0, 5, 0)))).isEqualTo(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
-        assertThat(error(answer(request(99, 1)))).isEqualTo(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
-        int id = answer(request(0, 0, 0)).sessionId();
-        assertThat(error(answer(request(id, 2)))).isEqualTo(ErrorCode.INVALID_FETCH_SESSION_EPOCH);
+    void rejectsInvalidSessionIdEpochOrTopicIdMode() {
+        assertThat(error(respond(request(0, 5, 0)))).isEqualTo(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+        assertThat(error(respond(request(99, 1)))).isEqualTo(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+        int id = respond(request(0, 0, 0)).sessionId();
+        assertThat(error(respond(request(id, 2)))).isEqualTo(ErrorCode.INVALID_FETCH_SESSION_EPOCH);
         var byId = FetchContext.open(sessions, request(id, 1), true, false, 0, 0);
-        assertThat(error(answer(byId))).isEqualTo(ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR);
-        assertThat(error(answer(request(id, 1)))).isEqualTo(ErrorCode.NONE);
+        assertThat(error(respond(byId))).isEqualTo(ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR);
+        assertThat(error(respond(request(id, 1)))).isEqualTo(ErrorCode.NONE);
     }
 
     @Test
-    void anAnswerThatALaterRequestOvertookIsAnError() {
-        int id = answer(request(0, 0, 0)).sessionId();
+    void failsFetchSupersededByLaterRequest() {
+        int id = respond(request(0, 0, 0)).sessionId();
         FetchContext parked = open(request(id, 1));
 
-        assertThat(error(answer(request(id, 2)))).isEqualTo(ErrorCode.NONE);
+        assertThat(error(respond(request(id, 2)))).isEqualTo(ErrorCode.NONE);
 
-        assertThat(error(answer(parked))).isEqualTo(ErrorCode.INVALID_FETCH_SESSION_EPOCH);
+        assertThat(error(respond(parked))).isEqualTo(ErrorCode.INVALID_FETCH_SESSION_EPOCH);
     }
 
     @Test
-    void aFullRequestEndsTheSessionItNames() {
-        int id = answer(request(0, 0, 0)).sessionId();
+    void fullRequestClosesExistingSession() {
+        int id = respond(request(0, 0, 0)).sessionId();
 
-        int next = answer(request(id, 0, 0)).sessionId();
+        int next = respond(request(id, 0, 0)).sessionId();
         assertThat(next).isPositive().isNotEqualTo(id);
-        assertThat(answer(request(next, -1, 0)).sessionId()).isZero();
+        assertThat(respond(request(next, -1, 0)).sessionId()).isZero();
 
         assertThat(sessions.size()).isZero();
     }

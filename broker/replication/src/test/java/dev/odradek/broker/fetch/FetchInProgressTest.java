@@ -47,9 +47,9 @@ class FetchInProgressTest {
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(7));
     private final TaskQueue loop = tasks.queue("loop", 100);
-    private final List<FetchResponse> answers = new ArrayList<>();
+    private final List<FetchResponse> responses = new ArrayList<>();
     private final List<FileChannel> files = new ArrayList<>();
-    private @Nullable Runnable giveUp;
+    private @Nullable Runnable cancel;
     private TestLogs logs;
     private Partition partition;
     private boolean deleted;
@@ -83,8 +83,8 @@ class FetchInProgressTest {
     /// closed.
     @AfterEach
     void noFileStaysOpen() {
-        for (FetchResponse answer : answers) {
-            if (data(answer).records() instanceof LogSlice slice && !slice.isEmpty()) {
+        for (FetchResponse response : responses) {
+            if (data(response).records() instanceof LogSlice slice && !slice.isEmpty()) {
                 FileChannel channel = slice.lease().file().channel();
                 if (channel != null) {
                     files.add(channel);
@@ -126,20 +126,20 @@ class FetchInProgressTest {
 
     private void fetch(FetchRequest request) {
         loop.execute(() ->
-                giveUp =
+                cancel =
                         fetches.fetch(
                                 request,
                                 VERSION,
                                 FetchAuthorization.ALLOW_ALL,
                                 loop,
-                                answers::add));
+                                responses::add));
         tasks.runDue();
     }
 
     /// Returns a request that reads the partitions from offset 0 and waits up to 500 ms for one
     /// byte.
-    private static FetchRequest of(int... indexes) {
-        FetchRequest request = at(0).maxWaitMs(500);
+    private static FetchRequest requestFor(int... indexes) {
+        FetchRequest request = requestAt(0).maxWaitMs(500);
         List<FetchRequest.FetchPartition> partitions = request.topics().getFirst().partitions();
         partitions.clear();
         for (int index : indexes) {
@@ -150,8 +150,8 @@ class FetchInProgressTest {
     }
 
     private List<ErrorCode> errors() {
-        assertThat(answers).hasSize(1);
-        return answers.getFirst().responses().getFirst().partitions().stream()
+        assertThat(responses).hasSize(1);
+        return responses.getFirst().responses().getFirst().partitions().stream()
                 .map(each -> ErrorCode.of(each.errorCode()))
                 .toList();
     }
@@ -168,32 +168,32 @@ class FetchInProgressTest {
     }
 
     @Test
-    void whatIsEnoughIsAnsweredAtOnce() {
+    void respondsImmediatelyWhenMinBytesAreAvailable() {
         append("a");
 
         fetch(1, 1_000);
 
-        assertThat(answers).hasSize(1);
-        assertThat(bytes(answers.getFirst())).isPositive();
-        assertThat(data(answers.getFirst()).highWatermark()).isEqualTo(1);
-        assertThat(data(answers.getFirst()).abortedTransactions()).isNull();
+        assertThat(responses).hasSize(1);
+        assertThat(bytes(responses.getFirst())).isPositive();
+        assertThat(data(responses.getFirst()).highWatermark()).isEqualTo(1);
+        assertThat(data(responses.getFirst()).abortedTransactions()).isNull();
     }
 
     @Test
-    void withTooLittleItWaitsUntilItsTimeIsUp() {
+    void waitsUntilMaxWaitBelowMinBytes() {
         append("a");
         fetch(100_000, 500);
 
         tasks.runForMs(499);
-        assertThat(answers).isEmpty();
+        assertThat(responses).isEmpty();
         tasks.runForMs(1);
 
-        assertThat(answers).hasSize(1);
-        assertThat(bytes(answers.getFirst())).isPositive();
+        assertThat(responses).hasSize(1);
+        assertThat(bytes(responses.getFirst())).isPositive();
     }
 
     @Test
-    void whatIsSentIsCountedAndWhoeverWaits() {
+    void recordsTrafficAndDelayedFetchMetrics() {
         BrokerMeters meters = partition.meters().broker();
         FetchMeters waiting = fetches.meters();
         fetch(1, 500);
@@ -208,7 +208,7 @@ class FetchInProgressTest {
         assertThat(waiting.waiting().partitions()).isZero();
         assertThat(waiting.consumerExpirations().count()).isZero();
         assertThat(meters.traffic(Traffic.FETCH_REQUESTS).count()).isEqualTo(1);
-        assertThat(meters.traffic(Traffic.BYTES_OUT).count()).isEqualTo(bytes(answers.getFirst()));
+        assertThat(meters.traffic(Traffic.BYTES_OUT).count()).isEqualTo(bytes(responses.getFirst()));
         assertThat(meters.traffic(Traffic.REPLICATION_BYTES_OUT).count()).isZero();
 
         fetch(0, 1, 1, 500, -1);
@@ -219,63 +219,63 @@ class FetchInProgressTest {
     }
 
     @Test
-    void anAppendWakesIt() {
+    void appendCompletesDelayedFetch() {
         fetch(1, 500);
-        assertThat(answers).isEmpty();
+        assertThat(responses).isEmpty();
 
         append("a");
         tasks.runDue();
 
-        assertThat(answers).hasSize(1);
-        assertThat(bytes(answers.getFirst())).isPositive();
+        assertThat(responses).hasSize(1);
+        assertThat(bytes(responses.getFirst())).isPositive();
         tasks.runForMs(1_000);
-        assertThat(answers).as("answers").hasSize(1);
+        assertThat(responses).as("answers").hasSize(1);
     }
 
     @Test
-    void itIsWokenOnlyWhenEnoughHasCome() {
+    void completesOnlyWhenMinBytesHaveAccumulated() {
         int size = batch("a").readableBytes();
         fetch(3 * size, 500);
         append("a");
         append("a");
         tasks.runDue();
-        assertThat(answers).isEmpty();
+        assertThat(responses).isEmpty();
 
         append("a");
         tasks.runDue();
 
-        assertThat(bytes(answers.getFirst())).isEqualTo(3 * size);
+        assertThat(bytes(responses.getFirst())).isEqualTo(3 * size);
     }
 
     @Test
-    void aChangeOfTheLeaderWakesIt() {
+    void leaderChangeCompletesDelayedFetch() {
         fetch(0, 0, 1, 500, 0);
 
         partition.apply(registration(2, 1, List.of(BROKER, 2), List.of(2)));
         tasks.runDue();
 
-        assertThat(data(answers.getFirst()).errorCode())
+        assertThat(data(responses.getFirst()).errorCode())
                 .isEqualTo(ErrorCode.FENCED_LEADER_EPOCH.code());
-        assertThat(data(answers.getFirst()).highWatermark()).isEqualTo(-1);
+        assertThat(data(responses.getFirst()).highWatermark()).isEqualTo(-1);
     }
 
     @Test
-    void anyNumberOfChangesWithoutConsequenceLeavesItWaiting() {
+    void keepsWaitingThroughIrrelevantStateChanges() {
         fetch(1, 500);
         for (int i = 0; i < 10; i++) {
             partition.apply(registration(BROKER, 0, List.of(BROKER), List.of(BROKER)));
         }
         tasks.runDue();
-        assertThat(answers).isEmpty();
+        assertThat(responses).isEmpty();
 
         append("a");
         tasks.runDue();
 
-        assertThat(answers).hasSize(1);
+        assertThat(responses).hasSize(1);
     }
 
     @Test
-    void errorsAreAnsweredAtOnce() {
+    void returnsErrorsImmediately() {
         append("a");
 
         fetch(0, 2, 1, 500, -1);
@@ -283,22 +283,22 @@ class FetchInProgressTest {
         fetch(0, 0, 1, 500, 999);
         fetch(5, 0, 1, 500, -1);
 
-        assertThat(answers)
-                .extracting(answer -> ErrorCode.of(data(answer).errorCode()))
+        assertThat(responses)
+                .extracting(response -> ErrorCode.of(data(response).errorCode()))
                 .containsExactly(
                         ErrorCode.OFFSET_OUT_OF_RANGE,
                         ErrorCode.OFFSET_OUT_OF_RANGE,
                         ErrorCode.UNKNOWN_LEADER_EPOCH,
                         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-        assertThat(answers).extracting(answer -> data(answer).lastStableOffset()).containsOnly(-1L);
+        assertThat(responses).extracting(response -> data(response).lastStableOffset()).containsOnly(-1L);
     }
 
     /// Otherwise a client with stale metadata would retry in a tight loop.
     @Test
-    void aPartitionThatIsNotThereDoesNotKeepItFromWaitingForAnother() {
-        fetch(of(0, 5));
+    void keepsWaitingDespiteUnknownPartition() {
+        fetch(requestFor(0, 5));
         tasks.runForMs(499);
-        assertThat(answers).isEmpty();
+        assertThat(responses).isEmpty();
 
         tasks.runForMs(1);
 
@@ -306,8 +306,8 @@ class FetchInProgressTest {
     }
 
     @Test
-    void anAppendWakesItThoughAnotherPartitionIsNotThere() {
-        fetch(of(0, 5));
+    void appendCompletesFetchDespiteUnknownPartition() {
+        fetch(requestFor(0, 5));
 
         append("a");
         tasks.runDue();
@@ -316,19 +316,19 @@ class FetchInProgressTest {
     }
 
     @Test
-    void aFollowerHearsAtOnceOfAPartitionThatIsNotThere() {
+    void reportsUnknownPartitionToFollowerImmediately() {
         partition.apply(registration(BROKER, 1, List.of(BROKER, 2), List.of(BROKER)));
-        fetch(of(0).replicaId(2));
-        assertThat(answers).isEmpty();
+        fetch(requestFor(0).replicaId(2));
+        assertThat(responses).isEmpty();
 
-        fetch(of(0, 5).replicaId(2));
+        fetch(requestFor(0, 5).replicaId(2));
 
         assertThat(errors()).containsExactly(ErrorCode.NONE, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     }
 
     @Test
-    void aPartitionThatGoesWhileItWaitsEndsTheWait() {
-        fetch(of(0, 5));
+    void partitionDeletionCompletesDelayedFetch() {
+        fetch(requestFor(0, 5));
 
         deleted = true;
         partition.close(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
@@ -338,9 +338,9 @@ class FetchInProgressTest {
     }
 
     @Test
-    void whoseConnectionEndsWaitsNoLonger() {
+    void cancelsDelayedFetchWhenConnectionCloses() {
         fetch(1, 500);
-        Runnable end = giveUp;
+        Runnable end = cancel;
         assertThat(end).isNotNull();
 
         loop.execute(end == null ? () -> {} : end);
@@ -348,24 +348,24 @@ class FetchInProgressTest {
         append("a");
         tasks.runForMs(1_000);
 
-        assertThat(answers).hasSize(1);
-        assertThat(answers.getFirst().responses()).isEmpty();
+        assertThat(responses).hasSize(1);
+        assertThat(responses.getFirst().responses()).isEmpty();
     }
 
     @Test
-    void aLoopThatHasEndedDoesNotHarmTheOneWhoAppends() {
+    void closedEventLoopDoesNotFailAppend() {
         fetch(1, 500);
         loop.close();
 
         append("a");
 
-        assertThat(answers).isEmpty();
+        assertThat(responses).isEmpty();
     }
 
     /// Appends from another thread at varying points while the fetch is being parked. The max wait
     /// is long, so a lost wake-up fails the test.
     @Test
-    void noWakeUpIsLostWhereverTheAppendFalls() throws Exception {
+    void neverLosesWakeUpOnConcurrentAppend() throws Exception {
         var threads =
                 new ThreadTasks(
                         logs.clock(),
@@ -378,27 +378,27 @@ class FetchInProgressTest {
             FetchService real = service.apply(pool);
             for (int round = 0; round < 500; round++) {
                 long offset = partition.log().logEndOffset();
-                var answered = new CompletableFuture<FetchResponse>();
+                var responseFuture = new CompletableFuture<FetchResponse>();
                 thread.execute(() -> {
                     var _ =
                             real.fetch(
-                                    at(offset),
+                                    requestAt(offset),
                                     VERSION,
                                     FetchAuthorization.ALLOW_ALL,
                                     thread,
-                                    answered::complete);
+                                    responseFuture::complete);
                 });
                 for (int i = 0; i < round % 100 * 50; i++) {
                     Thread.onSpinWait();
                 }
                 append("a");
-                answers.add(answered.get(10, TimeUnit.SECONDS));
+                responses.add(responseFuture.get(10, TimeUnit.SECONDS));
             }
         }
-        assertThat(answers).allMatch(answer -> bytes(answer) > 0);
+        assertThat(responses).allMatch(response -> bytes(response) > 0);
     }
 
-    private static FetchRequest at(long offset) {
+    private static FetchRequest requestAt(long offset) {
         var request =
                 new FetchRequest()
                         .minBytes(1)

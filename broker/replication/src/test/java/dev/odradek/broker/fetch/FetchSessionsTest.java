@@ -38,13 +38,13 @@ class FetchSessionsTest {
     }
 
     @Test
-    void withoutSlotsThereIsNoSession() {
+    void createsNoSessionWithoutCacheSlots() {
         assertThat(new FetchSessions(0, EVICTION_MS, new Random(5)).create(true, true, 1, 0))
                 .isNull();
     }
 
     @Test
-    void aFullHouseTurnsAnEqualAway() {
+    void fullCacheRejectsSessionOfEqualPriority() {
         create(false, 1, 0);
         create(false, 1, 0);
 
@@ -54,7 +54,7 @@ class FetchSessionsTest {
     }
 
     @Test
-    void aRejectionHoldsOnlyForTheSameCircumstances() {
+    void cachedRejectionExpiresWhenConditionsChange() {
         FetchSession first = requireNonNull(create(false, 1, 0));
         create(false, 1, 0);
         assertThat(create(false, 1, 10)).isNull();
@@ -83,7 +83,7 @@ class FetchSessionsTest {
     }
 
     @Test
-    void theOneUnusedForLongestGoesFirst() {
+    void evictsLeastRecentlyUsedSessionFirst() {
         FetchSession first = create(false, 9, 0);
         FetchSession second = create(false, 9, 10);
 
@@ -94,7 +94,7 @@ class FetchSessionsTest {
     }
 
     @Test
-    void theSmallestThatHadItsTimeGoesForALargerOne() {
+    void evictsSmallestEligibleSessionForLargerOne() {
         FetchSession large = create(false, 5, 0);
         FetchSession small = create(false, 2, 0);
         touch(large, 90);
@@ -108,7 +108,7 @@ class FetchSessionsTest {
     }
 
     @Test
-    void aFollowerTakesAConsumersPlaceAndNotTheOtherWay() {
+    void followerEvictsConsumerButNotViceVersa() {
         create(true, 1, 0);
         FetchSession consumer = create(false, 50, 0);
 
@@ -119,7 +119,7 @@ class FetchSessionsTest {
     }
 
     @Test
-    void anAbandonedFollowersSessionIsNoLossToAnybody() {
+    void consumerEvictsStaleFollowerSession() {
         create(true, 1, 0);
         create(true, 1, 0);
 
@@ -133,7 +133,7 @@ class FetchSessionsTest {
     }
 
     @Test
-    void theEpochAfterTheLastIsOne() {
+    void epochWrapsAroundToOne() {
         assertThat(FetchSession.nextEpoch(1)).isEqualTo(2);
         assertThat(FetchSession.nextEpoch(Integer.MAX_VALUE)).isEqualTo(1);
     }

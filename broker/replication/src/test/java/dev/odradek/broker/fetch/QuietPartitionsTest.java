@@ -52,8 +52,8 @@ class QuietPartitionsTest {
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(7));
     private final TaskQueue loop = tasks.queue("loop", 100);
-    private final List<FetchResponse> answers = new ArrayList<>();
-    private final List<Integer> found = new ArrayList<>();
+    private final List<FetchResponse> responses = new ArrayList<>();
+    private final List<Integer> lookedUp = new ArrayList<>();
     private final List<Partition> partitions = new ArrayList<>();
     private TestLogs logs;
     private FetchSessions sessions;
@@ -70,7 +70,7 @@ class QuietPartitionsTest {
         }
         PartitionLookup directory =
                 (_, _, index, _) -> {
-                    found.add(index);
+                    lookedUp.add(index);
                     return new PartitionLookup.Found(partitions.get(index));
                 };
         sessions = new FetchSessions(2, 100, new Random(1));
@@ -89,12 +89,12 @@ class QuietPartitionsTest {
 
     @AfterEach
     void close() {
-        answers.forEach(QuietPartitionsTest::release);
+        responses.forEach(QuietPartitionsTest::release);
         logs.close();
     }
 
-    private static void release(FetchResponse answer) {
-        answer.responses().stream()
+    private static void release(FetchResponse response) {
+        response.responses().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .forEach(each -> {
                     if (each.records() instanceof LogSlice slice && !slice.isEmpty()) {
@@ -109,14 +109,14 @@ class QuietPartitionsTest {
     }
 
     /// Creates a session with all partitions, none of which has new data.
-    private void settle() {
+    private void createIdleSession() {
         fetch(0, request(positions(0, 0, 0)));
-        sessionId = answers.getLast().sessionId();
+        sessionId = responses.getLast().sessionId();
         assertThat(sessionId).isPositive();
         epoch = 1;
         fetch(0, request(Map.of()));
-        found.clear();
-        answers.clear();
+        lookedUp.clear();
+        responses.clear();
     }
 
     private static Map<Integer, Long> positions(long... offsets) {
@@ -154,14 +154,14 @@ class QuietPartitionsTest {
         loop.execute(() -> {
             var _ =
                     fetches.fetch(
-                            request, VERSION, FetchAuthorization.ALLOW_ALL, loop, answers::add);
+                            request, VERSION, FetchAuthorization.ALLOW_ALL, loop, responses::add);
         });
         tasks.runDue();
     }
 
-    private List<PartitionData> told() {
-        assertThat(answers).hasSize(1);
-        return answers.getFirst().responses().stream()
+    private List<PartitionData> returnedPartitions() {
+        assertThat(responses).hasSize(1);
+        return responses.getFirst().responses().stream()
                 .map(FetchableTopicResponse::partitions)
                 .flatMap(List::stream)
                 .toList();
@@ -169,130 +169,130 @@ class QuietPartitionsTest {
 
     /// Matches Kafka, which examines every partition of the session on each fetch.
     @Test
-    void everyFetchCountsForPartitionsThatAreNotReadToo() {
+    void countsFetchForSkippedPartitions() {
         var counted = partitions.getFirst().meters().broker().traffic(Traffic.FETCH_REQUESTS);
-        settle();
+        createIdleSession();
         assertThat(counted.count()).as("the first fetch").isEqualTo(PARTITIONS);
 
         tasks.runForMs(5_000);
         fetch(0, request(Map.of()));
 
-        assertThat(found).isEmpty();
+        assertThat(lookedUp).isEmpty();
         assertThat(counted.count()).isEqualTo(3 * PARTITIONS);
     }
 
     @Test
-    void whatHasNothingNewIsNotReadAgain() {
-        settle();
+    void skipsUnchangedPartitions() {
+        createIdleSession();
 
         fetch(0, request(Map.of()));
 
-        assertThat(told()).isEmpty();
-        assertThat(found).isEmpty();
+        assertThat(returnedPartitions()).isEmpty();
+        assertThat(lookedUp).isEmpty();
     }
 
     @Test
-    void anAppendWakesTheFetchAndIsAllThatIsRead() {
-        settle();
+    void readsOnlyAppendedPartitionOnWakeUp() {
+        createIdleSession();
         fetch(500, request(Map.of()));
-        assertThat(answers).isEmpty();
+        assertThat(responses).isEmpty();
 
         append(1);
         tasks.runDue();
 
-        assertThat(told()).extracting(PartitionData::partitionIndex).containsExactly(1);
-        assertThat(found).containsOnly(1);
+        assertThat(returnedPartitions()).extracting(PartitionData::partitionIndex).containsExactly(1);
+        assertThat(lookedUp).containsOnly(1);
     }
 
     @Test
-    void anAppendThatCameWhileNobodyWaitedIsReadByTheNextFetch() {
-        settle();
+    void nextFetchReadsAppendBetweenFetches() {
+        createIdleSession();
         append(2);
 
         fetch(500, request(Map.of()));
 
-        assertThat(told()).extracting(PartitionData::partitionIndex).containsExactly(2);
+        assertThat(returnedPartitions()).extracting(PartitionData::partitionIndex).containsExactly(2);
     }
 
     @Test
-    void aPartitionThatWasReadAndHasNoMoreWakesTheNextFetchAllTheSame() {
-        settle();
+    void fullyReadPartitionStillWakesNextFetch() {
+        createIdleSession();
         for (long offset = 0; offset < 5; offset++) {
             append(0);
             fetch(500, request(Map.of(0, offset)));
-            assertThat(told()).extracting(PartitionData::highWatermark).containsExactly(offset + 1);
-            answers.forEach(QuietPartitionsTest::release);
-            answers.clear();
+            assertThat(returnedPartitions()).extracting(PartitionData::highWatermark).containsExactly(offset + 1);
+            responses.forEach(QuietPartitionsTest::release);
+            responses.clear();
         }
         fetch(500, request(Map.of(0, 5L)));
-        assertThat(answers).isEmpty();
+        assertThat(responses).isEmpty();
 
         append(0);
         tasks.runDue();
 
-        assertThat(told()).extracting(PartitionData::highWatermark).containsExactly(6L);
+        assertThat(returnedPartitions()).extracting(PartitionData::highWatermark).containsExactly(6L);
     }
 
     @Test
-    void anotherLeaderIsTold() {
-        settle();
+    void reportsLeaderChange() {
+        createIdleSession();
         fetch(500, request(Map.of()));
 
         partitions.get(1).apply(registration(2, 1, List.of(BROKER, 2), List.of(2)));
         tasks.runDue();
 
-        assertThat(told())
+        assertThat(returnedPartitions())
                 .extracting(PartitionData::errorCode)
                 .containsExactly(ErrorCode.FENCED_LEADER_EPOCH.code());
     }
 
     @Test
-    void anEpochThatTheFetcherDoesNotKnowIsFenced() {
+    void fencesStaleLeaderEpoch() {
         append(0);
         var request = request(positions(1, 0, 0));
         request.topics().getFirst().partitions().getFirst().currentLeaderEpoch(0);
         fetch(0, request);
-        sessionId = answers.getLast().sessionId();
+        sessionId = responses.getLast().sessionId();
         epoch = 1;
         fetch(0, request(Map.of()));
-        answers.clear();
+        responses.clear();
         partitions.get(0).apply(registration(BROKER, 1, List.of(BROKER), List.of(BROKER)));
 
         fetch(0, request(Map.of()));
 
-        assertThat(told())
+        assertThat(returnedPartitions())
                 .extracting(PartitionData::errorCode)
                 .containsExactly(ErrorCode.FENCED_LEADER_EPOCH.code());
     }
 
     @Test
-    void aLogThatBeginsLaterIsTold() {
+    void reportsNewLogStartOffset() {
         append(0);
         append(1);
         fetch(0, request(positions(1, 1, 0)));
-        sessionId = answers.getLast().sessionId();
+        sessionId = responses.getLast().sessionId();
         epoch = 1;
         fetch(0, request(Map.of()));
-        answers.clear();
+        responses.clear();
 
         partitions.get(1).log().deleteRecordsBefore(1);
         fetch(0, request(Map.of()));
 
-        assertThat(told()).extracting(PartitionData::logStartOffset).containsExactly(1L);
+        assertThat(returnedPartitions()).extracting(PartitionData::logStartOffset).containsExactly(1L);
     }
 
     @Test
-    void aFetcherThatGoesBackIsGivenWhatItAsksFor() {
+    void servesFetcherThatRewinds() {
         append(0);
         fetch(0, request(positions(1, 0, 0)));
-        sessionId = answers.getLast().sessionId();
+        sessionId = responses.getLast().sessionId();
         epoch = 1;
         fetch(0, request(Map.of()));
-        answers.clear();
+        responses.clear();
 
         fetch(0, request(Map.of(0, 0L)));
 
-        assertThat(told())
+        assertThat(returnedPartitions())
                 .singleElement()
                 .satisfies(data ->
                         assertThat(Objects.requireNonNull(data.records()).sizeBytes())
@@ -300,35 +300,35 @@ class QuietPartitionsTest {
     }
 
     @Test
-    void anotherIsolationIsReadAnew() {
-        settle();
+    void rereadsAllPartitionsWhenIsolationLevelChanges() {
+        createIdleSession();
 
         fetch(0, request(Map.of()).isolationLevel(READ_COMMITTED));
 
-        assertThat(told()).isEmpty();
-        assertThat(found).containsExactly(0, 1, 2);
+        assertThat(returnedPartitions()).isEmpty();
+        assertThat(lookedUp).containsExactly(0, 1, 2);
     }
 
     @Test
-    void aSessionThatHasEndedWatchesNothing() {
-        settle();
+    void closedSessionStopsWatchingPartitions() {
+        createIdleSession();
         fetch(500, request(Map.of()));
 
         sessions.remove(sessionId);
         append(0);
         tasks.runDue();
-        assertThat(answers).isEmpty();
+        assertThat(responses).isEmpty();
         tasks.runForMs(500);
 
         // The append is not lost: the fetch reads once more when its max wait expires.
-        assertThat(told()).extracting(PartitionData::partitionIndex).containsExactly(0);
+        assertThat(returnedPartitions()).extracting(PartitionData::partitionIndex).containsExactly(0);
     }
 
     /// Appends from another thread at varying points between fetches and during the wait. The max
     /// wait is long, so a lost wake-up fails the test.
     @Test
-    void noWakeUpIsLostWhereverTheAppendFalls() throws Exception {
-        settle();
+    void neverLosesWakeUpOnConcurrentAppend() throws Exception {
+        createIdleSession();
         var threads =
                 new ThreadTasks(
                         logs.clock(),
@@ -344,7 +344,7 @@ class QuietPartitionsTest {
                 // Like a client, include the partition that had records in the previous response.
                 int before = (index + PARTITIONS - 1) % PARTITIONS;
                 FetchRequest request = request(Map.of(before, offsets[before])).maxWaitMs(300_000);
-                var answered = new CompletableFuture<FetchResponse>();
+                var responseFuture = new CompletableFuture<FetchResponse>();
                 thread.execute(() -> {
                     var _ =
                             real.fetch(
@@ -352,19 +352,19 @@ class QuietPartitionsTest {
                                     VERSION,
                                     FetchAuthorization.ALLOW_ALL,
                                     thread,
-                                    answered::complete);
+                                    responseFuture::complete);
                 });
                 for (int i = 0; i < round % 100 * 50; i++) {
                     Thread.onSpinWait();
                 }
                 append(index);
                 offsets[index]++;
-                FetchResponse answer = answered.get(10, TimeUnit.SECONDS);
-                assertThat(answer.errorCode()).isZero();
-                assertThat(answer.responses().getFirst().partitions())
+                FetchResponse response = responseFuture.get(10, TimeUnit.SECONDS);
+                assertThat(response.errorCode()).isZero();
+                assertThat(response.responses().getFirst().partitions())
                         .extracting(PartitionData::partitionIndex)
                         .containsExactly(index);
-                release(answer);
+                release(response);
             }
         }
     }

@@ -58,7 +58,7 @@ class TopicSettingsTest {
     private static final int KIBIBYTE = 1024;
 
     /// Settings that are covered by other tests.
-    private static final Set<String> ELSEWHERE =
+    private static final Set<String> TESTED_ELSEWHERE =
             Set.of(
                     // ReplicationTest
                     "follower.replication.throttled.replicas",
@@ -96,7 +96,7 @@ class TopicSettingsTest {
 
     /// Exercises a new log and returns the observed result.
     private interface Probe {
-        Object see(TopicSettingsTest test, Partition partition, Runnable change);
+        Object observe(TopicSettingsTest test, Partition partition, Runnable change);
     }
 
     private static Case changes(
@@ -115,9 +115,9 @@ class TopicSettingsTest {
     }
 
     static Stream<Case> cases() {
-        Probe big = (test, at, change) -> test.taken(at, change, batch(500, 2 * KIBIBYTE));
-        Probe old = (test, at, change) -> test.taken(at, change, batch(500, 10));
-        Probe young = (test, at, change) -> test.taken(at, change, batch(5_000, 10));
+        Probe big = (test, at, change) -> test.appendAfterChange(at, change, batch(500, 2 * KIBIBYTE));
+        Probe old = (test, at, change) -> test.appendAfterChange(at, change, batch(500, 10));
+        Probe young = (test, at, change) -> test.appendAfterChange(at, change, batch(5_000, 10));
         Probe threeOf600KiB =
                 (test, at, change) -> test.segments(at, change, 600 * KIBIBYTE, 1, 1, 1);
         Probe threeSmall = (test, at, change) -> test.segments(at, change, 10, 1, 1, 1);
@@ -166,7 +166,7 @@ class TopicSettingsTest {
                         Map.of("retention.ms", "100"),
                         "file.delete.delay.ms",
                         "0",
-                        TopicSettingsTest::filesStay,
+                        TopicSettingsTest::deletedFilesRemain,
                         true,
                         false),
                 changes("index.interval.bytes", "0", TopicSettingsTest::indexEntries, 0L, 4L),
@@ -174,7 +174,7 @@ class TopicSettingsTest {
                 changes(
                         "max.decompressed.message.bytes",
                         "1000",
-                        (test, at, change) -> test.taken(at, change, gzipped(2 * KIBIBYTE)),
+                        (test, at, change) -> test.appendAfterChange(at, change, gzipped(2 * KIBIBYTE)),
                         "taken",
                         "INVALID_RECORD"),
                 changes(
@@ -263,20 +263,20 @@ class TopicSettingsTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void itHoldsFromTheMomentItChanges(Case each) {
+    void takesEffectImmediately(Case each) {
         LogConfig before = TopicLogs.of(TopicConfig.of(broker, each.given()));
         LogConfig after = TopicLogs.of(TopicConfig.of(broker, with(each.given(), each)));
 
-        Object unchanged = each.probe().see(this, led(0, before), () -> {});
+        Object unchanged = each.probe().observe(this, led(0, before), () -> {});
         Partition changed = led(1, before);
-        Object seen = each.probe().see(this, changed, () -> changed.log().reconfigure(after));
+        Object seen = each.probe().observe(this, changed, () -> changed.log().reconfigure(after));
 
         assertThat(unchanged).isEqualTo(each.before());
         assertThat(seen).isEqualTo(each.after());
     }
 
     @Test
-    void whatItCostsToWriteABatchAnewCounts() {
+    void recordsConversionMetricsForRecompressedBatch() {
         compression(led(0, topic(Map.of())), () -> {});
         assertThat(appender.conversionBytes().count()).isZero();
 
@@ -291,7 +291,7 @@ class TopicSettingsTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void theBrokerSetsItForAllTopics(Case each) {
+    void brokerDefaultAppliesToAllTopics(Case each) {
         Setting<?> setting = Objects.requireNonNull(Settings.of(Scope.TOPIC).get(each.setting()));
         for (Synonym synonym : setting.synonyms()) {
             if (synonym.factor() != 1) {
@@ -310,18 +310,18 @@ class TopicSettingsTest {
     }
 
     @Test
-    void noneThatIsActedOnIsMissing() {
-        var shown = new TreeSet<>(ELSEWHERE);
-        cases().forEach(each -> shown.add(each.setting()));
-        var claimed = new TreeSet<String>();
+    void coversEverySupportedSetting() {
+        var covered = new TreeSet<>(TESTED_ELSEWHERE);
+        cases().forEach(each -> covered.add(each.setting()));
+        var supported = new TreeSet<String>();
         Settings.of(Scope.TOPIC)
                 .forEach((name, setting) -> {
                     if (setting.supportLevel() == SupportLevel.SUPPORTED) {
-                        claimed.add(name);
+                        supported.add(name);
                     }
                 });
 
-        assertThat(shown).isEqualTo(claimed);
+        assertThat(covered).isEqualTo(supported);
     }
 
     private static Map<String, String> with(Map<String, String> given, Case each) {
@@ -365,7 +365,7 @@ class TopicSettingsTest {
 
     /// Looks up an offset by time in a log whose only record is large and compressed.
     private String lookUp(Partition partition, Runnable change, long timestamp) {
-        take(partition, gzipped(2 * KIBIBYTE));
+        append(partition, gzipped(2 * KIBIBYTE));
         change.run();
         return switch (OffsetQuery.lookUp(partition, timestamp, new ListOffsetsRequest())) {
             case OffsetQuery.Found found -> "offset " + found.offset();
@@ -373,17 +373,17 @@ class TopicSettingsTest {
         };
     }
 
-    private String take(Partition partition, ByteBuf batch) {
+    private String append(Partition partition, ByteBuf batch) {
         return switch (appender.append(
                 partition, batch, true, true, VerificationGuard.NONE, logs.clock().nanoTime())) {
             case BatchAppender.Appended _ -> "taken";
-            case BatchAppender.Rejected refused -> refused.error().name();
+            case BatchAppender.Rejected rejected -> rejected.error().name();
         };
     }
 
-    private String taken(Partition partition, Runnable change, ByteBuf batch) {
+    private String appendAfterChange(Partition partition, Runnable change, ByteBuf batch) {
         change.run();
-        return take(partition, batch);
+        return append(partition, batch);
     }
 
     /// Appends one keyed batch for each of `timestamps` and returns the segment count. With exactly
@@ -393,18 +393,18 @@ class TopicSettingsTest {
         change.run();
         if (timestamps.length == 2) {
             // Roll, so that settings that a segment reads only at creation take effect.
-            take(partition, batch(1, key, new byte[valueBytes]));
+            append(partition, batch(1, key, new byte[valueBytes]));
             partition.log().roll();
         }
         for (long timestamp : timestamps) {
-            take(partition, batch(timestamp, key, new byte[valueBytes]));
+            append(partition, batch(timestamp, key, new byte[valueBytes]));
         }
         return partition.log().segmentCount();
     }
 
     private long startAfterRetention(Partition partition, Runnable change) {
         for (int i = 0; i < 3; i++) {
-            take(partition, batch(500, new byte[] {1}, new byte[10]));
+            append(partition, batch(500, new byte[] {1}, new byte[10]));
         }
         change.run();
         partition.log().maintenance().applyRetention();
@@ -413,13 +413,13 @@ class TopicSettingsTest {
 
     private Compression compression(Partition partition, Runnable change) {
         change.run();
-        take(partition, batch(500, 1_000));
+        append(partition, batch(500, 1_000));
         return first(partition.log()).compression();
     }
 
     private long timestamp(Partition partition, Runnable change) {
         change.run();
-        take(partition, batch(500, 10));
+        append(partition, batch(500, 10));
         return first(partition.log()).maxTimestamp();
     }
 
@@ -442,17 +442,17 @@ class TopicSettingsTest {
             text.append("record ").append(i * 7919 % 1009).append(" of ").append(i % 97);
         }
         byte[] value = text.toString().getBytes(StandardCharsets.UTF_8);
-        take(partition, batch(500, null, value));
+        append(partition, batch(500, null, value));
         long first = partition.log().sizeBytes();
         change.run();
-        take(partition, batch(500, null, value));
+        append(partition, batch(500, null, value));
         return partition.log().sizeBytes() - first < first;
     }
 
     private long indexEntries(Partition partition, Runnable change) {
         change.run();
         for (int i = 0; i < 5; i++) {
-            take(partition, batch(500 + i, 10));
+            append(partition, batch(500 + i, 10));
         }
         partition.log().roll();
         try {
@@ -464,9 +464,9 @@ class TopicSettingsTest {
     }
 
     /// Returns whether the files of deleted segments still exist after a short wait.
-    private boolean filesStay(Partition partition, Runnable change) {
+    private boolean deletedFilesRemain(Partition partition, Runnable change) {
         change.run();
-        take(partition, batch(500, 10));
+        append(partition, batch(500, 10));
         partition.log().maintenance().applyRetention();
         boolean soon = partition.log().config().retention().fileDeleteDelayMs() == 0;
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);

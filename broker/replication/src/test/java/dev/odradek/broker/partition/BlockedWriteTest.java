@@ -41,7 +41,7 @@ class BlockedWriteTest {
     private static final List<Integer> BOTH = List.of(BROKER, 2);
 
     private final DiskGate gate = new DiskGate();
-    private final List<ErrorCode> decided = new CopyOnWriteArrayList<>();
+    private final List<ErrorCode> results = new CopyOnWriteArrayList<>();
     private TestLogs logs;
     private Partition partition;
 
@@ -82,14 +82,14 @@ class BlockedWriteTest {
     void replicatesCommitsAndReadsEarlierRecords() throws Exception {
         CompletableFuture<ErrorCode> blocked = blockedAppend();
 
-        CommitWaiter expired = _ -> decided.add(ErrorCode.REQUEST_TIMED_OUT);
+        CommitWaiter expired = _ -> results.add(ErrorCode.REQUEST_TIMED_OUT);
         partition.whenCommitted(1, expired);
-        partition.whenCommitted(1, decided::add);
+        partition.whenCommitted(1, results::add);
         partition.removeWaiter(expired);
         assertThat(followerFetches(0, 1)).isEqualTo(NONE);
         partition.checkFollowers();
 
-        assertThat(decided).containsExactly(NONE);
+        assertThat(results).containsExactly(NONE);
         assertThat(partition.inSyncFollowersAt(1)).containsExactly(2);
         var slice =
                 (LogSlice) partition.read(log -> log.read(0, 99, ReadBound.HIGH_WATERMARK, true));
@@ -108,7 +108,7 @@ class BlockedWriteTest {
         assertThat(partition.log().activeProducers()).hasSize(1);
         assertThat(partition.startVerification(8, (short) 0, 0, false))
                 .isInstanceOf(VerificationStart.Required.class);
-        assertThat(partition.deleteRecordsBefore(1, decided::add)).isEqualTo(NONE);
+        assertThat(partition.deleteRecordsBefore(1, results::add)).isEqualTo(NONE);
         assertThat(partition.log().logStartOffset()).isOne();
         partition.reconfigure(LogConfig.defaults().with(new FlushConfig(1, Long.MAX_VALUE)));
 
@@ -121,12 +121,12 @@ class BlockedWriteTest {
     void stepsDownAtOnceAndDoesNotAcknowledgeTheLateWrite() throws Exception {
         CompletableFuture<ErrorCode> blocked = blockedAppend();
         var queued = CompletableFuture.supplyAsync(() -> append(batch("queued")));
-        partition.whenCommitted(1, decided::add);
+        partition.whenCommitted(1, results::add);
 
         elect(2, 1);
 
         assertThat(partition.leadership()).isEqualTo(new Leadership.Following(1, 2));
-        assertThat(decided).containsExactly(NOT_LEADER_OR_FOLLOWER);
+        assertThat(results).containsExactly(NOT_LEADER_OR_FOLLOWER);
         assertThat(queued.get()).isEqualTo(NOT_LEADER_OR_FOLLOWER);
         var position = new CompletableFuture<Long>();
         assertThat(partition.whenWritten(() -> position.complete(partition.log().logEndOffset())))
@@ -140,11 +140,11 @@ class BlockedWriteTest {
     @Test
     void closesAtOnce() throws Exception {
         CompletableFuture<ErrorCode> blocked = blockedAppend();
-        partition.whenCommitted(1, decided::add);
+        partition.whenCommitted(1, results::add);
 
         partition.close(ErrorCode.KAFKA_STORAGE_ERROR);
 
-        assertThat(decided).containsExactly(ErrorCode.KAFKA_STORAGE_ERROR);
+        assertThat(results).containsExactly(ErrorCode.KAFKA_STORAGE_ERROR);
         gate.open();
         assertThat(blocked.get()).isEqualTo(NOT_LEADER_OR_FOLLOWER);
     }
@@ -204,10 +204,10 @@ class BlockedWriteTest {
         append(batch("other"));
         followerFetches(2, 1);
 
-        partition.whenCommitted(1, 0, decided::add);
-        partition.whenCommitted(1, 2, decided::add);
+        partition.whenCommitted(1, 0, results::add);
+        partition.whenCommitted(1, 2, results::add);
 
-        assertThat(decided).containsExactly(NOT_LEADER_OR_FOLLOWER, NONE);
+        assertThat(results).containsExactly(NOT_LEADER_OR_FOLLOWER, NONE);
     }
 
     @Test
@@ -236,7 +236,7 @@ class BlockedWriteTest {
     }
 
     @Test
-    void keepsWhatChangedDuringAnExchangeOfTheLog() throws Exception {
+    void keepsChangesMadeDuringLogReplacement() throws Exception {
         PartitionLog original = partition.log();
         PartitionLog copy = logs.partition(1).log();
         var exchanged =

@@ -22,7 +22,7 @@ class DirectoryPoolsTest {
                     });
 
     @Test
-    void aBlockedDirectoryDelaysOnlyTheRequestsThatNeedIt(@TempDir Path root) throws Exception {
+    void blockedDirectoryDelaysOnlyItsOwnRequests(@TempDir Path root) throws Exception {
         var disk = new CompletableFuture<Boolean>();
         try (var first = logs(root, "a");
                 var second = logs(root, "b");

@@ -43,7 +43,7 @@ class FollowersTest {
     private final Map<Integer, Long> epochs = new HashMap<>(Map.of(BROKER, 10L, 2, 20L, 3, 30L));
     private final Set<Integer> fenced = new HashSet<>();
     private final List<Proposal> proposals = new ArrayList<>();
-    private final List<Consumer<Result>> answers = new ArrayList<>();
+    private final List<Consumer<Result>> callbacks = new ArrayList<>();
 
     private final BrokerStates brokers =
             new BrokerStates() {
@@ -91,9 +91,9 @@ class FollowersTest {
                         BROKER,
                         clock,
                         brokers,
-                        (proposal, decided) -> {
+                        (proposal, callback) -> {
                             proposals.add(proposal);
-                            answers.add(decided);
+                            callbacks.add(callback);
                         },
                         () -> LAG_MS);
         meters = context.meters();
@@ -139,8 +139,8 @@ class FollowersTest {
                 List.of());
     }
 
-    private void answer(int partitionEpoch, Integer... isr) {
-        answers.removeFirst().accept(new Result(ErrorCode.NONE, 0, partitionEpoch, List.of(isr)));
+    private void acceptProposal(int partitionEpoch, Integer... isr) {
+        callbacks.removeFirst().accept(new Result(ErrorCode.NONE, 0, partitionEpoch, List.of(isr)));
     }
 
     private static List<Integer> ids(Proposal proposal) {
@@ -152,7 +152,7 @@ class FollowersTest {
     }
 
     @Test
-    void whatAllInSyncHaveIsCommitted() {
+    void commitsRecordsReplicatedToEntireIsr() {
         partition.apply(state(0, ALL));
         append();
         append();
@@ -167,19 +167,19 @@ class FollowersTest {
     }
 
     @Test
-    void whatTheControllerMakesOfProposalsIsCounted() {
+    void countsIsrExpandsShrinksAndFailedUpdates() {
         partition.apply(state(0, List.of(BROKER, 2)));
         fetch(3, 0);
-        answers.removeFirst().accept(Result.failed(ErrorCode.INELIGIBLE_REPLICA));
+        callbacks.removeFirst().accept(Result.failed(ErrorCode.INELIGIBLE_REPLICA));
         assertThat(meters.failedIsrUpdates().count()).isEqualTo(1);
 
         fetch(3, 0);
-        answer(1, BROKER, 2, 3);
+        acceptProposal(1, BROKER, 2, 3);
         nowMs += 2 * LAG_MS;
         append();
         nowMs += 2 * LAG_MS;
         partition.checkFollowers();
-        answer(2, BROKER);
+        acceptProposal(2, BROKER);
 
         assertThat(meters.isrExpands().count()).isEqualTo(1);
         assertThat(meters.isrShrinks().count()).isEqualTo(1);
@@ -187,7 +187,7 @@ class FollowersTest {
     }
 
     @Test
-    void whoIsNoReplicaIsRefusedAndMovesNothing() {
+    void rejectsFetchFromNonReplica() {
         partition.apply(state(0, List.of(BROKER, 2)));
         append();
 
@@ -200,7 +200,7 @@ class FollowersTest {
     }
 
     @Test
-    void anOldIncarnationIsRefused() {
+    void rejectsStaleBrokerEpoch() {
         partition.apply(state(0, List.of(BROKER, 2)));
         append();
 
@@ -210,7 +210,7 @@ class FollowersTest {
     }
 
     @Test
-    void aFollowerThatHasCaughtUpJoinsAndIsWaitedForFromTheQuestionOn() {
+    void caughtUpFollowerJoinsMaximalIsrWhenProposed() {
         partition.apply(state(0, List.of(BROKER, 2)));
         append();
         fetch(2, 1);
@@ -230,14 +230,14 @@ class FollowersTest {
         nowMs += 2 * LAG_MS;
         partition.checkFollowers();
         assertThat(highWatermark()).isEqualTo(1);
-        answer(1, BROKER, 2, 3);
+        acceptProposal(1, BROKER, 2, 3);
         assertThat(highWatermark()).isEqualTo(1);
         fetch(3, 2);
         assertThat(highWatermark()).isEqualTo(2);
     }
 
     @Test
-    void nobodyJoinsBeforeItHasReachedTheStartOfTheEpoch() {
+    void followerJoinsIsrOnlyAfterReachingEpochStartOffset() {
         partition.apply(state(0, ALL));
         append();
         append();
@@ -251,7 +251,7 @@ class FollowersTest {
     }
 
     @Test
-    void whoIsFencedNeitherJoinsNorHoldsTheOthersUp() {
+    void fencedFollowerNeitherJoinsIsrNorBlocksCommit() {
         partition.apply(state(0, List.of(BROKER, 2)));
         fenced.add(3);
         append();
@@ -268,7 +268,7 @@ class FollowersTest {
     }
 
     @Test
-    void whoIsBehindForTooLongLeavesAndIsWaitedForUntilTheControllerHasDecided() {
+    void laggingFollowerBlocksCommitUntilControllerShrinksIsr() {
         partition.apply(state(0, ALL));
         append();
         fetch(2, 1);
@@ -284,13 +284,13 @@ class FollowersTest {
         assertThat(ids(proposals.getFirst())).containsExactly(BROKER, 2);
         assertThat(highWatermark()).isEqualTo(1);
 
-        answer(1, BROKER, 2);
+        acceptProposal(1, BROKER, 2);
         partition.apply(state(1, List.of(BROKER, 2)));
         assertThat(highWatermark()).isEqualTo(2);
     }
 
     @Test
-    void whoHasLeftIsWaitedForUntilTheMetadataTellsHowManyMustBeInSync() {
+    void removedFollowerBlocksCommitUntilMetadataConfirmsMinIsr() {
         partition.apply(state(0, ALL));
         nowMs += LAG_MS + 1;
         append();
@@ -299,7 +299,7 @@ class FollowersTest {
         append();
         fetch(2, 2);
         partition.checkFollowers();
-        answer(1, BROKER, 2);
+        acceptProposal(1, BROKER, 2);
         assertThat(highWatermark()).isZero();
 
         // The minimum was raised before the controller removed broker 3, so broker 3 can still be
@@ -313,12 +313,12 @@ class FollowersTest {
     /// Broker 3 was in the ELR while the ISR was below the minimum. Adding broker 2 satisfies only
     /// the old minimum.
     @Test
-    void whoIsEligibleIsWaitedForUntilTheMetadataTellsHowManyMustBeInSync() {
+    void eligibleReplicaBlocksCommitUntilMetadataConfirmsMinIsr() {
         partition.reconfigure(LogConfig.defaults().with(new ReplicaConfig(2, false)));
         partition.apply(state(0, List.of(BROKER)));
         append();
         fetch(2, 1);
-        answer(1, BROKER, 2);
+        acceptProposal(1, BROKER, 2);
         assertThat(highWatermark()).isZero();
 
         partition.reconfigure(LogConfig.defaults().with(new ReplicaConfig(3, false)));
@@ -328,27 +328,27 @@ class FollowersTest {
     }
 
     @Test
-    void theControllersRemovalOfAFencedFollowerCommitsAtOnce() {
+    void commitsImmediatelyWhenControllerRemovesFencedFollower() {
         partition.apply(state(0, ALL));
         append();
         fetch(2, 1);
-        List<ErrorCode> told = new ArrayList<>();
-        partition.whenCommitted(1, told::add);
+        List<ErrorCode> results = new ArrayList<>();
+        partition.whenCommitted(1, results::add);
 
         fenced.add(3);
         partition.apply(state(1, List.of(BROKER, 2)));
 
-        assertThat(told).containsExactly(ErrorCode.NONE);
+        assertThat(results).containsExactly(ErrorCode.NONE);
     }
 
     @Test
-    void metadataThatTellsWhatAnAnswerToldLeavesALaterQuestionOpen() {
+    void metadataOfEarlierIsrChangeKeepsLaterProposalPending() {
         partition.apply(state(0, List.of(BROKER)));
         fetch(2, 0);
         append();
         assertThat(highWatermark()).isZero();
         fetch(3, 1);
-        answer(1, BROKER, 2);
+        acceptProposal(1, BROKER, 2);
         assertThat(ids(proposals.getLast())).containsExactly(BROKER, 2, 3);
 
         partition.apply(state(0, List.of(BROKER)));
@@ -358,14 +358,14 @@ class FollowersTest {
     }
 
     @Test
-    void aRefusedReplicaIsWaitedForNoMore() {
+    void ineligibleReplicaLeavesMaximalIsr() {
         partition.apply(state(0, List.of(BROKER)));
         fetch(2, 0);
         append();
         fenced.add(2);
         assertThat(highWatermark()).isZero();
 
-        answers.removeFirst().accept(Result.failed(ErrorCode.INELIGIBLE_REPLICA));
+        callbacks.removeFirst().accept(Result.failed(ErrorCode.INELIGIBLE_REPLICA));
 
         assertThat(leading().maximalIsr()).containsExactly(BROKER);
         assertThat(highWatermark()).isEqualTo(1);
@@ -373,10 +373,10 @@ class FollowersTest {
     }
 
     @Test
-    void anAnswerThatLeavesItOpenIsAskedAgainLater() {
+    void retriesProposalLaterAfterInconclusiveResponse() {
         partition.apply(state(0, List.of(BROKER)));
         fetch(2, 0);
-        answers.removeFirst().accept(Result.failed(ErrorCode.INVALID_UPDATE_VERSION));
+        callbacks.removeFirst().accept(Result.failed(ErrorCode.INVALID_UPDATE_VERSION));
         fetch(3, 0);
         assertThat(proposals).hasSize(1);
         assertThat(leading().maximalIsr()).containsExactly(BROKER, 2);
@@ -386,23 +386,23 @@ class FollowersTest {
         assertThat(proposals.getLast()).isEqualTo(proposals.getFirst());
 
         partition.apply(state(1, List.of(BROKER, 2)));
-        answers.removeFirst().accept(new Result(ErrorCode.NONE, 0, 1, List.of(BROKER, 2)));
+        callbacks.removeFirst().accept(new Result(ErrorCode.NONE, 0, 1, List.of(BROKER, 2)));
         fetch(3, 0);
         assertThat(ids(proposals.getLast())).containsExactly(BROKER, 2, 3);
     }
 
     @Test
-    void anUnexpectedErrorIsTriedAgain() {
+    void retriesProposalAfterUnexpectedError() {
         partition.apply(state(0, List.of(BROKER)));
         fetch(2, 0);
 
-        answers.removeFirst().accept(Result.failed(ErrorCode.UNKNOWN_SERVER_ERROR));
+        callbacks.removeFirst().accept(Result.failed(ErrorCode.UNKNOWN_SERVER_ERROR));
 
         assertThat(proposals).hasSize(2);
     }
 
     @Test
-    void withTooFewInSyncNothingIsCommittedThoughAllHaveIt() {
+    void doesNotCommitBelowMinIsrEvenIfReplicated() {
         partition = partition(1, LogConfig.defaults().with(new ReplicaConfig(2, false)));
         partition.apply(state(0, List.of(BROKER)));
         fenced.addAll(List.of(2, 3));
@@ -415,19 +415,19 @@ class FollowersTest {
     }
 
     @Test
-    void deletionIsDoneWhenNobodyAliveHasTheRecords() {
+    void deleteRecordsCompletesWhenAllLiveReplicasHaveDeleted() {
         partition.apply(state(0, ALL));
         append();
         fetch(2, 1);
         fetch(3, 1);
-        List<ErrorCode> told = new ArrayList<>();
-        assertThat(partition.deleteRecordsBefore(1, told::add)).isEqualTo(ErrorCode.NONE);
-        assertThat(told).isEmpty();
+        List<ErrorCode> results = new ArrayList<>();
+        assertThat(partition.deleteRecordsBefore(1, results::add)).isEqualTo(ErrorCode.NONE);
+        assertThat(results).isEmpty();
 
         fenced.add(3);
         partition.onFollowerFetch(new FollowerFetch(2, 20, 0, 1, 1));
 
-        assertThat(told).containsExactly(ErrorCode.NONE);
+        assertThat(results).containsExactly(ErrorCode.NONE);
         assertThat(partition.lowWatermark()).isEqualTo(1);
     }
 }

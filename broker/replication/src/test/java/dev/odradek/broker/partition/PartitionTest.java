@@ -64,7 +64,7 @@ class PartitionTest {
     }
 
     @Test
-    void aLoneReplicaIsEnoughWhateverTheTopicAsksFor() {
+    void singleReplicaSatisfiesAnyMinIsr() {
         Partition partition = logs.partition(TestLogs.TOPIC, 0, TWO_IN_SYNC);
         partition.apply(registration(BROKER, 0, List.of(BROKER), List.of(BROKER)));
 
@@ -73,7 +73,7 @@ class PartitionTest {
     }
 
     @Test
-    void withTooFewInSyncNothingIsCommitted() {
+    void doesNotCommitBelowMinIsr() {
         Partition partition = logs.partition(TestLogs.TOPIC, 0, TWO_IN_SYNC);
         partition.apply(registration(BROKER, 0, List.of(BROKER, 2), List.of(BROKER)));
 
@@ -85,7 +85,7 @@ class PartitionTest {
     }
 
     @Test
-    void aWriterOfAnEpochThatIsOverIsRefused() {
+    void rejectsAppendWithStaleLeaderEpoch() {
         Partition partition = logs.led(0);
         partition.apply(registration(BROKER, 4, List.of(BROKER), List.of(BROKER)));
 
@@ -101,33 +101,33 @@ class PartitionTest {
     }
 
     @Test
-    void waitersAreToldOnceInOrderAndWithTheLockFree() throws Exception {
+    void notifiesWaitersOnceInOrderOutsideLock() throws Exception {
         Partition partition = logs.partition(0);
         partition.apply(registration(BROKER, 0, List.of(BROKER, 2), List.of(BROKER, 2)));
         assertThat(append(partition)).isEqualTo(ErrorCode.NONE);
         assertThat(append(partition)).isEqualTo(ErrorCode.NONE);
-        List<String> told = new ArrayList<>();
+        List<String> results = new ArrayList<>();
         List<Boolean> free = new ArrayList<>();
-        partition.whenCommitted(2, error -> told.add("second " + error));
+        partition.whenCommitted(2, error -> results.add("second " + error));
         partition.whenCommitted(
                 1,
                 error -> {
-                    told.add("first " + error);
-                    free.add(anotherThreadGetsIn(partition));
+                    results.add("first " + error);
+                    free.add(isLockFree(partition));
                 });
-        CommitWaiter forgotten = error -> told.add("forgotten " + error);
-        partition.whenCommitted(1, forgotten);
-        partition.removeWaiter(forgotten);
-        assertThat(told).isEmpty();
+        CommitWaiter removed = error -> results.add("forgotten " + error);
+        partition.whenCommitted(1, removed);
+        partition.removeWaiter(removed);
+        assertThat(results).isEmpty();
 
         partition.apply(registration(BROKER, 0, List.of(BROKER, 2), List.of(BROKER)));
         partition.apply(registration(2, 1, List.of(BROKER, 2), List.of(2)));
 
-        assertThat(told).containsExactly("first NONE", "second NONE");
+        assertThat(results).containsExactly("first NONE", "second NONE");
         assertThat(free).containsExactly(true);
     }
 
-    private static boolean anotherThreadGetsIn(Partition partition) {
+    private static boolean isLockFree(Partition partition) {
         var thread = new Thread(() -> partition.removeWaiter(_ -> {}));
         thread.start();
         try {
@@ -138,23 +138,23 @@ class PartitionTest {
     }
 
     @Test
-    void waitersOfALostLeadershipAreRefused() {
+    void failsWaitersOnLeadershipLoss() {
         Partition partition = logs.partition(0);
         partition.apply(registration(BROKER, 0, List.of(BROKER, 2), List.of(BROKER, 2)));
         assertThat(append(partition)).isEqualTo(ErrorCode.NONE);
-        List<ErrorCode> told = new ArrayList<>();
-        partition.whenCommitted(1, told::add);
+        List<ErrorCode> results = new ArrayList<>();
+        partition.whenCommitted(1, results::add);
 
         partition.apply(registration(2, 1, List.of(BROKER, 2), List.of(2)));
-        partition.whenCommitted(1, told::add);
+        partition.whenCommitted(1, results::add);
 
-        assertThat(told)
+        assertThat(results)
                 .containsExactly(
                         ErrorCode.NOT_LEADER_OR_FOLLOWER, ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
 
     @Test
-    void aClientIsFencedByTheEpochItBelievesIn() {
+    void validatesClientLeaderEpoch() {
         Partition partition = logs.partition(0);
         partition.apply(registration(BROKER, 5, List.of(BROKER), List.of(BROKER)));
 
@@ -167,7 +167,7 @@ class PartitionTest {
     }
 
     @Test
-    void anOlderDecisionIsIgnored() {
+    void ignoresOlderPartitionState() {
         Partition partition = logs.partition(0);
         partition.apply(registration(BROKER, 5, List.of(BROKER), List.of(BROKER)));
 
@@ -177,19 +177,19 @@ class PartitionTest {
     }
 
     @Test
-    void watchersHearOfAppendsAndChangesUntilTheyLeave() {
+    void notifiesListenersUntilRemoved() {
         Partition partition = logs.led(0);
-        List<String> heard = new ArrayList<>();
+        List<String> events = new ArrayList<>();
         var watcher =
                 new PartitionListener() {
                     @Override
                     public void onProgress(int sizeBytes) {
-                        heard.add("progress");
+                        events.add("progress");
                     }
 
                     @Override
                     public void onChange() {
-                        heard.add("change");
+                        events.add("change");
                     }
                 };
         partition.watch(watcher);
@@ -198,27 +198,27 @@ class PartitionTest {
         partition.unwatch(watcher);
         partition.apply(registration(BROKER, 1, List.of(BROKER), List.of(BROKER)));
 
-        assertThat(heard).containsExactly("progress", "change");
+        assertThat(events).containsExactly("progress", "change");
     }
 
     @Test
-    void whereAFlushIsAskedForNothingIsCommittedBeforeIt() throws InterruptedException {
+    void commitsOnlyAfterRequiredFlush() throws InterruptedException {
         Partition partition =
                 logs.partition(
                         TestLogs.TOPIC,
                         0,
                         LogConfig.defaults().with(new FlushConfig(1, Long.MAX_VALUE)));
         partition.apply(registration(BROKER, 0, List.of(BROKER), List.of(BROKER)));
-        var told = new LinkedBlockingQueue<ErrorCode>();
+        var results = new LinkedBlockingQueue<ErrorCode>();
 
         assertThat(append(partition)).isEqualTo(ErrorCode.NONE);
-        partition.whenCommitted(1, told::add);
-        assertThat(told.poll(30, TimeUnit.SECONDS)).isEqualTo(ErrorCode.NONE);
+        partition.whenCommitted(1, results::add);
+        assertThat(results.poll(30, TimeUnit.SECONDS)).isEqualTo(ErrorCode.NONE);
         assertThat(partition.log().recoveryPoint()).isEqualTo(1);
 
         assertThat(append(partition, false)).isEqualTo(ErrorCode.NONE);
-        if (partition.whenFlushed(2, told::add)) {
-            assertThat(told.poll(30, TimeUnit.SECONDS)).isEqualTo(ErrorCode.NONE);
+        if (partition.whenFlushed(2, results::add)) {
+            assertThat(results.poll(30, TimeUnit.SECONDS)).isEqualTo(ErrorCode.NONE);
         }
         assertThat(partition.log().recoveryPoint()).isEqualTo(2);
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("NullAway.Init") // initialized in open()
 class FullDirectoryTest {
     private static final long SEED = Long.getLong("seed", 1);
-    private static final long PLENTY = 1L << 40;
+    private static final long LARGE_CAPACITY_BYTES = 1L << 40;
 
     private ReplicaCluster cluster;
 
@@ -37,8 +37,8 @@ class FullDirectoryTest {
         return cluster.replica(leader, 0).append(batch("b"), AppendOrigin.CLIENT, false);
     }
 
-    private void isWhole(long offset) {
-        cluster.nodes.values().forEach(node -> node.disk.capacityBytes(PLENTY));
+    private void freeSpaceAndAssertRecovered(long offset) {
+        cluster.nodes.values().forEach(node -> node.disk.capacityBytes(LARGE_CAPACITY_BYTES));
         cluster.tasks.runForMs(5_000);
         assertThat(cluster.registration(0).isr()).containsExactlyInAnyOrder(1, 2, 3);
         for (int id = 1; id <= 3; id++) {
@@ -47,7 +47,7 @@ class FullDirectoryTest {
     }
 
     @Test
-    void anotherLeadsUntilThereIsSpace() {
+    void movesLeadershipWhileDiskIsFull() {
         fill(1);
         assertThat(tryAppend(1)).isInstanceOf(Rejected.class);
         cluster.tasks.runForMs(1_500);
@@ -59,11 +59,11 @@ class FullDirectoryTest {
         cluster.tasks.runForMs(5_000);
         assertThat(cluster.registration(0).isr()).containsExactly(2, 3);
 
-        isWhole(2);
+        freeSpaceAndAssertRecovered(2);
     }
 
     @Test
-    void aFollowerLeavesTheInSyncSetBeforeItsLagIsNoticed() {
+    void fullFollowerLeavesIsrBeforeLagTimeout() {
         fill(3);
         cluster.append(1, 0, "b");
 
@@ -74,13 +74,13 @@ class FullDirectoryTest {
                 .isTrue();
         assertThat(cluster.registration(0).isr()).containsExactly(1, 2);
 
-        isWhole(2);
+        freeSpaceAndAssertRecovered(2);
     }
 
     /// The follower's replica of an idle partition is caught up, although it cannot copy new
     /// records.
     @Test
-    void aFollowerWithoutSpaceIsNotTakenBackForWhatItHas() {
+    void fullFollowerDoesNotRejoinIsrOfIdlePartition() {
         cluster.create(1, 1, 1, 2, 3);
         cluster.append(1, 1, "a");
         cluster.tasks.runForMs(1_000);
@@ -93,11 +93,11 @@ class FullDirectoryTest {
         cluster.tasks.runForMs(100);
         assertThat(cluster.replica(1, 1).log().highWatermark()).isEqualTo(2);
 
-        isWhole(2);
+        freeSpaceAndAssertRecovered(2);
     }
 
     @Test
-    void aReplicaThatCannotBeMadeForWantOfSpaceIsMadeOnceThereIsSome() {
+    void createsReplicaOnceSpaceIsAvailable() {
         fill(1);
         cluster.create(1, 1, 1, 2, 3);
         cluster.tasks.runForMs(3_000);
@@ -107,14 +107,14 @@ class FullDirectoryTest {
         cluster.append(leader, 1, "a");
         cluster.tasks.runForMs(1_000);
 
-        isWhole(1);
+        freeSpaceAndAssertRecovered(1);
         assertThat(cluster.registration(1).isr()).containsExactlyInAnyOrder(1, 2, 3);
         assertThat(cluster.replica(1, 1).log().highWatermark()).isEqualTo(1);
     }
 
     /// Reads continue, and appends resume as soon as one broker has space.
     @Test
-    void wherePartitionsHaveNoSpaceAnywhereOneStillLeads() {
+    void keepsLeaderWhenAllReplicasAreFull() {
         List.of(1, 2, 3).forEach(this::fill);
         for (int i = 0; i < 20; i++) {
             int leader = cluster.registration(0).leader();
@@ -128,6 +128,6 @@ class FullDirectoryTest {
             cluster.tasks.runForMs(1_000);
         }
 
-        isWhole(1);
+        freeSpaceAndAssertRecovered(1);
     }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class ReplicaChangesTest {
     private static final long SEED = Long.getLong("seed", 1);
 
-    private final List<ErrorCode> told = new ArrayList<>();
+    private final List<ErrorCode> results = new ArrayList<>();
     private ReplicaCluster cluster;
 
     @BeforeEach
@@ -35,7 +35,7 @@ class ReplicaChangesTest {
         return cluster.replica(broker, 0).log().highWatermark();
     }
 
-    private void settle(long offset) {
+    private void awaitReplicated(long offset) {
         assertThat(
                         cluster.tasks.runUntil(
                                 () ->
@@ -49,28 +49,28 @@ class ReplicaChangesTest {
     }
 
     @Test
-    void aLeaderThatHasNotHeardOfItsSuccessorCommitsNothing() {
+    void staleLeaderCommitsNothing() {
         cluster.create(0, 1, 1, 2, 3);
         cluster.tasks.runForMs(100);
         cluster.unreachable.add(1);
         cluster.append(1, 0, "lost");
-        cluster.replica(1, 0).whenCommitted(1, told::add);
+        cluster.replica(1, 0).whenCommitted(1, results::add);
 
         cluster.publish(Set.of(2, 3), ReplicaCluster.change(0, 2, 2, 3));
         cluster.tasks.runDue();
         cluster.append(2, 0, "kept");
         cluster.tasks.runForMs(3L * ReplicaNode.LAG_MS);
-        assertThat(told).isEmpty();
+        assertThat(results).isEmpty();
         assertThat(highWatermark(1)).isZero();
 
         cluster.elect(0, 2, 2, 3);
         cluster.unreachable.clear();
-        settle(1);
-        assertThat(told).containsExactly(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        awaitReplicated(1);
+        assertThat(results).containsExactly(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
 
     @Test
-    void nothingIsCommittedWithFewerInSyncReplicasThanAreNeeded() {
+    void doesNotCommitBelowMinIsr() {
         cluster.nodes
                 .values()
                 .forEach(node ->
@@ -79,11 +79,11 @@ class ReplicaChangesTest {
         cluster.tasks.runForMs(100);
         cluster.unreachable.addAll(Set.of(2, 3));
         cluster.append(1, 0, "a");
-        cluster.replica(1, 0).whenCommitted(1, told::add);
+        cluster.replica(1, 0).whenCommitted(1, results::add);
 
         cluster.tasks.runForMs(3L * ReplicaNode.LAG_MS);
         assertThat(cluster.registration(0).isr()).containsExactly(1);
-        assertThat(told).isEmpty();
+        assertThat(results).isEmpty();
         assertThat(highWatermark(1)).isZero();
         assertThat(cluster.replica(1, 0).append(batch("b"), AppendOrigin.CLIENT, true))
                 .isInstanceOfSatisfying(
@@ -93,25 +93,25 @@ class ReplicaChangesTest {
                                         .isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS));
 
         cluster.unreachable.clear();
-        settle(1);
-        assertThat(told).containsExactly(ErrorCode.NONE);
+        awaitReplicated(1);
+        assertThat(results).containsExactly(ErrorCode.NONE);
     }
 
     /// Coordinators respond and consumers resume reading on this notification.
     @Test
-    void readersHearOfEveryStepOfTheHighWatermark() {
+    void notifiesListenersOfEachHighWatermarkAdvance() {
         cluster.create(0, 1, 1, 2);
         cluster.unreachable.addAll(Set.of(2, 3));
         cluster.append(1, 0, "a");
         cluster.append(1, 0, "b");
-        List<Long> heard = new ArrayList<>();
+        List<Long> highWatermarks = new ArrayList<>();
         cluster.replica(1, 0)
                 .watch(
                         new PartitionListener() {
                             @Override
                             public void onProgress(int sizeBytes) {
                                 assertThat(sizeBytes).isPositive();
-                                heard.add(highWatermark(1));
+                                highWatermarks.add(highWatermark(1));
                             }
 
                             @Override
@@ -126,11 +126,11 @@ class ReplicaChangesTest {
                     .isEqualTo(ErrorCode.NONE);
         }
 
-        assertThat(heard).containsExactly(1L, 2L);
+        assertThat(highWatermarks).containsExactly(1L, 2L);
     }
 
     @Test
-    void aTopicMadeAnewUnderItsNameHasNothingOfTheOldOne() {
+    void recreatedTopicHasNoRecordsOfOldTopic() {
         cluster.create(0, 1, 1, 2, 3);
         for (int i = 0; i < 5; i++) {
             cluster.append(1, 0, "old");
@@ -141,14 +141,14 @@ class ReplicaChangesTest {
         cluster.tasks.runDue();
         cluster.append(1, 0, "new");
 
-        settle(1);
+        awaitReplicated(1);
     }
 
     @Test
-    void aReplicaThatWasTakenAwayComesBackWithAllRecords() {
+    void removedReplicaCatchesUpWhenAddedAgain() {
         cluster.create(0, 1, 1, 2, 3);
         cluster.append(1, 0, "a");
-        settle(1);
+        awaitReplicated(1);
 
         cluster.publish(replicas(1, 2));
         cluster.append(1, 0, "b");
@@ -157,7 +157,7 @@ class ReplicaChangesTest {
         cluster.append(1, 0, "c");
         cluster.tasks.runDue();
 
-        settle(3);
+        awaitReplicated(3);
         cluster.tasks.runForMs(1_000);
         assertThat(cluster.registration(0).isr()).containsExactlyInAnyOrder(1, 2, 3);
     }

@@ -64,7 +64,7 @@ final class ReplicaCluster {
     boolean oneRequestAtATime;
 
     /// Corrupts the records that leaders send.
-    Consumer<ByteBuf> damage = _ -> {};
+    Consumer<ByteBuf> corruption = _ -> {};
 
     private final List<TestChannel> channels = new ArrayList<>();
     private final Map<Integer, Long> epochs = new HashMap<>();
@@ -213,44 +213,44 @@ final class ReplicaCluster {
         return java.util.Objects.requireNonNull(image.topics().partition(TOPIC, partition));
     }
 
-    void alter(AlterPartitionRequest request, Consumer<AlterPartitionResponse> answer) {
+    void alter(AlterPartitionRequest request, Consumer<AlterPartitionResponse> result) {
         var response = new AlterPartitionResponse();
         for (var topic : request.topics()) {
-            var answered = new AlterPartitionResponse.TopicData().topicId(topic.topicId());
-            response.topics().add(answered);
+            var topicResponse = new AlterPartitionResponse.TopicData().topicId(topic.topicId());
+            response.topics().add(topicResponse);
             for (var partition : topic.partitions()) {
-                answered.partitions().add(alter(partition));
+                topicResponse.partitions().add(alter(partition));
             }
         }
-        answer.accept(response);
+        result.accept(response);
     }
 
-    private AlterPartitionResponse.PartitionData alter(AlterPartitionRequest.PartitionData asked) {
-        var answer =
-                new AlterPartitionResponse.PartitionData().partitionIndex(asked.partitionIndex());
-        PartitionRegistration known = registration(asked.partitionIndex());
-        if (known.leaderEpoch() != asked.leaderEpoch()) {
-            return answer.errorCode(ErrorCode.FENCED_LEADER_EPOCH.code());
+    private AlterPartitionResponse.PartitionData alter(AlterPartitionRequest.PartitionData requested) {
+        var result =
+                new AlterPartitionResponse.PartitionData().partitionIndex(requested.partitionIndex());
+        PartitionRegistration known = registration(requested.partitionIndex());
+        if (known.leaderEpoch() != requested.leaderEpoch()) {
+            return result.errorCode(ErrorCode.FENCED_LEADER_EPOCH.code());
         }
-        if (known.partitionEpoch() != asked.partitionEpoch()) {
-            return answer.errorCode(ErrorCode.INVALID_UPDATE_VERSION.code());
+        if (known.partitionEpoch() != requested.partitionEpoch()) {
+            return result.errorCode(ErrorCode.INVALID_UPDATE_VERSION.code());
         }
         boolean eligible =
-                asked.newIsrWithEpochs().stream()
+                requested.newIsrWithEpochs().stream()
                         .allMatch(member -> member.brokerEpoch() == epoch(member.brokerId()));
         if (!eligible) {
-            return answer.errorCode(ErrorCode.INELIGIBLE_REPLICA.code());
+            return result.errorCode(ErrorCode.INELIGIBLE_REPLICA.code());
         }
         List<Integer> isr =
-                asked.newIsrWithEpochs().stream()
+                requested.newIsrWithEpochs().stream()
                         .map(AlterPartitionRequest.BrokerState::brokerId)
                         .toList();
         publish(
                 new PartitionChangeRecord()
                         .topicId(TOPIC_ID)
-                        .partitionId(asked.partitionIndex())
+                        .partitionId(requested.partitionIndex())
                         .isr(isr));
-        return answer.leaderId(known.leader())
+        return result.leaderId(known.leader())
                 .leaderEpoch(known.leaderEpoch())
                 .partitionEpoch(known.partitionEpoch() + 1)
                 .isr(isr);
@@ -259,15 +259,15 @@ final class ReplicaCluster {
     /// Handles AssignReplicasToDirs. A replica in a lost directory leaves the ISR and loses
     /// leadership.
     void assign(
-            AssignReplicasToDirsRequest request, Consumer<AssignReplicasToDirsResponse> answer) {
+            AssignReplicasToDirsRequest request, Consumer<AssignReplicasToDirsResponse> result) {
         for (var directory : request.directories()) {
             for (var topic : directory.topics()) {
-                for (var asked : topic.partitions()) {
-                    place(request.brokerId(), asked.partitionIndex(), directory.id());
+                for (var requested : topic.partitions()) {
+                    place(request.brokerId(), requested.partitionIndex(), directory.id());
                 }
             }
         }
-        answer.accept(new AssignReplicasToDirsResponse());
+        result.accept(new AssignReplicasToDirsResponse());
     }
 
     private void place(int brokerId, int partition, Uuid directory) {

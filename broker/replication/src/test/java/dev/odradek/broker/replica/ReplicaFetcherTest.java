@@ -83,8 +83,8 @@ class ReplicaFetcherTest {
     }
 
     /// Responds to the oldest pending request.
-    private void answer(int sessionId, PartitionData... orders) {
-        leader.answer(sessionId, ReplicaCluster.TOPIC_ID, orders);
+    private void respond(int sessionId, PartitionData... orders) {
+        leader.respond(sessionId, ReplicaCluster.TOPIC_ID, orders);
         cluster.tasks.runDue();
     }
 
@@ -99,7 +99,7 @@ class ReplicaFetcherTest {
 
     /// The leader could mistake the fetcher for another in-sync process with the same broker ID.
     @Test
-    void nothingIsFetchedBeforeTheBrokerIsRegistered() {
+    void doesNotFetchBeforeBrokerIsRegistered() {
         brokerEpoch = -1;
         follow(orders(0));
         cluster.tasks.runForMs(1_000);
@@ -116,7 +116,7 @@ class ReplicaFetcherTest {
         fetcher.add(List.of(followed));
         cluster.tasks.runDue();
 
-        answer(
+        respond(
                 0,
                 new PartitionData()
                         .partitionIndex(0)
@@ -125,22 +125,22 @@ class ReplicaFetcherTest {
 
         assertThat(followed.hasFailed).isTrue();
         assertThat(followed.position().fetchOffset()).isZero();
-        assertThat(leader.named()).containsExactly(followed.key());
+        assertThat(leader.requestedPartitions()).containsExactly(followed.key());
     }
 
     /// The leader fills its response in request order.
     @Test
-    void withoutASessionWhoWasServedIsNamedLast() {
+    void sessionlessFetchListsServedPartitionsLast() {
         follow(orders(0), payments(), orders(1));
-        assertThat(leader.named())
+        assertThat(leader.requestedPartitions())
                 .containsExactly(
                         new FollowedPartition.Key(ReplicaCluster.TOPIC_ID, 0),
                         new FollowedPartition.Key(PAYMENTS, 0),
                         new FollowedPartition.Key(ReplicaCluster.TOPIC_ID, 1));
 
-        answer(0, record(0, 0));
+        respond(0, record(0, 0));
 
-        assertThat(leader.named())
+        assertThat(leader.requestedPartitions())
                 .containsExactly(
                         new FollowedPartition.Key(PAYMENTS, 0),
                         new FollowedPartition.Key(ReplicaCluster.TOPIC_ID, 1),
@@ -148,20 +148,20 @@ class ReplicaFetcherTest {
     }
 
     @Test
-    void anAnswerThatEndsInAnErrorDoesNotEndTheFetching() {
+    void keepsFetchingAfterResponseHandlingThrowsError() {
         follow(orders(0));
 
-        leader.answerThatThrows(new StackOverflowError("planted"));
+        leader.respondWithError(new StackOverflowError("planted"));
         cluster.tasks.runForMs(100);
 
         assertThat(leader.waiting()).isOne();
     }
 
     @Test
-    void whoIsNoLongerThrottledGoesOnThoughTheRateIsExceeded() {
+    void resumesUnthrottledPartitionWhileQuotaIsExceeded() {
         throttle.setThrottled(ReplicaCluster.TOPIC, Set.of(ReplicationThrottle.ALL));
         follow(orders(0));
-        answer(7, record(0, 10));
+        respond(7, record(0, 10));
         cluster.tasks.runForMs(1_500);
         assertThat(leader.waiting()).isZero();
 
@@ -175,17 +175,17 @@ class ReplicaFetcherTest {
     /// With two fetches in flight, the second still carries the old log end offset.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theHighWatermarkIsTakenThoughTheRecordsAreKnown(boolean isToldMeanwhile) {
+    void acceptsHighWatermarkWithDuplicateRecords(boolean addsPartitionMeanwhile) {
         follow(orders(0));
-        answer(7);
+        respond(7);
         follow(orders(1));
         assertThat(leader.waiting()).isEqualTo(2);
-        answer(7, record(0, 0));
-        if (isToldMeanwhile) {
+        respond(7, record(0, 0));
+        if (addsPartitionMeanwhile) {
             follow(orders(2));
         }
 
-        answer(7, record(0, 1));
+        respond(7, record(0, 1));
 
         assertThat(orders(0).log().logEndOffset()).isEqualTo(1);
         assertThat(orders(0).log().highWatermark()).isEqualTo(1);
@@ -193,16 +193,16 @@ class ReplicaFetcherTest {
 
     /// The logs may have diverged since that epoch.
     @Test
-    void theHighWatermarkOfAnEarlierEpochIsNotTaken() {
+    void ignoresHighWatermarkOfEarlierEpoch() {
         follow(orders(0));
-        answer(7, record(0, 0));
+        respond(7, record(0, 0));
         follow(orders(1));
         assertThat(leader.waiting()).isEqualTo(2);
         cluster.elect(0, 1, 1, 2, 3);
         cluster.tasks.runDue();
         follow(orders(0));
 
-        answer(7, record(0, 1));
+        respond(7, record(0, 1));
 
         assertThat(orders(0).log().highWatermark()).isZero();
     }

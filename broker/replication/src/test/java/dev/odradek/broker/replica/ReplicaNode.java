@@ -120,16 +120,16 @@ final class ReplicaNode {
                         (_, _) -> config,
                         assignments,
                         () -> cluster.epoch(id));
-        reviewSpace(handover);
+        scheduleDirectoryCheck(handover);
     }
 
-    private void reviewSpace(DirectoryHandover directories) {
+    private void scheduleDirectoryCheck(DirectoryHandover directories) {
         metadata.schedule(
                 DirectoryHandover.CHECK_INTERVAL_MS,
                 () -> {
                     applier.createMissingLogs(image);
                     directories.check(image);
-                    reviewSpace(directories);
+                    scheduleDirectoryCheck(directories);
                 });
     }
 

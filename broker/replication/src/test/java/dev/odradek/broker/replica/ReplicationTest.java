@@ -47,7 +47,7 @@ class ReplicationTest {
         return cluster.replica(broker, partition).log().logEndOffset();
     }
 
-    private void settle(int partition, long offset) {
+    private void awaitReplicated(int partition, long offset) {
         assertThat(cluster.tasks.runUntil(() -> isCommittedEverywhere(partition, offset), 5_000))
                 .as("offset %d of partition %d is committed everywhere", offset, partition)
                 .isTrue();
@@ -62,7 +62,7 @@ class ReplicationTest {
     private void createWithOneRecord() {
         cluster.create(0, 1, 1, 2, 3);
         cluster.append(1, 0, "a");
-        settle(0, 1);
+        awaitReplicated(0, 1);
     }
 
     private void flushEachMessage() {
@@ -71,22 +71,22 @@ class ReplicationTest {
     }
 
     @Test
-    void whatTheLeaderAppendsIsCommittedWithinARoundTripAndCopied() {
+    void commitsAppendWithinOneRoundTrip() {
         cluster.create(0, 1, 1, 2, 3);
         cluster.tasks.runForMs(100);
-        List<ErrorCode> told = new ArrayList<>();
+        List<ErrorCode> results = new ArrayList<>();
 
         cluster.append(1, 0, "a");
-        cluster.replica(1, 0).whenCommitted(1, told::add);
+        cluster.replica(1, 0).whenCommitted(1, results::add);
         cluster.tasks.runForMs(4);
 
-        assertThat(told).containsExactly(ErrorCode.NONE);
-        settle(0, 1);
+        assertThat(results).containsExactly(ErrorCode.NONE);
+        awaitReplicated(0, 1);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aPartitionThatComesLaterIsFetchedThoughAFetchWaits(boolean oneRequestAtATime) {
+    void fetchesNewPartitionWhileFetchIsWaiting(boolean oneRequestAtATime) {
         cluster.oneRequestAtATime = oneRequestAtATime;
         cluster.create(0, 1, 1, 2, 3);
         cluster.tasks.runForMs(100);
@@ -97,12 +97,12 @@ class ReplicationTest {
         cluster.tasks.runForMs(oneRequestAtATime ? 600 : 10);
         assertThat(highWatermark(1, 1)).isEqualTo(1);
         cluster.append(1, 0, "b");
-        settle(0, 1);
-        settle(1, 1);
+        awaitReplicated(0, 1);
+        awaitReplicated(1, 1);
     }
 
     @Test
-    void aFollowerTellsWhatItCopiesAndHowFarItIs() {
+    void followerReportsReplicationBytesAndLag() {
         createWithOneRecord();
         ReplicaFetchers follower = cluster.node(2).replication.fetchers();
         FetcherMeters fetcher = follower.meters().iterator().next();
@@ -133,7 +133,7 @@ class ReplicationTest {
     }
 
     @Test
-    void moreFetchersTakeOverWhileTheNodeRuns() {
+    void resizesFetchersDynamically() {
         int partitions = 4;
         for (int partition = 0; partition < partitions; partition++) {
             cluster.create(partition, 1, 1, 2, 3);
@@ -146,13 +146,13 @@ class ReplicationTest {
             assertThat(cluster.connections(2)).isEqualTo(fetchers);
             for (int partition = 0; partition < partitions; partition++) {
                 cluster.append(1, partition, "a");
-                settle(partition, end(1, partition));
+                awaitReplicated(partition, end(1, partition));
             }
         }
     }
 
     @Test
-    void whoIsCutOffLeavesTheInSyncSetAndComesBackByItself() {
+    void isolatedFollowerLeavesAndRejoinsIsr() {
         createWithOneRecord();
 
         cluster.unreachable.add(3);
@@ -166,12 +166,12 @@ class ReplicationTest {
         cluster.unreachable.clear();
         cluster.tasks.runForMs(2_000);
         assertThat(cluster.registration(0).isr()).containsExactlyInAnyOrder(1, 2, 3);
-        settle(0, 2);
+        awaitReplicated(0, 2);
     }
 
     /// KIP-101 and KIP-279: three successive leaders, each with records that no other replica has.
     @Test
-    void logsThatPartedAreMadeOneAgainByEpochs() {
+    void reconcilesDivergedLogsByLeaderEpoch() {
         createWithOneRecord();
 
         cluster.unreachable.addAll(Set.of(1, 2, 3));
@@ -190,12 +190,12 @@ class ReplicationTest {
         cluster.unreachable.clear();
         cluster.tasks.runForMs(3_000);
 
-        settle(0, 2);
+        awaitReplicated(0, 2);
         assertThat(cluster.registration(0).isr()).containsExactlyInAnyOrder(1, 2, 3);
     }
 
     @Test
-    void aFollowerFarBehindStartsWhereTheLeadersLogDoes() {
+    void laggingFollowerRestartsAtLeaderLogStartOffset() {
         cluster.unreachable.add(3);
         cluster.create(0, 1, 1, 2);
         for (int i = 0; i < 5; i++) {
@@ -205,18 +205,18 @@ class ReplicationTest {
         assertThat(cluster.replica(1, 0).log().deleteRecordsBefore(3)).isEqualTo(ErrorCode.NONE);
         cluster.unreachable.clear();
 
-        settle(0, 5);
+        awaitReplicated(0, 5);
 
         assertThat(cluster.replica(3, 0).log().logStartOffset()).isEqualTo(3);
         assertThat(cluster.replica(2, 0).log().logStartOffset()).isEqualTo(3);
     }
 
     @Test
-    void aDamagedBatchIsNeverAppendedAndOtherPartitionsGoOn() {
+    void skipsCorruptBatchWithoutBlockingOtherPartitions() {
         cluster.create(0, 1, 1, 2, 3);
         cluster.create(1, 2, 1, 2, 3);
         cluster.tasks.runForMs(100);
-        cluster.damage =
+        cluster.corruption =
                 records -> {
                     if (records.readableBytes() > 200) {
                         records.setByte(records.writerIndex() - 1, 0x55);
@@ -229,14 +229,14 @@ class ReplicationTest {
 
         assertThat(highWatermark(1, 0)).isZero();
         assertThat(cluster.replica(2, 0).log().logEndOffset()).isZero();
-        settle(1, 1);
+        awaitReplicated(1, 1);
 
-        cluster.damage = _ -> {};
-        settle(0, 1);
+        cluster.corruption = _ -> {};
+        awaitReplicated(0, 1);
     }
 
     @Test
-    void aFollowerThatFlushesTellsTheLeaderOnlyThen() {
+    void followerAcknowledgesOnlyAfterFlush() {
         flushEachMessage();
         cluster.create(0, 1, 1, 2, 3);
         cluster.append(1, 0, "a");
@@ -249,7 +249,7 @@ class ReplicationTest {
     }
 
     @Test
-    void whatIsNotFlushedYetIsNotToldInANewEpochEither() {
+    void followerDoesNotAcknowledgeUnflushedRecordsInNewEpoch() {
         flushEachMessage();
         cluster.create(0, 1, 1, 2);
         cluster.unreachable.add(3);
@@ -273,7 +273,7 @@ class ReplicationTest {
     }
 
     @Test
-    void followersTakeBatchesThatAreLargerThanTheirSegments() {
+    void followerAcceptsBatchLargerThanSegment() {
         cluster.node(2).config =
                 LogConfig.defaults().with(SegmentConfig.DEFAULTS.withSegmentBytes(1_000));
         cluster.create(0, 1, 1, 2, 3);
@@ -285,7 +285,7 @@ class ReplicationTest {
     }
 
     @Test
-    void aNewLeaderGoesOnWithWhatWasCommitted() {
+    void newLeaderKeepsCommittedRecords() {
         createWithOneRecord();
         cluster.unreachable.add(1);
 
@@ -296,25 +296,25 @@ class ReplicationTest {
         assertThat(cluster.tasks.runUntil(() -> highWatermark(2, 0) == 2, 200)).isTrue();
         assertThat(cluster.replica(1, 0).leadership()).isInstanceOf(Leadership.Following.class);
         cluster.unreachable.clear();
-        settle(0, 2);
+        awaitReplicated(0, 2);
     }
 
     @Test
-    void recordsAreDeletedEverywhereSoon() {
+    void propagatesDeleteRecordsPromptly() {
         createWithOneRecord();
         cluster.tasks.runForMs(100);
-        List<ErrorCode> told = new ArrayList<>();
+        List<ErrorCode> results = new ArrayList<>();
 
-        cluster.replica(1, 0).deleteRecordsBefore(1, told::add);
+        cluster.replica(1, 0).deleteRecordsBefore(1, results::add);
         cluster.tasks.runForMs(10);
 
-        assertThat(told).containsExactly(ErrorCode.NONE);
+        assertThat(results).containsExactly(ErrorCode.NONE);
         assertThat(cluster.replica(2, 0).log().logStartOffset()).isEqualTo(1);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"leader", "follower"})
-    void throttledReplicasHoldTheRateAndCatchUpAllTheSame(String side) {
+    void throttledReplicasRespectRateAndCatchUp(String side) {
         for (ReplicaNode node : cluster.nodes.values()) {
             if (side.equals("leader")) {
                 node.leaderBytesPerSecond = 100_000;
@@ -333,13 +333,13 @@ class ReplicationTest {
         cluster.tasks.runForMs(5_000);
         assertThat(cluster.replica(2, 0).log().logEndOffset()).isLessThan(400);
         cluster.tasks.runForMs(120_000);
-        settle(0, 400);
+        awaitReplicated(0, 400);
     }
 
     /// KIP-903 requires the current broker epoch in the fetch, and an idle partition has no other
     /// reason to send a change.
     @Test
-    void whoHasRegisteredAnewComesBackThoughNothingIsAppended() {
+    void reregisteredBrokerRejoinsIsrOfIdlePartition() {
         createWithOneRecord();
         cluster.tasks.runForMs(2_000);
 
@@ -354,7 +354,7 @@ class ReplicationTest {
 
     /// CVE-2018-1288: a client claims to be a follower.
     @Test
-    void whoOnlyClaimsToBeAReplicaIsRefusedAndCommitsNothing() {
+    void rejectsFetchFromImpersonatedReplica() {
         cluster.unreachable.addAll(Set.of(2, 3));
         cluster.create(0, 1, 1, 2, 3);
         cluster.append(1, 0, "a");
@@ -386,13 +386,13 @@ class ReplicationTest {
         }
         cluster.tasks.runForMs(10);
 
-        short refused = ErrorCode.NOT_LEADER_OR_FOLLOWER.code();
-        assertThat(errors).containsExactly(refused, refused);
+        short notLeader = ErrorCode.NOT_LEADER_OR_FOLLOWER.code();
+        assertThat(errors).containsExactly(notLeader, notLeader);
         assertThat(highWatermark(1, 0)).isZero();
     }
 
     @Test
-    void consumersAreSentToTheReplicaInTheirRack() {
+    void selectsReplicaInConsumerRack() {
         createWithOneRecord();
         cluster.tasks.runForMs(600);
         var selector =

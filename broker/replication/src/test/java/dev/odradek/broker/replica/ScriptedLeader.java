@@ -25,7 +25,7 @@ final class ScriptedLeader implements PeerChannel {
     private final TaskQueue loop;
     private final Queue<Fetch> waiting = new ArrayDeque<>();
 
-    private record Fetch(FetchRequest request, Consumer<FetchResponse> answer) {}
+    private record Fetch(FetchRequest request, Consumer<FetchResponse> respond) {}
 
     ScriptedLeader(TaskQueue loop) {
         this.loop = loop;
@@ -37,7 +37,7 @@ final class ScriptedLeader implements PeerChannel {
     }
 
     /// Returns the partitions of the oldest pending request, in request order.
-    List<FollowedPartition.Key> named() {
+    List<FollowedPartition.Key> requestedPartitions() {
         return waiting.element().request().topics().stream()
                 .flatMap(topic ->
                         topic.partitions().stream()
@@ -62,17 +62,17 @@ final class ScriptedLeader implements PeerChannel {
     }
 
     /// Responds to the oldest request.
-    void answer(int sessionId, Uuid topicId, PartitionData... partitions) {
+    void respond(int sessionId, Uuid topicId, PartitionData... partitions) {
         var response = new FetchResponse().sessionId(sessionId);
         var topic = new FetchableTopicResponse().topicId(topicId);
         topic.partitions().addAll(List.of(partitions));
         response.responses().add(topic);
-        Fetch answered = waiting.remove();
-        loop.execute(() -> answered.answer().accept(response));
+        Fetch fetch = waiting.remove();
+        loop.execute(() -> fetch.respond().accept(response));
     }
 
     /// Responds to the oldest request with a response that throws `planted` when it is read.
-    void answerThatThrows(Error planted) {
+    void respondWithError(Error planted) {
         var response =
                 new FetchResponse()
                         .responses(
@@ -87,8 +87,8 @@ final class ScriptedLeader implements PeerChannel {
                                         return 1;
                                     }
                                 });
-        Fetch answered = waiting.remove();
-        loop.execute(() -> answered.answer().accept(response));
+        Fetch fetch = waiting.remove();
+        loop.execute(() -> fetch.respond().accept(response));
     }
 
     @Override

@@ -117,7 +117,7 @@ class SlowDirectoryFetcherTest {
     }
 
     private void respond(PartitionData... data) {
-        leader.answer(SESSION, TOPIC_ID, data);
+        leader.respond(SESSION, TOPIC_ID, data);
         tasks.runForMs(100);
     }
 

@@ -88,14 +88,14 @@ final class TestChannel implements PeerChannel {
                         });
     }
 
-    private boolean isCut() {
+    private boolean isDisconnected() {
         return closed
                 || cluster.unreachable.contains(to.id)
                 || cluster.unreachable.contains(from.id);
     }
 
     private void serveNext() {
-        if (isCut()) {
+        if (isDisconnected()) {
             ArrayDeque<Exchange> lost = new ArrayDeque<>(exchanges);
             exchanges.clear();
             lost.forEach(each -> each.done.accept(null));
@@ -122,14 +122,14 @@ final class TestChannel implements PeerChannel {
                             to.loop,
                             response -> {
                                 buffer(response);
-                                answer(exchange, response);
+                                respond(exchange, response);
                             });
         } else if (exchange.request instanceof ListOffsetsRequest list) {
-            answer(exchange, list(list));
+            respond(exchange, list(list));
         }
     }
 
-    private void answer(Exchange exchange, Message response) {
+    private void respond(Exchange exchange, Message response) {
         var _ =
                 from.loop.schedule(
                         1,
@@ -137,7 +137,7 @@ final class TestChannel implements PeerChannel {
                             exchange.response = response;
                             while (!exchanges.isEmpty() && exchanges.getFirst().response != null) {
                                 Exchange first = exchanges.removeFirst();
-                                first.done.accept(isCut() ? null : first.response);
+                                first.done.accept(isDisconnected() ? null : first.response);
                             }
                             serveNext();
                         });
@@ -155,27 +155,27 @@ final class TestChannel implements PeerChannel {
                             throw new AssertionError(e);
                         }
                         slice.release();
-                        cluster.damage.accept(records);
+                        cluster.corruption.accept(records);
                         data.records(new BufferedRecords(records));
                     }
                 });
     }
 
     private ListOffsetsResponse list(ListOffsetsRequest request) {
-        var asked = request.topics().getFirst().partitions().getFirst();
-        Partition partition = to.partition(asked.partitionIndex());
-        var answer =
+        var requested = request.topics().getFirst().partitions().getFirst();
+        Partition partition = to.partition(requested.partitionIndex());
+        var result =
                 new ListOffsetsResponse.ListOffsetsPartitionResponse()
-                        .partitionIndex(asked.partitionIndex());
-        ErrorCode refused = partition.checkLeader(asked.currentLeaderEpoch());
-        if (refused != ErrorCode.NONE) {
-            answer.errorCode(refused.code());
-        } else if (OffsetQuery.lookUp(partition, asked.timestamp(), request)
+                        .partitionIndex(requested.partitionIndex());
+        ErrorCode error = partition.checkLeader(requested.currentLeaderEpoch());
+        if (error != ErrorCode.NONE) {
+            result.errorCode(error.code());
+        } else if (OffsetQuery.lookUp(partition, requested.timestamp(), request)
                 instanceof OffsetQuery.Found found) {
-            answer.offset(found.offset());
+            result.offset(found.offset());
         }
         var topic = new ListOffsetsResponse.ListOffsetsTopicResponse().name(ReplicaCluster.TOPIC);
-        topic.partitions().add(answer);
+        topic.partitions().add(result);
         var response = new ListOffsetsResponse();
         response.topics().add(topic);
         return response;

@@ -6,7 +6,7 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.TestConnection;
-import dev.odradek.broker.fixture.CaughtLog;
+import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.broker.metadata.TestCluster;
 import dev.odradek.broker.request.group.DeleteGroupsHandler;
 import dev.odradek.broker.request.group.DescribeGroupsHandler;
@@ -114,12 +114,12 @@ class GroupCoordinatorTest {
     }
 
     /// Submits a request at `version` and returns the list that receives its responses.
-    private <Q extends Message, R extends Message> List<R> ask(
+    private <Q extends Message, R extends Message> List<R> submit(
             Api<Q, R> api, int version, Q request) {
-        var answers = new ArrayList<R>();
+        var responses = new ArrayList<R>();
         var context = new RequestContext((short) version, 1, "c", 0, connection.state());
-        groups.submit(api, context, request, answers::add);
-        return answers;
+        groups.submit(api, context, request, responses::add);
+        return responses;
     }
 
     private static OffsetCommitRequest commitRequest(String groupId, int partitions, long offset) {
@@ -140,7 +140,7 @@ class GroupCoordinatorTest {
     }
 
     private List<OffsetCommitResponse> commit(OffsetCommitRequest request) {
-        return ask(Apis.OFFSET_COMMIT, 9, request);
+        return submit(Apis.OFFSET_COMMIT, 9, request);
     }
 
     private static ErrorCode error(OffsetCommitResponse response) {
@@ -150,9 +150,9 @@ class GroupCoordinatorTest {
     private OffsetFetchResponseGroup fetch(String groupId) {
         var group = new OffsetFetchRequestGroup().groupId(groupId).topics(null);
         var request = new OffsetFetchRequest().requireStable(true).groups(List.of(group));
-        var answers = ask(Apis.OFFSET_FETCH, 9, request);
+        var responses = submit(Apis.OFFSET_FETCH, 9, request);
         tasks.runDue();
-        return answers.getFirst().groups().getFirst();
+        return responses.getFirst().groups().getFirst();
     }
 
     private static JoinGroupRequest joinRequest(String groupId, String memberId) {
@@ -172,20 +172,20 @@ class GroupCoordinatorTest {
     }
 
     private List<JoinGroupResponse> join(String groupId, String memberId) {
-        var answers = ask(Apis.JOIN_GROUP, 9, joinRequest(groupId, memberId));
+        var responses = submit(Apis.JOIN_GROUP, 9, joinRequest(groupId, memberId));
         tasks.runDue();
-        return answers;
+        return responses;
     }
 
     private ErrorCode heartbeat(String groupId, String memberId) {
         var request = new HeartbeatRequest().groupId(groupId).memberId(memberId).generationId(1);
-        var answers = ask(Apis.HEARTBEAT, 4, request);
+        var responses = submit(Apis.HEARTBEAT, 4, request);
         tasks.runDue();
-        return ErrorCode.of(answers.getFirst().errorCode());
+        return ErrorCode.of(responses.getFirst().errorCode());
     }
 
     @Test
-    void groupsLiveWhereKafkaPutsThem() {
+    void mapsGroupsToSamePartitionsAsKafka() {
         for (String groupId : List.of("", "g", "my-group", "polygenelubricants")) {
             int kafkas = org.apache.kafka.common.utils.Utils.abs(groupId.hashCode()) % PARTITIONS;
 
@@ -194,21 +194,21 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void aGroupOfAPartitionThatIsLedElsewhereIsSentThere() {
-        var answers = commit(commitRequest("g", 1, 5));
+    void returnsNotCoordinatorForPartitionLedElsewhere() {
+        var responses = commit(commitRequest("g", 1, 5));
 
-        assertThat(error(answers.getFirst())).isEqualTo(ErrorCode.NOT_COORDINATOR);
+        assertThat(error(responses.getFirst())).isEqualTo(ErrorCode.NOT_COORDINATOR);
     }
 
     @Test
-    void whileAGroupIsLoadedNobodyIsToldWhatIsNotTrue() {
+    void returnsNoMisleadingErrorWhileLoading() {
         leadAll();
         commit(commitRequest("g", 1, 5));
         tasks.runDue();
         failover("g", 1_000_000);
 
         var commits = commit(commitRequest("g", 1, 6));
-        var heartbeats = ask(Apis.HEARTBEAT, 4, new HeartbeatRequest().groupId("g").memberId("m"));
+        var heartbeats = submit(Apis.HEARTBEAT, 4, new HeartbeatRequest().groupId("g").memberId("m"));
         tasks.runUntil(() -> !commits.isEmpty() && !heartbeats.isEmpty(), 10);
 
         assertThat(error(commits.getFirst()))
@@ -218,7 +218,7 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void offsetsOutliveAFailover() {
+    void offsetsSurviveFailover() {
         leadAll();
         commit(commitRequest("g", 3, 5));
         tasks.runDue();
@@ -231,7 +231,7 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void aLogIsLoadedInPiecesThatEndWithinBatches() {
+    void loadsLogInChunksThatSplitBatches() {
         leadAll();
         for (int i = 0; i < 50; i++) {
             commit(commitRequest("g", 1 + i % 5, i));
@@ -246,7 +246,7 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void commitsThatWaitTogetherAreWrittenTogether() {
+    void batchesConcurrentCommits() {
         leadAll();
         var waiting = new ArrayList<List<OffsetCommitResponse>>();
         for (int i = 0; i < 10; i++) {
@@ -255,8 +255,8 @@ class GroupCoordinatorTest {
         tasks.runDue();
 
         assertThat(waiting)
-                .allSatisfy(answers ->
-                        assertThat(answers)
+                .allSatisfy(responses ->
+                        assertThat(responses)
                                 .singleElement()
                                 .matches(a -> error(a) == ErrorCode.NONE));
         assertThat(logOf("g").recordCounts()).hasSizeLessThan(3);
@@ -265,37 +265,37 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void anAnswerWaitsForTheHighWatermark() {
+    void responseWaitsForHighWatermark() {
         leadAll();
         logOf("g").commits(false);
-        var answers = commit(commitRequest("g", 1, 5));
+        var responses = commit(commitRequest("g", 1, 5));
         tasks.runForMs(1000);
-        assertThat(answers).isEmpty();
+        assertThat(responses).isEmpty();
 
         logOf("g").commits(true);
         tasks.runDue();
 
-        assertThat(error(answers.getFirst())).isEqualTo(ErrorCode.NONE);
+        assertThat(error(responses.getFirst())).isEqualTo(ErrorCode.NONE);
     }
 
     @Test
-    void anAnswerDoesNotWaitForEver() {
+    void timesOutWaitingForHighWatermark() {
         leadAll();
         logOf("g").commits(false);
-        var answers = commit(commitRequest("g", 1, 5));
+        var responses = commit(commitRequest("g", 1, 5));
 
         tasks.runForMs(5_001);
 
-        assertThat(error(answers.getFirst())).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        assertThat(error(responses.getFirst())).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     }
 
     @Test
-    void whatCannotBeWrittenNeverHappened() {
+    void rollsBackFailedWrite() {
         leadAll();
         logOf("g").reject(0, ErrorCode.NOT_ENOUGH_REPLICAS);
-        var answers = commit(commitRequest("g", 1, 5));
+        var responses = commit(commitRequest("g", 1, 5));
         tasks.runDue();
-        assertThat(error(answers.getFirst())).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        assertThat(error(responses.getFirst())).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
 
         logOf("g").reject(0, null);
 
@@ -309,7 +309,7 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void batchesEndBetweenDecisions() {
+    void neverSplitsOperationAcrossBatches() {
         leadAll();
         MemoryLog log = logOf("g").maxBatchBytes(2_000);
 
@@ -323,11 +323,11 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void oversizedDecisionFailsAloneAndIsLoggedOnce() {
+    void oversizedOperationFailsAloneAndIsLoggedOnce() {
         leadAll();
         MemoryLog log = logOf("g").maxBatchBytes(2_000);
 
-        try (var caught = new CaughtLog(RecordBatches.class.getName(), Level.SEVERE)) {
+        try (var caught = new CapturedLog(RecordBatches.class.getName(), Level.SEVERE)) {
             var small = commit(commitRequest("g", 2, 1));
             assertThat(commitNow(commitRequest("g", 100, 2)))
                     .isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
@@ -383,7 +383,7 @@ class GroupCoordinatorTest {
 
         switch (cause) {
             case "group deleted" ->
-                    ask(Apis.DELETE_GROUPS, 2, new DeleteGroupsRequest().groupsNames(List.of("g")));
+                    submit(Apis.DELETE_GROUPS, 2, new DeleteGroupsRequest().groupsNames(List.of("g")));
             case "topic deleted" -> groups.onTopicsDeleted(Map.of("t", new Uuid(1, 2)));
             default -> tasks.runForMs(600_001);
         }
@@ -404,10 +404,10 @@ class GroupCoordinatorTest {
         tasks.runDue();
         logOf("g").reject(1, ErrorCode.NOT_ENOUGH_REPLICAS);
 
-        var answers =
-                ask(Apis.DELETE_GROUPS, 2, new DeleteGroupsRequest().groupsNames(List.of("g")));
+        var responses =
+                submit(Apis.DELETE_GROUPS, 2, new DeleteGroupsRequest().groupsNames(List.of("g")));
         tasks.runDue();
-        assertThat(ErrorCode.of(answers.getFirst().results().getFirst().errorCode()))
+        assertThat(ErrorCode.of(responses.getFirst().results().getFirst().errorCode()))
                 .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         logOf("g").reject(0, null);
         tasks.runForMs(RELOAD_MS);
@@ -418,22 +418,22 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void aWriteThatEndsInAnErrorIsAnsweredAndTheShardGoesOn() {
+    void respondsAndRecoversAfterWriteThrowsError() {
         leadAll();
-        logOf("g").breakOnce(new StackOverflowError("planted"));
-        var answers = commit(commitRequest("g", 1, 5));
+        logOf("g").failNextAppend(new StackOverflowError("planted"));
+        var responses = commit(commitRequest("g", 1, 5));
         tasks.runDue();
-        assertThat(error(answers.getFirst())).isNotEqualTo(ErrorCode.NONE);
+        assertThat(error(responses.getFirst())).isNotEqualTo(ErrorCode.NONE);
         tasks.runForMs(RELOAD_MS);
 
-        answers = commit(commitRequest("g", 1, 6));
+        responses = commit(commitRequest("g", 1, 6));
         tasks.runDue();
 
-        assertThat(error(answers.getFirst())).isEqualTo(ErrorCode.NONE);
+        assertThat(error(responses.getFirst())).isEqualTo(ErrorCode.NONE);
     }
 
     @Test
-    void aGroupRunsThroughJoinSyncAndSessionEnd() {
+    void handlesJoinSyncAndSessionExpiry() {
         leadAll();
         String memberId = join("g", "").getFirst().memberId();
         var joined = join("g", memberId);
@@ -447,7 +447,7 @@ class GroupCoordinatorTest {
                         new SyncGroupRequest.SyncGroupRequestAssignment()
                                 .memberId(memberId)
                                 .assignment(new byte[] {42}));
-        var synced = ask(Apis.SYNC_GROUP, 4, sync);
+        var synced = submit(Apis.SYNC_GROUP, 4, sync);
         tasks.runDue();
         assertThat(synced.getFirst().assignment()).containsExactly(42);
 
@@ -460,7 +460,7 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void whoWaitsToJoinIsSentAwayWhenThePartitionMoves() {
+    void failsPendingJoinOnResignation() {
         leadAll();
         String memberId = join("g", "").getFirst().memberId();
         var joined = join("g", memberId);
@@ -473,24 +473,24 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void sessionsAreBounded() {
+    void rejectsInvalidSessionTimeoutAndGroupId() {
         leadAll();
-        var answers = new ArrayList<JoinGroupResponse>();
+        var responses = new ArrayList<JoinGroupResponse>();
         for (var request :
                 List.of(
                         joinRequest("g", "m").sessionTimeoutMs(1),
                         joinRequest("g", "m").sessionTimeoutMs(Integer.MAX_VALUE),
                         joinRequest("", "m"))) {
-            answers.addAll(ask(Apis.JOIN_GROUP, 9, request));
+            responses.addAll(submit(Apis.JOIN_GROUP, 9, request));
         }
 
-        assertThat(answers)
-                .extracting(answer -> ErrorCode.of(answer.errorCode()))
+        assertThat(responses)
+                .extracting(response -> ErrorCode.of(response.errorCode()))
                 .containsExactly(
                         ErrorCode.INVALID_SESSION_TIMEOUT,
                         ErrorCode.INVALID_SESSION_TIMEOUT,
                         ErrorCode.INVALID_GROUP_ID);
-        assertThat(answers).allMatch(answer -> answer.memberId().equals("m"));
+        assertThat(responses).allMatch(response -> response.memberId().equals("m"));
     }
 
     @Test
@@ -502,7 +502,7 @@ class GroupCoordinatorTest {
         tasks.runDue();
 
         ListGroupsResponse listed =
-                connection.ask(new ListGroupsHandler(groups), 5, new ListGroupsRequest());
+                connection.call(new ListGroupsHandler(groups), 5, new ListGroupsRequest());
 
         assertThat(listed.groups()).hasSize(20);
     }
@@ -515,12 +515,12 @@ class GroupCoordinatorTest {
         tasks.runDue();
 
         DescribeGroupsResponse described =
-                connection.ask(
+                connection.call(
                         new DescribeGroupsHandler(groups),
                         6,
                         new DescribeGroupsRequest().groups(ids));
         DeleteGroupsResponse deleted =
-                connection.ask(
+                connection.call(
                         new DeleteGroupsHandler(groups),
                         2,
                         new DeleteGroupsRequest().groupsNames(List.of("a", "b", "a", "c", "d")));
@@ -535,16 +535,16 @@ class GroupCoordinatorTest {
     }
 
     @Test
-    void nothingIsListedWhenNothingIsLed() {
+    void listsNoGroupsWithoutLeadership() {
         ListGroupsResponse listed =
-                connection.ask(new ListGroupsHandler(groups), 5, new ListGroupsRequest());
+                connection.call(new ListGroupsHandler(groups), 5, new ListGroupsRequest());
 
         assertThat(listed.errorCode()).isZero();
         assertThat(listed.groups()).isEmpty();
     }
 
     @Test
-    void aMemberAtRestIsAnsweredAtOnceAndStillMissedWhenItIsSilent() {
+    void stableMemberGetsImmediateResponseAndStillExpires() {
         leadAll();
         var joining =
                 new ConsumerGroupHeartbeatRequest()
@@ -554,22 +554,22 @@ class GroupCoordinatorTest {
                         .subscribedTopicNames(List.of("t"))
                         .topicPartitions(List.of());
         List<ConsumerGroupHeartbeatResponse> joined =
-                ask(Apis.CONSUMER_GROUP_HEARTBEAT, 1, joining);
+                submit(Apis.CONSUMER_GROUP_HEARTBEAT, 1, joining);
         tasks.runDue();
         int epoch = joined.getFirst().memberEpoch();
-        var still =
+        var unchanged =
                 new ConsumerGroupHeartbeatRequest().groupId("g").memberId("m").memberEpoch(epoch);
-        List<ConsumerGroupHeartbeatResponse> first = ask(Apis.CONSUMER_GROUP_HEARTBEAT, 1, still);
+        List<ConsumerGroupHeartbeatResponse> first = submit(Apis.CONSUMER_GROUP_HEARTBEAT, 1, unchanged);
         assertThat(first).as("the first heartbeat goes to the shard").isEmpty();
         tasks.runForMs(40_000);
         assertThat(first).hasSize(1);
 
-        assertThat(ask(Apis.CONSUMER_GROUP_HEARTBEAT, 1, still)).isEqualTo(first);
+        assertThat(submit(Apis.CONSUMER_GROUP_HEARTBEAT, 1, unchanged)).isEqualTo(first);
 
         tasks.runForMs(44_999);
-        assertThat(ask(Apis.CONSUMER_GROUP_HEARTBEAT, 1, still)).isEqualTo(first);
+        assertThat(submit(Apis.CONSUMER_GROUP_HEARTBEAT, 1, unchanged)).isEqualTo(first);
         tasks.runForMs(45_000);
-        List<ConsumerGroupHeartbeatResponse> late = ask(Apis.CONSUMER_GROUP_HEARTBEAT, 1, still);
+        List<ConsumerGroupHeartbeatResponse> late = submit(Apis.CONSUMER_GROUP_HEARTBEAT, 1, unchanged);
         tasks.runDue();
         assertThat(late)
                 .extracting(ConsumerGroupHeartbeatResponse::errorCode)

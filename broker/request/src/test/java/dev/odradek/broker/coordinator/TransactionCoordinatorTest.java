@@ -50,10 +50,10 @@ class TransactionCoordinatorTest {
     private final SimTasks tasks = new SimTasks(clock, new Random(7));
     private final TestConnection connection = new TestConnection(tasks, ListenerRole.BROKER);
     private final List<TransactionMarkers> markers = new ArrayList<>();
-    private final List<Runnable> answers = new ArrayList<>();
+    private final List<Runnable> markerResponses = new ArrayList<>();
     private final ProducerIds producerIds =
             new ProducerIds(
-                    answer -> answer.accept(new ProducerIds.Block(ErrorCode.NONE, 40, 1_000)));
+                    callback -> callback.accept(new ProducerIds.Block(ErrorCode.NONE, 40, 1_000)));
     private final TransactionCluster cluster =
             new TransactionCluster() {
                 @Override
@@ -67,18 +67,18 @@ class TransactionCoordinatorTest {
                 }
 
                 @Override
-                public void nextProducerId(ProducerIdCallback taker) {
-                    producerIds.next(taker::onProducerId);
+                public void nextProducerId(ProducerIdCallback callback) {
+                    producerIds.next(callback::onProducerId);
                 }
 
                 @Override
                 public void writeMarkers(
                         TransactionMarkers ended,
-                        Consumer<Map<TopicPartition, ErrorCode>> onAnswer) {
+                        Consumer<Map<TopicPartition, ErrorCode>> onResult) {
                     markers.add(ended);
                     var written = new HashMap<TopicPartition, ErrorCode>();
                     ended.partitions().forEach(partition -> written.put(partition, ErrorCode.NONE));
-                    answers.add(() -> onAnswer.accept(written));
+                    markerResponses.add(() -> onResult.accept(written));
                 }
             };
     private final CoordinatorRuntime<TransactionCoordinatorShard> transactions =
@@ -127,13 +127,13 @@ class TransactionCoordinatorTest {
         return log;
     }
 
-    private <Q extends Message, R extends Message> R ask(
+    private <Q extends Message, R extends Message> R call(
             RequestHandler<Q, R> handler, int version, Q request) {
-        return connection.ask(handler, version, request);
+        return connection.call(handler, version, request);
     }
 
     private InitProducerIdResponse init(String transactionalId) {
-        return ask(
+        return call(
                 init,
                 5,
                 new InitProducerIdRequest()
@@ -169,7 +169,7 @@ class TransactionCoordinatorTest {
     }
 
     private short end(String transactionalId, InitProducerIdResponse producer) {
-        return ask(
+        return call(
                         new CoordinatorHandler<>(Apis.END_TXN, transactions),
                         5,
                         new EndTxnRequest()
@@ -181,7 +181,7 @@ class TransactionCoordinatorTest {
     }
 
     private List<String> states(String... transactionalIds) {
-        return ask(
+        return call(
                         new DescribeTransactionsHandler(transactions),
                         0,
                         new DescribeTransactionsRequest()
@@ -196,17 +196,17 @@ class TransactionCoordinatorTest {
     }
 
     @Test
-    void aProducerWithoutTransactionsNeedsNoCoordinator() {
+    void idempotentProducerNeedsNoCoordinator() {
         var none = new InitProducerIdRequest().transactionalId(null).producerId(-1);
-        assertThat(ask(init, 4, none.producerEpoch((short) -1)).producerId()).isEqualTo(40);
+        assertThat(call(init, 4, none.producerEpoch((short) -1)).producerId()).isEqualTo(40);
 
         var half = new InitProducerIdRequest().transactionalId(null).producerId(7);
-        assertThat(ask(init, 4, half.producerEpoch((short) -1)).errorCode())
+        assertThat(call(init, 4, half.producerEpoch((short) -1)).errorCode())
                 .isEqualTo(ErrorCode.INVALID_REQUEST.code());
     }
 
     @Test
-    void brokersAddPartitionsOfManyTransactionsAtOnce() {
+    void addsPartitionsOfSeveralTransactionsInOneRequest() {
         InitProducerIdResponse a = init("a");
         InitProducerIdResponse b = init("b");
         var request =
@@ -217,7 +217,7 @@ class TransactionCoordinatorTest {
                                         transaction("nobody", a, 0),
                                         transaction("b", b, 0, 1)));
 
-        AddPartitionsToTxnResponse response = ask(add, 5, request);
+        AddPartitionsToTxnResponse response = call(add, 5, request);
 
         assertThat(response.resultsByTransaction())
                 .extracting(result -> result.transactionalId())
@@ -231,7 +231,7 @@ class TransactionCoordinatorTest {
                 .containsExactly(
                         "Ongoing", "Empty", "TRANSACTIONAL_ID_NOT_FOUND", "INVALID_REQUEST");
         assertThat(
-                        ask(
+                        call(
                                         new ListTransactionsHandler(transactions),
                                         2,
                                         new ListTransactionsRequest())
@@ -241,9 +241,9 @@ class TransactionCoordinatorTest {
     }
 
     @Test
-    void aTransactionEndsThoughItsCoordinatorMoves() {
+    void completesTransactionAfterCoordinatorFailover() {
         InitProducerIdResponse a = init("a");
-        ask(add, 5, new AddPartitionsToTxnRequest().transactions(List.of(transaction("a", a, 0))));
+        call(add, 5, new AddPartitionsToTxnRequest().transactions(List.of(transaction("a", a, 0))));
         assertThat(end("a", a)).isZero();
         tasks.runDue();
         assertThat(markers).hasSize(1);
@@ -257,10 +257,10 @@ class TransactionCoordinatorTest {
         assertThat(markers).extracting(TransactionMarkers::coordinatorEpoch).containsExactly(0, 1);
         assertThat(states("a")).containsExactly("PrepareCommit");
         // A marker response for the previous coordinator epoch is ignored.
-        answers.getFirst().run();
+        markerResponses.getFirst().run();
         tasks.runDue();
         assertThat(states("a")).containsExactly("PrepareCommit");
-        answers.getLast().run();
+        markerResponses.getLast().run();
         tasks.runDue();
         assertThat(states("a")).containsExactly("CompleteCommit");
     }

@@ -53,27 +53,27 @@ class ApiVersionsHandlerTest {
         "CONTROLLER,3",
         "CONTROLLER,4"
     })
-    void itIsTheAnswerOfKafka(ListenerRole role, short version) {
+    void responseMatchesKafka(ListenerRole role, short version) {
         var handler = new ApiVersionsHandler(handlersOfAllApis(), () -> FEATURES);
-        var reply = new CaughtReply<ApiVersionsResponse>();
+        var reply = new CapturingResponder<ApiVersionsResponse>();
 
         handler.handle(context(role, version), request(), reply);
 
-        var answer = new OutgoingResponse(5, (short) 0, version, reply.get());
-        assertThat(bytes(answer)).isEqualTo(kafkas(role, version));
+        var outgoing = new OutgoingResponse(5, (short) 0, version, reply.get());
+        assertThat(bytes(outgoing)).isEqualTo(kafkaResponse(role, version));
     }
 
     private static List<RequestHandler<?, ?>> handlersOfAllApis() {
         List<RequestHandler<?, ?>> handlers = new ArrayList<>();
         for (Api<?, ?> api : Apis.all()) {
             if (api.key() != ApiKey.API_VERSIONS) {
-                handlers.add(new Silent<>(api));
+                handlers.add(new NoOpHandler<>(api));
             }
         }
         return handlers;
     }
 
-    private record Silent<Q extends Message, R extends Message>(Api<Q, R> api)
+    private record NoOpHandler<Q extends Message, R extends Message>(Api<Q, R> api)
             implements RequestHandler<Q, R> {
         @Override
         public Set<ListenerRole> listeners() {
@@ -93,7 +93,7 @@ class ApiVersionsHandlerTest {
         public void handle(RequestContext context, Q request, Responder<R> reply) {}
     }
 
-    private static byte[] kafkas(ListenerRole role, short version) {
+    private static byte[] kafkaResponse(ListenerRole role, short version) {
         Map<String, Short> finalized = new TreeMap<>(Map.of("metadata.version", (short) 29));
         var response =
                 new org.apache.kafka.common.requests.ApiVersionsResponse.Builder()
@@ -122,12 +122,12 @@ class ApiVersionsHandlerTest {
             keys.add(kraftVersion);
         }
         assertThat(ApiKeys.API_VERSIONS.responseHeaderVersion(version)).isZero();
-        return KafkaBytes.answer(5, (short) 0, data, version);
+        return KafkaBytes.response(5, (short) 0, data, version);
     }
 
-    private static byte[] bytes(OutgoingResponse answer) {
+    private static byte[] bytes(OutgoingResponse outgoing) {
         byte[] all = {};
-        for (FramePart part : answer.encode(UnpooledByteBufAllocator.DEFAULT)) {
+        for (FramePart part : outgoing.encode(UnpooledByteBufAllocator.DEFAULT)) {
             if (part instanceof FramePart.Bytes(ByteBuf bytes)) {
                 all = ByteBufUtil.getBytes(bytes);
                 bytes.release();

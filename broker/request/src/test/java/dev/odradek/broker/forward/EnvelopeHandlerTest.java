@@ -49,7 +49,7 @@ class EnvelopeHandlerTest {
     private final RequestDispatcher dispatcher = new RequestDispatcher();
     private final EnvelopeHandler handler = new EnvelopeHandler(dispatcher);
     private final List<RequestContext> contexts = new ArrayList<>();
-    private ErrorCode answer = ErrorCode.NONE;
+    private ErrorCode handlerError = ErrorCode.NONE;
 
     EnvelopeHandlerTest() {
         var fetch =
@@ -83,7 +83,7 @@ class EnvelopeHandlerTest {
             contexts.add(context);
             reply.send(
                     new UnregisterBrokerResponse()
-                            .errorCode(answer.code())
+                            .errorCode(handlerError.code())
                             .throttleTimeMs(request.brokerId()));
         }
     }
@@ -99,8 +99,8 @@ class EnvelopeHandlerTest {
                 .serialize(new KafkaPrincipal("User", "alice:1"));
     }
 
-    private EnvelopeResponse ask(byte[] request, byte[] principal, byte[] address) {
-        return connection.ask(
+    private EnvelopeResponse call(byte[] request, byte[] principal, byte[] address) {
+        return connection.call(
                 handler,
                 0,
                 new EnvelopeRequest()
@@ -110,18 +110,18 @@ class EnvelopeHandlerTest {
     }
 
     private ErrorCode error(byte[] request, byte[] principal, byte[] address) {
-        var response = ask(request, principal, address);
+        var response = call(request, principal, address);
         assertThat(response.responseData()).isNull();
         return ErrorCode.of(response.errorCode());
     }
 
     @Test
-    void theRequestIsHandledAsTheClients() {
-        var response = ask(request(), principal(), ADDRESS);
+    void handlesEmbeddedRequestAsOriginalClient() {
+        var response = call(request(), principal(), ADDRESS);
 
-        var within =
+        var embedded =
                 AbstractResponse.parseResponse(ByteBuffer.wrap(response.responseData()), HEADER);
-        assertThat(within.throttleTimeMs()).isEqualTo(5);
+        assertThat(embedded.throttleTimeMs()).isEqualTo(5);
         var context = contexts.getFirst();
         assertThat(context.principal()).isEqualTo(new Principal("User", "alice:1"));
         assertThat(context.clientAddress().getHostAddress()).isEqualTo("10.0.0.7");
@@ -131,16 +131,16 @@ class EnvelopeHandlerTest {
     }
 
     @Test
-    void notBeingTheControllerIsSaidByTheEnvelope() {
-        answer = ErrorCode.NOT_CONTROLLER;
+    void returnsNotControllerInEnvelope() {
+        handlerError = ErrorCode.NOT_CONTROLLER;
 
         assertThat(error(request(), principal(), ADDRESS)).isEqualTo(ErrorCode.NOT_CONTROLLER);
     }
 
     @Test
-    void whatIsWrongWithTheEnvelopeIsSaidByIt() {
-        byte[] cutOff = {0, 0, 5, 'U'};
-        assertThat(error(request(), cutOff, ADDRESS))
+    void reportsMalformedEnvelope() {
+        byte[] truncated = {0, 0, 5, 'U'};
+        assertThat(error(request(), truncated, ADDRESS))
                 .isEqualTo(ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE);
         assertThat(error(request(), new byte[] {0, 1, 1, 1, 0, 0}, ADDRESS))
                 .isEqualTo(ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE);
@@ -168,7 +168,7 @@ class EnvelopeHandlerTest {
     /// Kafka's flag for AllocateProducerIds is excluded, because its brokers send that request on
     /// their own behalf.
     @Test
-    void theSameRequestsMayBeForwardedAsInKafka() {
+    void forwardableApisMatchKafka() {
         List<RequestHandler<?, ?>> handlers = new ArrayList<>(AclsDisabledHandler.all());
         handlers.addAll(
                 ControllerHandlers.of(handlers, ControllerChannel.NONE, ControllerChannel.NONE));

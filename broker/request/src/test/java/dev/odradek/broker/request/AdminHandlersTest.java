@@ -119,15 +119,15 @@ class AdminHandlersTest {
         return VersionedRecord.of(message, version);
     }
 
-    private <Q extends Message, R extends Message> R ask(
+    private <Q extends Message, R extends Message> R call(
             RequestHandler<Q, R> handler, Q request, ListenerRole role) {
-        return ask(handler, request, role, handler.api().highestStableVersion());
+        return call(handler, request, role, handler.api().highestStableVersion());
     }
 
-    private <Q extends Message, R extends Message> R ask(
+    private <Q extends Message, R extends Message> R call(
             RequestHandler<Q, R> handler, Q request, ListenerRole role, int version) {
         var tasks = new SimTasks(new SimClock(), new Random(1));
-        return new TestConnection(tasks, role).ask(handler, version, request);
+        return new TestConnection(tasks, role).call(handler, version, request);
     }
 
     private static IncrementalAlterConfigsRequest.AlterConfigsResource change(
@@ -145,7 +145,7 @@ class AdminHandlersTest {
             IncrementalAlterConfigsRequest.AlterConfigsResource... resources) {
         var request = new IncrementalAlterConfigsRequest();
         request.resources().addAll(List.of(resources));
-        return ask(
+        return call(
                 new IncrementalAlterConfigsHandler(
                         () -> config, () -> image, new FakeLoggers(), channel),
                 request,
@@ -153,40 +153,40 @@ class AdminHandlersTest {
     }
 
     @Test
-    void onlyWhatThisBrokerCannotRefuseGoesToTheController() {
+    void forwardsOnlyResourcesThatPassLocalValidation() {
         var topic = ConfigResource.Type.TOPIC;
-        var answer =
+        var response =
                 alter(
                         change(topic, "a", "retention.ms", null),
                         change(topic, "b", "retention.ms", "1"),
                         change(ConfigResource.Type.BROKER, "17", "log.cleaner.threads", "2"),
                         change(ConfigResource.Type.BROKER, "1", "node.id", "2"));
 
-        assertThat(answer.responses().stream().map(r -> r.errorCode()))
+        assertThat(response.responses().stream().map(r -> r.errorCode()))
                 .containsExactly(
                         ErrorCode.INVALID_REQUEST.code(),
                         (short) 0,
                         ErrorCode.INVALID_REQUEST.code(),
                         ErrorCode.INVALID_REQUEST.code());
-        assertThat(answer.responses().stream().map(r -> r.resourceName()))
+        assertThat(response.responses().stream().map(r -> r.resourceName()))
                 .containsExactly("a", "b", "17", "1");
         assertThat(forwarded).hasSize(1);
         assertThat(((IncrementalAlterConfigsRequest) forwarded.getFirst()).resources()).hasSize(1);
     }
 
     @Test
-    void aResourceThatComesTwiceIsRefusedTwice() {
+    void rejectsBothEntriesOfDuplicateResource() {
         var one = change(ConfigResource.Type.TOPIC, "t", "retention.ms", "1");
-        var answer = alter(one, change(ConfigResource.Type.TOPIC, "t", "segment.ms", "1"));
+        var response = alter(one, change(ConfigResource.Type.TOPIC, "t", "segment.ms", "1"));
 
-        assertThat(answer.responses())
+        assertThat(response.responses())
                 .hasSize(2)
                 .allMatch(r -> r.errorCode() == ErrorCode.INVALID_REQUEST.code());
         assertThat(forwarded).isEmpty();
     }
 
     @Test
-    void theControllersListenerChecksNothingBeforehand() {
+    void controllerListenerSkipsLocalValidation() {
         var request = new AlterConfigsRequest();
         request.resources()
                 .add(
@@ -194,7 +194,7 @@ class AdminHandlersTest {
                                 .resourceType((byte) 4)
                                 .resourceName("17"));
 
-        ask(
+        call(
                 new AlterConfigsHandler(() -> config, () -> image, channel),
                 request,
                 ListenerRole.CONTROLLER);
@@ -211,7 +211,7 @@ class AdminHandlersTest {
                                 .resourceType(type.code())
                                 .resourceName(name)
                                 .configurationKeys(keys));
-        return ask(
+        return call(
                         new DescribeConfigsHandler(() -> config, () -> image, new FakeLoggers()),
                         request,
                         ListenerRole.BROKER)
@@ -242,34 +242,34 @@ class AdminHandlersTest {
     @Test
     void resourcesAreListedByType() {
         var handler = new ListConfigResourcesHandler(() -> image);
-        var all = ask(handler, new ListConfigResourcesRequest(), ListenerRole.BROKER);
+        var all = call(handler, new ListConfigResourcesRequest(), ListenerRole.BROKER);
 
         assertThat(all.configResources().stream().map(r -> r.resourceType() + r.resourceName()))
                 .containsExactlyInAnyOrder("2t", "41", "81");
-        var old = ask(handler, new ListConfigResourcesRequest(), ListenerRole.BROKER, 0);
+        var old = call(handler, new ListConfigResourcesRequest(), ListenerRole.BROKER, 0);
         assertThat(old.configResources()).isEmpty();
         var request = new ListConfigResourcesRequest();
         request.resourceTypes().add((byte) 99);
-        assertThat(ask(handler, request, ListenerRole.BROKER).errorCode())
+        assertThat(call(handler, request, ListenerRole.BROKER).errorCode())
                 .isEqualTo(ErrorCode.UNSUPPORTED_VERSION.code());
     }
 
     @Test
-    void eachListenerTellsOfItsOwnKindOfNodes() {
+    void describesBrokersOrControllersDependingOnListener() {
         var handler = new DescribeClusterHandler("id", () -> image, () -> 1);
 
-        var brokers = ask(handler, new DescribeClusterRequest(), ListenerRole.BROKER);
+        var brokers = call(handler, new DescribeClusterRequest(), ListenerRole.BROKER);
         assertThat(brokers.brokers().getFirst().host()).isEqualTo("b");
         assertThat(brokers.clusterId()).isEqualTo("id");
         assertThat(brokers.controllerId()).isEqualTo(1);
         var controllers =
-                ask(
+                call(
                         handler,
                         new DescribeClusterRequest().endpointType((byte) 2),
                         ListenerRole.CONTROLLER);
         assertThat(controllers.brokers().getFirst().host()).isEqualTo("c");
         assertThat(
-                        ask(
+                        call(
                                         handler,
                                         new DescribeClusterRequest().endpointType((byte) 2),
                                         ListenerRole.BROKER)
@@ -278,32 +278,32 @@ class AdminHandlersTest {
     }
 
     @Test
-    void whoAsksForTheActiveControllerWhileThereIsNoneIsToAskAgain() {
+    void returnsRetriableErrorWithoutActiveController() {
         var handler = new DescribeClusterHandler("id", () -> image, () -> -1);
         var request = new DescribeClusterRequest().endpointType((byte) 2);
 
-        assertThat(ask(handler, request, ListenerRole.CONTROLLER).errorCode())
+        assertThat(call(handler, request, ListenerRole.CONTROLLER).errorCode())
                 .isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE.code());
-        var fromBroker = ask(handler, new DescribeClusterRequest(), ListenerRole.BROKER);
+        var fromBroker = call(handler, new DescribeClusterRequest(), ListenerRole.BROKER);
         assertThat(fromBroker.controllerId()).isEqualTo(1);
     }
 
     @Test
-    void withoutAnAuthorizerThereAreNoAccessControlLists() {
+    void returnsSecurityDisabledWithoutAuthorizer() {
         for (var handler : AclsDisabledHandler.all()) {
             if (handler.api().key() == Apis.DESCRIBE_ACLS.key()) {
                 @SuppressWarnings("unchecked") // the API key was checked
                 var describe = (RequestHandler<DescribeAclsRequest, DescribeAclsResponse>) handler;
-                var answer = ask(describe, new DescribeAclsRequest(), ListenerRole.BROKER);
-                assertThat(answer.errorCode()).isEqualTo(ErrorCode.SECURITY_DISABLED.code());
-                assertThat(answer.errorMessage())
+                var response = call(describe, new DescribeAclsRequest(), ListenerRole.BROKER);
+                assertThat(response.errorCode()).isEqualTo(ErrorCode.SECURITY_DISABLED.code());
+                assertThat(response.errorMessage())
                         .isEqualTo("No Authorizer is configured on the broker");
             }
         }
     }
 
     @Test
-    void theRulesForTheControllerComeFromTheTableOfSettings() {
+    void controllerConfigRulesFollowSettingDefinitions() {
         var rules = new ClusterConfigRules(() -> config);
         var topic = ConfigResource.topic("t");
 
@@ -333,37 +333,37 @@ class AdminHandlersTest {
     }
 
     @Test
-    void aChangeForAllBrokersIsNotJudgedByTheControllersOwnFile() {
+    void validatesClusterDefaultIndependentlyOfControllerConfig() {
         assertThat(config.get(NodeSettings.NUM_IO_THREADS)).isEqualTo(8);
-        assertThat(refusalForAllBrokers("num.io.threads", "48")).isNull();
+        assertThat(clusterDefaultError("num.io.threads", "48")).isNull();
 
-        assertThat(refusalForAllBrokers("num.io.threads", "0"))
+        assertThat(clusterDefaultError("num.io.threads", "0"))
                 .isEqualTo(
                         "Invalid value 0 for configuration num.io.threads: must be a 32-bit"
                                 + " integer, at least 1");
-        assertThat(refusalForAllBrokers("node.id", "7"))
+        assertThat(clusterDefaultError("node.id", "7"))
                 .isEqualTo("Cannot update these configs dynamically: [node.id]");
     }
 
     @Test
-    void aControllerLetsNobodyLockOthersOut() {
+    void rejectsConnectionLimitsThatLockOutAllClients() {
         for (var resource : List.of(ConfigResource.ALL_BROKERS, ConfigResource.broker(77))) {
             for (String name :
                     List.of(
                             "max.connections",
                             "max.connection.creation.rate",
                             "listener.name.elsewhere.max.connections")) {
-                assertThat(refusal(resource, name, "1")).isNull();
-                assertThat(refusal(resource, name, "0")).contains("no client could connect");
+                assertThat(validationError(resource, name, "1")).isNull();
+                assertThat(validationError(resource, name, "0")).contains("no client could connect");
             }
         }
     }
 
-    private @Nullable String refusalForAllBrokers(String name, String value) {
-        return refusal(ConfigResource.ALL_BROKERS, name, value);
+    private @Nullable String clusterDefaultError(String name, String value) {
+        return validationError(ConfigResource.ALL_BROKERS, name, value);
     }
 
-    private @Nullable String refusal(ConfigResource resource, String name, String value) {
+    private @Nullable String validationError(ConfigResource resource, String name, String value) {
         var rules = new ClusterConfigRules(() -> config);
         return rules.validate(resource, Map.of(name, value), Map.of()).message();
     }

@@ -8,7 +8,7 @@ import static dev.odradek.broker.partition.TestLogs.registration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.broker.coordinator.cluster.TopicAutoCreation;
-import dev.odradek.broker.dispatch.CaughtReply;
+import dev.odradek.broker.dispatch.CapturingResponder;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.RequestContext;
 import dev.odradek.broker.dispatch.RequestHandler;
@@ -128,14 +128,14 @@ class DataPathHandlersTest {
         logs.close();
     }
 
-    private <Q extends Message, R extends Message> CaughtReply<R> start(
+    private <Q extends Message, R extends Message> CapturingResponder<R> start(
             RequestHandler<Q, R> handler, int version, Q request) {
         return connection.start(handler, version, request);
     }
 
-    private <Q extends Message, R extends Message> R ask(
+    private <Q extends Message, R extends Message> R call(
             RequestHandler<Q, R> handler, int version, Q request) {
-        return connection.ask(handler, version, request);
+        return connection.call(handler, version, request);
     }
 
     private static ProduceRequest request(
@@ -154,13 +154,13 @@ class DataPathHandlersTest {
     }
 
     private ErrorCode produced(int acks, String topic, int index, @Nullable ByteBuf batch) {
-        return ErrorCode.of(only(ask(produce, 9, request(acks, topic, index, batch))).errorCode());
+        return ErrorCode.of(only(call(produce, 9, request(acks, topic, index, batch))).errorCode());
     }
 
     @Test
-    void whatIsProducedIsAcknowledgedWithItsOffset() {
-        ask(produce, 9, request(1, TOPIC, 0, batch("a", "b")));
-        var second = only(ask(produce, 9, request(ALL, TOPIC, 0, batch("c"))));
+    void acknowledgesProduceWithBaseOffset() {
+        call(produce, 9, request(1, TOPIC, 0, batch("a", "b")));
+        var second = only(call(produce, 9, request(ALL, TOPIC, 0, batch("c"))));
 
         assertThat(second.errorCode()).isZero();
         assertThat(second.baseOffset()).isEqualTo(2);
@@ -169,11 +169,11 @@ class DataPathHandlersTest {
     }
 
     @Test
-    void aRetryGetsTheOffsetOfTheFirstTry() {
-        ask(produce, 9, request(ALL, TOPIC, 0, batch(5, 0, "a")));
-        ask(produce, 9, request(ALL, TOPIC, 0, batch(5, 1, "b")));
+    void retryReturnsOriginalOffset() {
+        call(produce, 9, request(ALL, TOPIC, 0, batch(5, 0, "a")));
+        call(produce, 9, request(ALL, TOPIC, 0, batch(5, 1, "b")));
 
-        var again = only(ask(produce, 9, request(ALL, TOPIC, 0, batch(5, 0, "a"))));
+        var again = only(call(produce, 9, request(ALL, TOPIC, 0, batch(5, 0, "a"))));
 
         assertThat(again.errorCode()).isZero();
         assertThat(again.baseOffset()).isZero();
@@ -183,7 +183,7 @@ class DataPathHandlersTest {
     /// The log would accept sequence 1 from an unknown producer, and then reject sequence 0
     /// permanently.
     @Test
-    void whatIsBehindARefusedBatchWaitsUntilThatComesAgain() {
+    void rejectsLaterBatchesUntilRejectedBatchIsRetried() {
         assertThat(produced(ALL, TOPIC, 1, batch(5, 0, "a")))
                 .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         followed.apply(registration(BROKER, 4, List.of(BROKER), List.of(BROKER)));
@@ -197,7 +197,7 @@ class DataPathHandlersTest {
     }
 
     @Test
-    void badInputGetsKafkasCodeAndNeverMinusOne() {
+    void mapsInvalidInputToKafkaErrorCodes() {
         assertThat(produced(2, TOPIC, 0, batch("a"))).isEqualTo(ErrorCode.INVALID_REQUIRED_ACKS);
         assertThat(produced(ALL, TOPIC, 0, null)).isEqualTo(ErrorCode.INVALID_RECORD);
         assertThat(produced(ALL, TOPIC, 0, Unpooled.EMPTY_BUFFER))
@@ -214,11 +214,11 @@ class DataPathHandlersTest {
     }
 
     @Test
-    void aPartitionThatIsThereTwiceIsRefusedTwice() {
+    void rejectsBothEntriesOfDuplicatePartition() {
         var request = request(ALL, TOPIC, 0, batch("a"));
         request.topicData().add(request(ALL, TOPIC, 0, batch("b")).topicData().getFirst());
 
-        ProduceResponse response = ask(produce, 9, request);
+        ProduceResponse response = call(produce, 9, request);
 
         assertThat(response.responses())
                 .extracting(t -> t.partitionResponses().getFirst().errorCode())
@@ -227,29 +227,29 @@ class DataPathHandlersTest {
     }
 
     @Test
-    void withoutAcksNothingIsAnsweredAndAnErrorClosesTheConnection() {
+    void acksZeroSendsNoResponseAndClosesConnectionOnError() {
         assertThat(start(produce, 9, request(0, TOPIC, 0, batch("a"))).end()).isEqualTo("none");
         assertThat(start(produce, 9, request(0, TOPIC, 2, batch("a"))).end()).isEqualTo("closed");
     }
 
     @Test
-    void oldClientsAreNotToldOfTheLeaderAndNewOnesAre() {
-        var old = ask(produce, 9, request(ALL, TOPIC, 1, batch("a")));
-        var hosted = ask(produce, 10, request(ALL, TOPIC, 1, batch("a")));
-        var elsewhere = ask(produce, 12, request(ALL, TOPIC, 2, batch("a")));
+    void returnsLeaderHintOnlyToNewClients() {
+        var old = call(produce, 9, request(ALL, TOPIC, 1, batch("a")));
+        var hosted = call(produce, 10, request(ALL, TOPIC, 1, batch("a")));
+        var elsewhere = call(produce, 12, request(ALL, TOPIC, 2, batch("a")));
 
         assertThat(only(old).errorCode()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER.code());
         assertThat(only(old).currentLeader().leaderId()).isEqualTo(-1);
         assertThat(old.nodeEndpoints()).isEmpty();
-        for (ProduceResponse told : List.of(hosted, elsewhere)) {
-            assertThat(only(told).currentLeader().leaderId()).isEqualTo(2);
-            assertThat(only(told).currentLeader().leaderEpoch()).isEqualTo(3);
-            assertThat(told.nodeEndpoints().getFirst().host()).isEqualTo("host2");
+        for (ProduceResponse hinted : List.of(hosted, elsewhere)) {
+            assertThat(only(hinted).currentLeader().leaderId()).isEqualTo(2);
+            assertThat(only(hinted).currentLeader().leaderEpoch()).isEqualTo(3);
+            assertThat(hinted.nodeEndpoints().getFirst().host()).isEqualTo("host2");
         }
     }
 
     @Test
-    void acksAllWaitsForTheOthersAndForNoLongerThanItSays() {
+    void acksAllWaitsForIsrUntilTimeout() {
         led.apply(registration(BROKER, 1, List.of(1, 2), List.of(1, 2)));
         var first = start(produce, 9, request(ALL, TOPIC, 0, batch("a")));
         assertThat(first.end()).isEqualTo("waits");
@@ -281,7 +281,7 @@ class DataPathHandlersTest {
                                 .currentLeaderEpoch(epoch));
         var request = new ListOffsetsRequest().replicaId(-1);
         request.topics().add(topic);
-        return ask(new ListOffsetsHandler(directory, workers), version, request)
+        return call(new ListOffsetsHandler(directory, workers), version, request)
                 .topics()
                 .getFirst()
                 .partitions()
@@ -290,7 +290,7 @@ class DataPathHandlersTest {
 
     @Test
     void offsetsAreListed() {
-        ask(produce, 9, request(ALL, TOPIC, 0, batch("a", "b")));
+        call(produce, 9, request(ALL, TOPIC, 0, batch("a", "b")));
 
         assertThat(listed(9, 0, -1, -1).offset()).isEqualTo(2);
         assertThat(listed(9, 0, -2, -1).offset()).isZero();
@@ -308,7 +308,7 @@ class DataPathHandlersTest {
     }
 
     @Test
-    void aLeaderThatDoesNotKnowTheHighWatermarkYetSaysSo() {
+    void newLeaderReturnsOffsetNotAvailableUntilHighWatermarkCatchesUp() {
         led.apply(registration(BROKER, 1, List.of(1, 2), List.of(1, 2)));
         start(produce, 9, request(1, TOPIC, 0, batch("a")));
         led.apply(registration(BROKER, 2, List.of(1, 2), List.of(1, 2)));
@@ -321,14 +321,14 @@ class DataPathHandlersTest {
     }
 
     private MetadataResponse metadata(int version, @Nullable List<MetadataRequestTopic> topics) {
-        return ask(
+        return call(
                 new MetadataHandler(cluster.view(), "cluster", creation),
                 version,
                 new MetadataRequest().topics(topics).allowAutoTopicCreation(true));
     }
 
     @Test
-    void metadataNamesTopicsByNameOrIdAndEachOnce() {
+    void metadataResolvesTopicsByNameOrIdWithoutDuplicates() {
         var byName = new MetadataRequestTopic().name(TOPIC);
         var all = metadata(9, null);
         assertThat(all.topics()).hasSize(2);
@@ -392,7 +392,7 @@ class DataPathHandlersTest {
     }
 
     @Test
-    void metadataOfALeaderThatIsNotThereNamesNone() {
+    void metadataReportsNoLeaderIfBrokerIsUnknown() {
         var partition =
                 metadata(9, List.of(new MetadataRequestTopic().name("stock")))
                         .topics()
@@ -406,7 +406,7 @@ class DataPathHandlersTest {
     }
 
     @Test
-    void unknownTopicsAreMadeWhenTheirNameIsLegal() {
+    void autoCreatesUnknownTopicsWithValidNames() {
         var response =
                 metadata(
                         9,
@@ -433,11 +433,11 @@ class DataPathHandlersTest {
         for (String topic : topics) {
             request.topics().add(new DescribeTopicPartitionsRequest.TopicRequest().name(topic));
         }
-        return ask(new DescribeTopicPartitionsHandler(cluster.view(), creation, 100), 0, request);
+        return call(new DescribeTopicPartitionsHandler(cluster.view(), creation, 100), 0, request);
     }
 
     @Test
-    void partitionsComeInPages() {
+    void paginatesPartitions() {
         var first = page(2, null, 0);
         assertThat(first.topics().getFirst().partitions()).hasSize(2);
         assertThat(first.nextCursor()).isNotNull();
@@ -452,7 +452,7 @@ class DataPathHandlersTest {
     }
 
     @Test
-    void aCursorMustNameATopicThatIsAskedFor() {
+    void rejectsInvalidCursor() {
         assertThat(page(9, "stock", 0, TOPIC).topics().getFirst().errorCode())
                 .isEqualTo(ErrorCode.INVALID_REQUEST.code());
         assertThat(page(9, TOPIC, -1, TOPIC).topics().getFirst().errorCode())
@@ -460,7 +460,7 @@ class DataPathHandlersTest {
     }
 
     @Test
-    void internalTopicsAreNotForClients() {
+    void rejectsProduceToInternalTopic() {
         var id = new Uuid(8, 8);
         cluster.topic("__consumer_offsets", id).partition(id, 0, 1, List.of(1));
         var partitions = new Partitions();
@@ -482,15 +482,15 @@ class DataPathHandlersTest {
                         new CurrentLeaders(cluster.view(), here),
                         verifier);
 
-        var answer = only(ask(handler, 9, request(ALL, "__consumer_offsets", 0, batch("a"))));
+        var response = only(call(handler, 9, request(ALL, "__consumer_offsets", 0, batch("a"))));
 
-        assertThat(answer.errorCode()).isEqualTo(ErrorCode.INVALID_TOPIC_EXCEPTION.code());
+        assertThat(response.errorCode()).isEqualTo(ErrorCode.INVALID_TOPIC_EXCEPTION.code());
         assertThat(internal.log().logEndOffset()).isZero();
     }
 
     /// The Java producer would lose or duplicate records on UNKNOWN_SERVER_ERROR.
     @Test
-    void whetherAFailedProduceWasStoredIsLeftOpen() {
+    void failedProduceReturnsRequestTimedOut() {
         var failure = produce.failure(request(ALL, TOPIC, 0, batch("a")), (short) 9);
 
         assertThat(only(Objects.requireNonNull(failure)).errorCode())

@@ -28,10 +28,10 @@ import java.util.function.Consumer;
 public final class ScriptedCoordinator implements AddPartitionsToTxnSender.LocalCoordinator {
     private static final Uuid TRANSACTION_STATE_ID = new Uuid(40, 41);
 
-    private final ArrayDeque<Asked> waiting = new ArrayDeque<>();
+    private final ArrayDeque<PendingRequest> waiting = new ArrayDeque<>();
     private int count;
 
-    private record Asked(
+    private record PendingRequest(
             AddPartitionsToTxnTransaction transaction,
             Consumer<AddPartitionsToTxnResponse> onResponse) {}
 
@@ -79,7 +79,7 @@ public final class ScriptedCoordinator implements AddPartitionsToTxnSender.Local
     public void addPartitions(
             AddPartitionsToTxnRequest request, Consumer<AddPartitionsToTxnResponse> onResponse) {
         count++;
-        waiting.add(new Asked(request.transactions().getFirst(), onResponse));
+        waiting.add(new PendingRequest(request.transactions().getFirst(), onResponse));
     }
 
     /// Returns the number of requests received.
@@ -90,11 +90,11 @@ public final class ScriptedCoordinator implements AddPartitionsToTxnSender.Local
     /// Responds to the oldest pending request with the same error for all its partitions.
     ///
     /// @return the transaction of that request
-    public AddPartitionsToTxnTransaction answer(ErrorCode error) {
-        Asked asked = waiting.remove();
+    public AddPartitionsToTxnTransaction respond(ErrorCode error) {
+        PendingRequest pending = waiting.remove();
         var result =
-                new AddPartitionsToTxnResult().transactionalId(asked.transaction.transactionalId());
-        asked.transaction
+                new AddPartitionsToTxnResult().transactionalId(pending.transaction.transactionalId());
+        pending.transaction
                 .topics()
                 .forEach(topic -> {
                     var topicResult = new AddPartitionsToTxnTopicResult().name(topic.name());
@@ -110,7 +110,7 @@ public final class ScriptedCoordinator implements AddPartitionsToTxnSender.Local
                 });
         var response = new AddPartitionsToTxnResponse();
         response.resultsByTransaction().add(result);
-        asked.onResponse.accept(response);
-        return asked.transaction;
+        pending.onResponse.accept(response);
+        return pending.transaction;
     }
 }

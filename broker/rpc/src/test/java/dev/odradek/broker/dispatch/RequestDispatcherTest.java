@@ -24,7 +24,7 @@ class RequestDispatcherTest {
     private static final short VERSION = 0;
 
     /// A handler that throws the given error.
-    private record Broken(Error error)
+    private record ThrowingHandler(Error error)
             implements RequestHandler<ListGroupsRequest, ListGroupsResponse> {
         @Override
         public Api<ListGroupsRequest, ListGroupsResponse> api() {
@@ -41,16 +41,16 @@ class RequestDispatcherTest {
     }
 
     /// Records how a request is completed.
-    private static final class Slot implements ResponseSlot {
-        final List<OutgoingResponse> answers = new ArrayList<>();
+    private static final class RecordingSlot implements ResponseSlot {
+        final List<OutgoingResponse> responses = new ArrayList<>();
         final List<CloseReason> closed = new ArrayList<>();
 
         @Override
         public void releaseFrame() {}
 
         @Override
-        public void respond(OutgoingResponse answer) {
-            answers.add(answer);
+        public void respond(OutgoingResponse response) {
+            responses.add(response);
         }
 
         @Override
@@ -62,11 +62,11 @@ class RequestDispatcherTest {
         }
     }
 
-    private final Slot slot = new Slot();
+    private final RecordingSlot slot = new RecordingSlot();
 
-    private void ask(Error thrown) {
+    private void dispatch(Error thrown) {
         var tasks = new SimTasks(new SimClock(), new Random(1));
-        var dispatcher = new RequestDispatcher(List.of(new Broken(thrown)));
+        var dispatcher = new RequestDispatcher(List.of(new ThrowingHandler(thrown)));
         ByteBuf frame = Unpooled.buffer();
         var writer = new MessageWriter(frame);
         new RequestHeader()
@@ -80,20 +80,20 @@ class RequestDispatcherTest {
 
     @ParameterizedTest
     @ValueSource(classes = {NoClassDefFoundError.class, StackOverflowError.class})
-    void aHandlerThatEndsInAnErrorStillAnswers(Class<? extends Error> kind) throws Exception {
-        ask(kind.getConstructor(String.class).newInstance("planted"));
+    void respondsWithErrorWhenHandlerThrowsError(Class<? extends Error> kind) throws Exception {
+        dispatch(kind.getConstructor(String.class).newInstance("planted"));
 
-        assertThat(slot.answers)
+        assertThat(slot.responses)
                 .singleElement()
-                .satisfies(answer ->
-                        assertThat(((ListGroupsResponse) answer.body()).errorCode())
+                .satisfies(response ->
+                        assertThat(((ListGroupsResponse) response.body()).errorCode())
                                 .isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR.code()));
         assertThat(slot.closed).isEmpty();
     }
 
     @Test
-    void aHandlerWithoutMemoryClosesTheConnection() {
-        ask(new OutOfMemoryError("planted"));
+    void closesConnectionWhenHandlerRunsOutOfMemory() {
+        dispatch(new OutOfMemoryError("planted"));
 
         assertThat(slot.closed).containsExactly(CloseReason.MEMORY);
     }

@@ -26,17 +26,17 @@ public final class TestConnection {
 
     /// Passes a request to a handler on the connection's event loop, and runs the tasks that are
     /// due.
-    public <Q extends Message, R extends Message> CaughtReply<R> start(
+    public <Q extends Message, R extends Message> CapturingResponder<R> start(
             RequestHandler<Q, R> handler, int version, Q request) {
-        var reply = new CaughtReply<R>();
+        var responder = new CapturingResponder<R>();
         var context = new RequestContext((short) version, 1, "client", 0, state);
-        state.loop().execute(() -> handler.handle(context, request, reply));
+        state.loop().execute(() -> handler.handle(context, request, responder));
         tasks.runDue();
-        return reply;
+        return responder;
     }
 
     /// Like [#start], but returns the response of a request that completes immediately.
-    public <Q extends Message, R extends Message> R ask(
+    public <Q extends Message, R extends Message> R call(
             RequestHandler<Q, R> handler, int version, Q request) {
         return start(handler, version, request).get();
     }

@@ -44,7 +44,7 @@ public final class FakePeers implements Peers {
     }
 
     /// Returns the number of connection attempts.
-    public int tries() {
+    public int connectAttempts() {
         return links.size();
     }
 
@@ -89,7 +89,7 @@ public final class FakePeers implements Peers {
         }
 
         /// Returns the number of received requests that the test has not consumed yet.
-        public int waiting() {
+        public int pendingRequests() {
             return requests.size();
         }
 
@@ -102,28 +102,28 @@ public final class FakePeers implements Peers {
 
         /// Responds to the ApiVersions request, advertising versions up to `highest` for each of
         /// `apis`.
-        public void agree(int highest, Api<?, ?>... apis) {
-            Received question = next();
+        public void negotiateVersions(int highest, Api<?, ?>... apis) {
+            Received request = next();
             events.onOpen();
-            answer(question, versions(highest, apis));
+            respond(request, versions(highest, apis));
         }
 
         /// Responds to a request.
-        public void answer(Received request, Message response) {
-            answer(request.header().correlationId(), request, response);
+        public void respond(Received request, Message response) {
+            respond(request.header().correlationId(), request, response);
         }
 
         /// Responds to a request with the given correlation ID instead of its own.
-        public void answer(int correlationId, Received request, Message response) {
-            answer(correlationId, request, response, Unpooled.buffer());
+        public void respond(int correlationId, Received request, Message response) {
+            respond(correlationId, request, response, Unpooled.buffer());
         }
 
         /// Responds to a request, using a frame buffer that the test can inspect afterward.
-        public void answer(Received request, Message response, ByteBuf frame) {
-            answer(request.header().correlationId(), request, response, frame);
+        public void respond(Received request, Message response, ByteBuf frame) {
+            respond(request.header().correlationId(), request, response, frame);
         }
 
-        private void answer(int correlationId, Received request, Message response, ByteBuf frame) {
+        private void respond(int correlationId, Received request, Message response, ByteBuf frame) {
             short version = request.header().requestApiVersion();
             var header = new ResponseHeader().correlationId(correlationId);
             for (FramePart part :
@@ -142,8 +142,8 @@ public final class FakePeers implements Peers {
             loop.execute(events::onOpen);
         }
 
-        public void end(PeerEvents.DisconnectCause ending) {
-            loop.execute(() -> events.onClosed(ending));
+        public void disconnect(PeerEvents.DisconnectCause cause) {
+            loop.execute(() -> events.onClosed(cause));
         }
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.odradek.base.net.PeerAddress;
-import dev.odradek.broker.fixture.CaughtLog;
+import dev.odradek.broker.fixture.CapturedLog;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import dev.odradek.wire.Api;
@@ -122,7 +122,7 @@ class OlderPeersTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void heartbeatCarriesTheDirectoriesThatItsVersionHas(int version) {
+    void heartbeatCarriesOnlyDirectoriesSupportedByVersion(int version) {
         var received = receive(Apis.BROKER_HEARTBEAT, heartbeat(), version);
 
         assertThat(received)
@@ -159,20 +159,20 @@ class OlderPeersTest {
     }
 
     @Test
-    void joiningVoterWaitsLessForALeaderThatRespondsOnCommit() {
+    void joiningVoterUsesShorterTimeoutIfLeaderRespondsOnCommit() {
         assertThat(receive(Apis.ADD_RAFT_VOTER, addVoter(), 0).timeoutMs()).isEqualTo(1000);
     }
 
     @Test
     void requestThatCannotBeEncodedFailsEachTimeAndIsLoggedOnce() {
-        try (var log = new CaughtLog(PipelinedChannel.class.getName(), Level.WARNING)) {
+        try (var log = new CapturedLog(PipelinedChannel.class.getName(), Level.WARNING)) {
             send(Apis.VOTE, vote(true), 1);
             channel.send(Apis.VOTE, _ -> vote(true), 1000, outcomes::add);
             channel.send(Apis.FETCH, _ -> fetch(), 1000, outcomes::add);
             tasks.runDue();
 
             assertThat(outcomes).hasSize(3).hasOnlyElementsOfType(PeerOutcome.Unsupported.class);
-            assertThat(peers.last().waiting()).isZero();
+            assertThat(peers.last().pendingRequests()).isZero();
             assertThat(log.lines())
                     .satisfiesExactly(
                             line ->
@@ -188,7 +188,7 @@ class OlderPeersTest {
     private <Q extends Message> void send(Api<Q, ?> api, Q request, int peerVersion) {
         channel.send(api, _ -> request, 1000, outcomes::add);
         tasks.runDue();
-        peers.last().agree(peerVersion, api);
+        peers.last().negotiateVersions(peerVersion, api);
         tasks.runDue();
     }
 

@@ -27,11 +27,11 @@ class PeerLoginTest {
     private final TaskQueue loop = tasks.queue("loop", 1000);
     private final FakePeers peers = new FakePeers(loop);
     private final PeerChannel channel =
-            new PeerChannels(peers, clock, 1, new Polite()).channel("test", ADDRESS);
+            new PeerChannels(peers, clock, 1, new GreetingAuthenticator()).channel("test", ADDRESS);
     private final List<String> outcomes = new ArrayList<>();
 
     /// A mechanism that sends "hello" and accepts any challenge except "rude".
-    private static final class Polite implements PeerAuthenticator {
+    private static final class GreetingAuthenticator implements PeerAuthenticator {
         @Override
         public String mechanism() {
             return "POLITE";
@@ -58,22 +58,22 @@ class PeerLoginTest {
         tasks.runDue();
     }
 
-    private void agree() {
-        peers.last().agree(9, Apis.BROKER_HEARTBEAT, Apis.SASL_HANDSHAKE, Apis.SASL_AUTHENTICATE);
+    private void negotiateVersions() {
+        peers.last().negotiateVersions(9, Apis.BROKER_HEARTBEAT, Apis.SASL_HANDSHAKE, Apis.SASL_AUTHENTICATE);
         tasks.runDue();
     }
 
     /// Responds to the handshake, then responds to the SASL token with `greeting`.
-    private void greet(String greeting, long sessionMs) {
+    private void authenticate(String greeting, long sessionMs) {
         var link = peers.last();
         var handshake = link.next();
         assertThat(handshake.read(Apis.SASL_HANDSHAKE).mechanism()).isEqualTo("POLITE");
-        link.answer(handshake, new SaslHandshakeResponse());
+        link.respond(handshake, new SaslHandshakeResponse());
         tasks.runDue();
         var token = link.next();
         assertThat(token.read(Apis.SASL_AUTHENTICATE).authBytes())
                 .isEqualTo("hello".getBytes(UTF_8));
-        link.answer(
+        link.respond(
                 token,
                 new SaslAuthenticateResponse()
                         .authBytes(greeting.getBytes(UTF_8))
@@ -81,80 +81,80 @@ class PeerLoginTest {
         tasks.runDue();
     }
 
-    private void answer() {
-        peers.last().answer(peers.last().next(), new BrokerHeartbeatResponse());
+    private void respond() {
+        peers.last().respond(peers.last().next(), new BrokerHeartbeatResponse());
         tasks.runDue();
     }
 
     @Test
-    void requestsWaitForTheLogin() {
+    void requestsWaitForAuthentication() {
         send(1);
-        agree();
-        assertThat(peers.last().waiting()).as("only the handshake").isEqualTo(1);
+        negotiateVersions();
+        assertThat(peers.last().pendingRequests()).as("only the handshake").isEqualTo(1);
         send(2);
 
-        greet("hi", 0);
-        answer();
-        answer();
+        authenticate("hi", 0);
+        respond();
+        respond();
 
         assertThat(outcomes).containsExactly("1 Responded", "2 Responded");
         tasks.runForMs(1_000_000);
         send(3);
-        answer();
+        respond();
         assertThat(outcomes).endsWith("3 Responded");
     }
 
     @Test
-    void aLoginIsRepeatedBeforeTheSessionEnds() {
+    void reauthenticatesBeforeSessionExpires() {
         send(1);
-        agree();
-        greet("hi", 10_000);
-        answer();
+        negotiateVersions();
+        authenticate("hi", 10_000);
+        respond();
         tasks.runForMs(8_499);
         send(2);
         tasks.runForMs(1);
         send(3);
-        assertThat(peers.last().waiting()).as("a heartbeat and a handshake").isEqualTo(2);
+        assertThat(peers.last().pendingRequests()).as("a heartbeat and a handshake").isEqualTo(2);
 
-        answer();
-        greet("hi", 10_000);
-        answer();
+        respond();
+        authenticate("hi", 10_000);
+        respond();
 
         assertThat(outcomes).containsExactly("1 Responded", "2 Responded", "3 Responded");
-        assertThat(peers.tries()).isEqualTo(1);
+        assertThat(peers.connectAttempts()).isEqualTo(1);
     }
 
     @Test
-    void aRefusalEndsTheConnectionAndIsTriedAgainLater() {
+    void authenticationFailureClosesConnectionAndRetriesWithBackoff() {
         send(1);
-        agree();
+        negotiateVersions();
         var link = peers.last();
-        link.answer(
+        link.respond(
                 link.next(),
                 new SaslHandshakeResponse()
                         .errorCode(ErrorCode.UNSUPPORTED_SASL_MECHANISM.code())
                         .mechanisms(List.of("RUDE")));
         tasks.runDue();
         assertThat(link.isClosed()).isTrue();
-        assertThat(peers.tries()).isEqualTo(1);
+        assertThat(peers.connectAttempts()).isEqualTo(1);
 
         tasks.runForMs(50);
-        assertThat(peers.tries()).isEqualTo(2);
-        agree();
-        greet("rude", 0);
+        assertThat(peers.connectAttempts()).isEqualTo(2);
+        negotiateVersions();
+        authenticate("rude", 0);
         assertThat(peers.last().isClosed()).isTrue();
 
         tasks.runForMs(100);
-        agree();
-        greet("hi", 0);
-        answer();
+        negotiateVersions();
+        authenticate("hi", 0);
+        respond();
         assertThat(outcomes).containsExactly("1 Responded");
     }
 
     @Test
-    void aNodeThatNeverAnswersTheLoginIsLeft() {
+    void closesConnectionWhenAuthenticationTimesOut() {
         send(1);
-        agree();
+        negotiateVersions();
 
         tasks.runForMs(2_000);
 

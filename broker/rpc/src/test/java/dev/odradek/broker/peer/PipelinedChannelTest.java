@@ -54,8 +54,8 @@ class PipelinedChannelTest {
 
     private static String text(PeerOutcome<BrokerHeartbeatResponse> outcome) {
         return switch (outcome) {
-            case PeerOutcome.Responded<BrokerHeartbeatResponse> answered ->
-                    "v" + answered.version() + " " + answered.response().throttleTimeMs();
+            case PeerOutcome.Responded<BrokerHeartbeatResponse> responded ->
+                    "v" + responded.version() + " " + responded.response().throttleTimeMs();
             case PeerOutcome.Unsupported<BrokerHeartbeatResponse> _ -> "unsupported";
             case PeerOutcome.Failed<BrokerHeartbeatResponse> failed ->
                     failed.refused() ? "refused" : "failed";
@@ -63,24 +63,24 @@ class PipelinedChannelTest {
     }
 
     /// Responds to the next request. `number` identifies the response in the recorded outcome.
-    private void answer(int number) {
+    private void respond(int number) {
         var link = peers.last();
-        link.answer(link.next(), new BrokerHeartbeatResponse().throttleTimeMs(number));
+        link.respond(link.next(), new BrokerHeartbeatResponse().throttleTimeMs(number));
         tasks.runDue();
     }
 
-    private void agree() {
-        peers.last().agree(9, Apis.BROKER_HEARTBEAT);
+    private void negotiateVersions() {
+        peers.last().negotiateVersions(9, Apis.BROKER_HEARTBEAT);
         tasks.runDue();
     }
 
-    private void end(DisconnectCause ending) {
-        peers.last().end(ending);
+    private void disconnect(DisconnectCause cause) {
+        peers.last().disconnect(cause);
         tasks.runDue();
     }
 
     @Test
-    void theFirstRequestSaysWhoWeAreAndAsksForVersions() {
+    void firstRequestIsApiVersionsWithClientSoftware() {
         send(1);
 
         var question = peers.last().next();
@@ -90,15 +90,15 @@ class PipelinedChannelTest {
         assertThat(question.header().requestApiVersion()).isEqualTo((short) 4);
         assertThat(request.clientSoftwareName()).isEqualTo("odradek");
         assertThat(request.clientSoftwareVersion()).isEqualTo("0.1.0");
-        assertThat(peers.last().waiting()).isZero();
+        assertThat(peers.last().pendingRequests()).isZero();
     }
 
     @Test
-    void whatGoesThroughIsCountedForThePurpose() {
+    void recordsMetricsPerChannelName() {
         send(1);
-        agree();
-        answer(7);
-        end(DisconnectCause.RESET);
+        negotiateVersions();
+        respond(7);
+        disconnect(DisconnectCause.RESET);
 
         PeerMeters meters = channels.meters("test");
         assertThat(meters.opened().count()).isEqualTo(1);
@@ -111,17 +111,17 @@ class PipelinedChannelTest {
     }
 
     @Test
-    void theHighestCommonVersionIsUsed() {
+    void usesHighestCommonVersion() {
         send(1);
-        peers.last().agree(0, Apis.BROKER_HEARTBEAT);
+        peers.last().negotiateVersions(0, Apis.BROKER_HEARTBEAT);
         tasks.runDue();
-        answer(7);
+        respond(7);
 
         assertThat(outcomes).containsExactly("1: v0 7");
     }
 
     @Test
-    void whoDoesNotKnowTheQuestionIsAskedInAnOlderVersion() {
+    void retriesUnsupportedApiVersionsWithOlderVersion() {
         send(1);
         var link = peers.last();
         var question = link.next();
@@ -138,136 +138,136 @@ class PipelinedChannelTest {
         var again = link.next();
         assertThat(again.header().requestApiVersion()).isEqualTo((short) 2);
         assertThat(again.read(Apis.API_VERSIONS)).isEqualTo(new ApiVersionsRequest());
-        link.answer(again, FakePeers.versions(1, Apis.BROKER_HEARTBEAT));
+        link.respond(again, FakePeers.versions(1, Apis.BROKER_HEARTBEAT));
         tasks.runDue();
-        answer(3);
+        respond(3);
         assertThat(outcomes).containsExactly("1: v1 3");
     }
 
     @Test
-    void severalAreUnderWayAndAnsweredInOrder() {
+    void pipelinesRequestsAndCompletesThemInOrder() {
         send(1);
         send(2);
-        agree();
+        negotiateVersions();
         send(3);
-        assertThat(peers.last().waiting()).isEqualTo(3);
+        assertThat(peers.last().pendingRequests()).isEqualTo(3);
 
-        answer(10);
-        answer(20);
-        answer(30);
+        respond(10);
+        respond(20);
+        respond(30);
 
         assertThat(outcomes).containsExactly("1: v2 10", "2: v2 20", "3: v2 30");
-        assertThat(peers.tries()).isEqualTo(1);
+        assertThat(peers.connectAttempts()).isEqualTo(1);
     }
 
     @Test
-    void whatIsUnderWayFailsWithItsConnectionAndTheNextOneConnectsAtOnce() {
+    void disconnectFailsInFlightRequestsAndNextRequestReconnectsImmediately() {
         send(1);
-        agree();
-        answer(10);
+        negotiateVersions();
+        respond(10);
         send(2);
-        end(DisconnectCause.RESET);
+        disconnect(DisconnectCause.RESET);
         assertThat(outcomes).containsExactly("1: v2 10", "2: failed");
 
         send(3);
-        assertThat(peers.tries()).isEqualTo(2);
-        agree();
-        answer(30);
+        assertThat(peers.connectAttempts()).isEqualTo(2);
+        negotiateVersions();
+        respond(30);
 
         assertThat(outcomes).endsWith("3: v2 30");
     }
 
     @Test
-    void aRefusalIsToldAtOnceAndTheNextTryWaits() {
+    void refusedConnectionFailsRequestsImmediatelyAndBacksOff() {
         send(1);
         send(2);
-        end(DisconnectCause.REFUSED);
+        disconnect(DisconnectCause.REFUSED);
         assertThat(outcomes).containsExactly("1: refused", "2: refused");
 
         send(3);
-        assertThat(peers.tries()).isEqualTo(1);
+        assertThat(peers.connectAttempts()).isEqualTo(1);
         tasks.runForMs(50);
-        assertThat(peers.tries()).isEqualTo(2);
-        end(DisconnectCause.REFUSED);
+        assertThat(peers.connectAttempts()).isEqualTo(2);
+        disconnect(DisconnectCause.REFUSED);
 
         assertThat(outcomes).endsWith("3: refused");
     }
 
     @Test
-    void whatWaitsForAConnectionHasItsOwnTime() {
+    void requestsWaitingForConnectionTimeOutIndividually() {
         send(1, 1000);
         send(2, 5000);
-        end(DisconnectCause.UNREACHABLE);
+        disconnect(DisconnectCause.UNREACHABLE);
         tasks.runForMs(999);
         assertThat(outcomes).isEmpty();
 
         tasks.runForMs(1);
         assertThat(outcomes).containsExactly("1: failed");
 
-        agree();
-        answer(20);
+        negotiateVersions();
+        respond(20);
         assertThat(outcomes).containsExactly("1: failed", "2: v2 20");
     }
 
     @Test
     void requestsWithTimeoutsShorterThanTheBackoffStillReconnect() {
         growBackoffToOneSecond();
-        int before = peers.tries();
+        int before = peers.connectAttempts();
 
         // No request is pending when the backoff ends.
         send(2, 750);
         tasks.runForMs(1250);
-        assertThat(peers.tries()).isEqualTo(before);
+        assertThat(peers.connectAttempts()).isEqualTo(before);
         send(3, 750);
 
-        assertThat(peers.tries()).isEqualTo(before + 1);
-        agree();
-        answer(30);
+        assertThat(peers.connectAttempts()).isEqualTo(before + 1);
+        negotiateVersions();
+        respond(30);
         assertThat(outcomes).endsWith("2: failed", "3: v2 30");
     }
 
     @Test
-    void requestThatSpentItsTimeInTheBackoffDoesNotRestartIt() {
+    void requestThatTimesOutAfterBackoffDoesNotRestartBackoff() {
         growBackoffToOneSecond();
         send(2, 1001);
         tasks.runForMs(1000);
-        agree();
+        negotiateVersions();
         tasks.runForMs(1);
         assertThat(outcomes).endsWith("2: failed");
-        int before = peers.tries();
+        int before = peers.connectAttempts();
 
         send(3, 1001);
 
-        assertThat(peers.tries()).isEqualTo(before + 1);
+        assertThat(peers.connectAttempts()).isEqualTo(before + 1);
     }
 
     private void growBackoffToOneSecond() {
         for (int i = 0; i < 6; i++) {
             send(1);
             tasks.runForMs(1000);
-            end(DisconnectCause.REFUSED);
+            disconnect(DisconnectCause.REFUSED);
         }
     }
 
     @Test
-    void triesComeEverMoreRarely() {
+    void reconnectBackoffGrowsExponentially() {
         send(1, 20_000);
         for (int delayMs : new int[] {50, 100, 200, 400, 800, 1000, 1000}) {
-            int before = peers.tries();
-            end(DisconnectCause.UNREACHABLE);
+            int before = peers.connectAttempts();
+            disconnect(DisconnectCause.UNREACHABLE);
             tasks.runForMs(delayMs - 1);
-            assertThat(peers.tries()).isEqualTo(before);
+            assertThat(peers.connectAttempts()).isEqualTo(before);
 
             tasks.runForMs(1);
-            assertThat(peers.tries()).isEqualTo(before + 1);
+            assertThat(peers.connectAttempts()).isEqualTo(before + 1);
         }
     }
 
     @Test
-    void aRequestThatIsNotAnsweredInTimeEndsTheConnection() {
+    void requestTimeoutClosesConnection() {
         send(1);
-        agree();
-        answer(10);
+        negotiateVersions();
+        respond(10);
         send(2, 1000);
         send(3, 3000);
         var first = peers.last();
@@ -278,32 +278,32 @@ class PipelinedChannelTest {
     }
 
     @Test
-    void aConnectionThatSaysNothingIsTriedAnew() {
+    void reconnectsAfterConnectionSetupTimeout() {
         send(1, 10_000);
         var first = peers.last();
         tasks.runForMs(2000);
         assertThat(first.isClosed()).isTrue();
 
         tasks.runForMs(50);
-        assertThat(peers.tries()).isEqualTo(2);
-        agree();
-        answer(10);
+        assertThat(peers.connectAttempts()).isEqualTo(2);
+        negotiateVersions();
+        respond(10);
 
         assertThat(outcomes).containsExactly("1: v2 10");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"wrong correlation id", "cut off", "empty", "nonsense"})
-    void whatIsNoAnswerEndsTheConnection(String what) {
+    void malformedResponseClosesConnection(String what) {
         send(1);
-        agree();
+        negotiateVersions();
         send(2);
         var link = peers.last();
         var request = link.next();
         int id = request.header().correlationId();
         switch (what) {
             case "wrong correlation id" ->
-                    link.answer(id + 1, request, new BrokerHeartbeatResponse());
+                    link.respond(id + 1, request, new BrokerHeartbeatResponse());
             case "cut off" -> link.receive(Unpooled.buffer().writeInt(id).writeByte(0).writeInt(0));
             case "empty" -> link.receive(Unpooled.EMPTY_BUFFER);
             default -> link.receive(Unpooled.buffer().writeInt(id).writeLong(-1).writeLong(-1));
@@ -315,10 +315,10 @@ class PipelinedChannelTest {
     }
 
     @Test
-    void anAnswerToNothingEndsTheConnection() {
+    void unsolicitedResponseClosesConnection() {
         send(1);
-        agree();
-        answer(10);
+        negotiateVersions();
+        respond(10);
         peers.last().receive(Unpooled.buffer().writeInt(99));
         tasks.runDue();
 
@@ -326,9 +326,9 @@ class PipelinedChannelTest {
     }
 
     @Test
-    void whatTheOtherSideDoesNotKnowIsNotSent() {
+    void doesNotSendRequestsThatPeerDoesNotSupport() {
         send(1);
-        peers.last().agree(1, Apis.VOTE);
+        peers.last().negotiateVersions(1, Apis.VOTE);
         tasks.runDue();
         assertThat(outcomes).containsExactly("1: unsupported");
 
@@ -343,11 +343,11 @@ class PipelinedChannelTest {
         tasks.runDue();
 
         assertThat(outcomes).endsWith("Unsupported");
-        assertThat(peers.last().waiting()).isZero();
+        assertThat(peers.last().pendingRequests()).isZero();
     }
 
     @Test
-    void aCapHoldsVersionsDown() {
+    void versionCapLimitsNegotiatedVersion() {
         var capped = channels.open("capped", ADDRESS, _ -> (short) 1);
         capped.send(
                 Apis.BROKER_HEARTBEAT,
@@ -355,16 +355,16 @@ class PipelinedChannelTest {
                 TIMEOUT_MS,
                 outcome -> outcomes.add(text(outcome)));
         tasks.runDue();
-        agree();
-        answer(5);
+        negotiateVersions();
+        respond(5);
 
         assertThat(outcomes).containsExactly("v1 5");
     }
 
     @Test
-    void closingFailsEverything() {
+    void closeFailsAllRequests() {
         send(1);
-        agree();
+        negotiateVersions();
         var link = peers.last();
         channels.close();
         tasks.runDue();
@@ -372,13 +372,13 @@ class PipelinedChannelTest {
 
         assertThat(link.isClosed()).isTrue();
         assertThat(outcomes).containsExactly("1: failed", "2: failed");
-        assertThat(peers.tries()).isEqualTo(1);
+        assertThat(peers.connectAttempts()).isEqualTo(1);
     }
 
     /// Each request completes exactly once and within its timeout, regardless of what the peer
     /// does.
     @Test
-    void everyRequestHasOneOutcome() {
+    void everyRequestCompletesExactlyOnce() {
         long seed = Long.getLong("seed", 1);
         var random = new Random(seed);
         int requests = 2000;
@@ -390,7 +390,7 @@ class PipelinedChannelTest {
                 continue;
             }
             switch (random.nextInt(12)) {
-                case 0 -> end(DisconnectCause.values()[random.nextInt(3)]);
+                case 0 -> disconnect(DisconnectCause.values()[random.nextInt(3)]);
                 case 1 -> link.receive(Unpooled.buffer().writeLong(random.nextLong()));
                 case 2 -> tasks.runForMs(random.nextInt(1000));
                 default -> serve(link);
@@ -406,10 +406,10 @@ class PipelinedChannelTest {
     }
 
     private void serve(FakePeers.Link link) {
-        while (link.waiting() > 0 && !link.isClosed()) {
+        while (link.pendingRequests() > 0 && !link.isClosed()) {
             var request = link.next();
             boolean question = request.api().equals(Apis.API_VERSIONS);
-            link.answer(
+            link.respond(
                     request,
                     question
                             ? FakePeers.versions(9, Apis.BROKER_HEARTBEAT)
@@ -419,16 +419,16 @@ class PipelinedChannelTest {
     }
 
     @Test
-    void versionsAreOfferedAsARange() {
-        var told = new ApiVersionsResponse();
-        told.apiKeys()
+    void noVersionIsUsableBelowPeerMinimum() {
+        var response = new ApiVersionsResponse();
+        response.apiKeys()
                 .add(
                         new ApiVersionsResponse.ApiVersion()
                                 .apiKey(Apis.BROKER_HEARTBEAT.key().id())
                                 .minVersion((short) 5)
                                 .maxVersion((short) 7));
 
-        assertThat(new NodeApiVersions(told).highest(Apis.BROKER_HEARTBEAT, (short) 2))
+        assertThat(new NodeApiVersions(response).highest(Apis.BROKER_HEARTBEAT, (short) 2))
                 .isEqualTo(NodeApiVersions.NONE);
     }
 }

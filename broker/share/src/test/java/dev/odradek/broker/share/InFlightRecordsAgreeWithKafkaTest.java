@@ -30,7 +30,7 @@ class InFlightRecordsAgreeWithKafkaTest {
     private static final int LOCK_MS = 1_000;
 
     @Test
-    void anyOrderOfEvents() {
+    void matchesKafkaForRandomEventSequences() {
         Seeds.forEach(
                 100,
                 seed -> {
@@ -48,7 +48,7 @@ class InFlightRecordsAgreeWithKafkaTest {
     /// A record range in a form that both implementations can be compared in.
     private record Range(long first, long last, int state, int deliveryCount) {}
 
-    private record Given(String member, long first, long last) {}
+    private record Delivery(String member, long first, long last) {}
 
     private record Pending(StateChange ours, Write kafkas) {}
 
@@ -58,7 +58,7 @@ class InFlightRecordsAgreeWithKafkaTest {
         private final ShareFetchConfig config;
         private final InFlightRecords ours;
         private final KafkaSharePartition kafkas;
-        private final List<Given> given = new ArrayList<>();
+        private final List<Delivery> delivered = new ArrayList<>();
         private final List<Pending> pending = new ArrayList<>();
         private final List<String> trace = new ArrayList<>();
         // Kafka loops forever if compaction removed all records in a gap of the previous leader's
@@ -146,7 +146,7 @@ class InFlightRecordsAgreeWithKafkaTest {
                 case 14 -> release();
                 case 15 -> advance();
                 case 16 -> compact();
-                default -> answer();
+                default -> completeWrite();
             }
             if (isOver) {
                 return;
@@ -201,7 +201,7 @@ class InFlightRecordsAgreeWithKafkaTest {
             }
             trace.add("  gets " + expected);
             assertThat(acquired).as("acquired").isEqualTo(expected);
-            acquired.forEach(each -> given.add(new Given(member, each.first(), each.last())));
+            acquired.forEach(each -> delivered.add(new Delivery(member, each.first(), each.last())));
         }
 
         private List<Range> kafkasAcquire(
@@ -223,10 +223,10 @@ class InFlightRecordsAgreeWithKafkaTest {
         }
 
         private void acknowledge() {
-            if (given.isEmpty()) {
+            if (delivered.isEmpty()) {
                 return;
             }
-            Given some = given.get(random.nextInt(given.size()));
+            Delivery some = delivered.get(random.nextInt(delivered.size()));
             String member = random.nextInt(10) == 0 ? "m" + random.nextInt(3) : some.member();
             long first = some.first();
             long last = some.last();
@@ -268,10 +268,10 @@ class InFlightRecordsAgreeWithKafkaTest {
             }
         }
 
-        private static Errors error(CompletableFuture<Void> answer) {
-            assertThat(answer).isCompletedExceptionally();
+        private static Errors error(CompletableFuture<Void> result) {
+            assertThat(result).isCompletedExceptionally();
             try {
-                answer.join();
+                result.join();
                 return Errors.NONE;
             } catch (CompletionException e) {
                 return Errors.forException(e.getCause());
@@ -295,7 +295,7 @@ class InFlightRecordsAgreeWithKafkaTest {
                 return;
             }
             var data = writes.getFirst().data();
-            assertThat(joined(ranges(change))).isEqualTo(joined(ranges(data.stateBatches())));
+            assertThat(merged(ranges(change))).isEqualTo(merged(ranges(data.stateBatches())));
             assertThat(ours.startOffset()).isEqualTo(data.startOffset());
             assertThat(ours.completed()).isEqualTo(data.deliveryCompleteCount());
             pending.add(new Pending(change, writes.getFirst()));
@@ -325,28 +325,28 @@ class InFlightRecordsAgreeWithKafkaTest {
 
         /// Merges adjacent equal ranges, because Kafka writes individually tracked records one by
         /// one.
-        private static List<Range> joined(List<Range> ranges) {
-            var joined = new ArrayList<Range>();
+        private static List<Range> merged(List<Range> ranges) {
+            var merged = new ArrayList<Range>();
             ranges.stream()
                     .sorted(Comparator.comparingLong(Range::first))
                     .forEach(each -> {
-                        Range last = joined.isEmpty() ? null : joined.getLast();
+                        Range last = merged.isEmpty() ? null : merged.getLast();
                         if (last != null
                                 && last.last() + 1 == each.first()
                                 && last.state() == each.state()
                                 && last.deliveryCount() == each.deliveryCount()) {
-                            joined.removeLast();
-                            joined.add(
+                            merged.removeLast();
+                            merged.add(
                                     new Range(
                                             last.first(),
                                             each.last(),
                                             each.state(),
                                             each.deliveryCount()));
                         } else {
-                            joined.add(each);
+                            merged.add(each);
                         }
                     });
-            return joined;
+            return merged;
         }
 
         private void advance() {
@@ -355,9 +355,9 @@ class InFlightRecordsAgreeWithKafkaTest {
             StateChange change = new Settlement(ours, config, nowMs).expire();
             kafkas.advance(nowMs);
             List<Write> writes = kafkas.takeWrites();
-            assertThat(joined(ranges(change)))
+            assertThat(merged(ranges(change)))
                     .isEqualTo(
-                            joined(
+                            merged(
                                     writes.stream()
                                             .flatMap(write ->
                                                     ranges(write.data().stateBatches()).stream())
@@ -369,7 +369,7 @@ class InFlightRecordsAgreeWithKafkaTest {
         }
 
         /// Completes a pending state write, successfully or with an error.
-        private void answer() {
+        private void completeWrite() {
             if (pending.isEmpty()) {
                 return;
             }

@@ -40,7 +40,7 @@ class InFlightRecordsTest {
     }
 
     @Test
-    void abortedRecordsLeaveRoomForOthers() {
+    void abortedRecordsDoNotConsumeCapacity() {
         var records = new InFlightRecords(0);
 
         assertThat(acquire(records, fetched(0, 199, true))).isEmpty();
@@ -50,7 +50,7 @@ class InFlightRecordsTest {
     }
 
     @Test
-    void whatTheLastLeaderHasNotToldOfMayBeGone() {
+    void skipsStateGapWhoseRecordsAreDeleted() {
         var records = InFlightRecords.load(0, List.of(batch(10, 19, RecordState.ACKNOWLEDGED)));
         assertThat(records.nextFetchOffset()).isZero();
 
@@ -60,7 +60,7 @@ class InFlightRecordsTest {
     }
 
     @Test
-    void whatWasSettledUnderTheLastLeaderLeavesRoomOnceNothingIsUnknown() {
+    void recordsSettledUnderPreviousLeaderFreeCapacityOnceGapsAreResolved() {
         var records = InFlightRecords.load(0, List.of(batch(10, 199, RecordState.ACKNOWLEDGED)));
         assertThat(records.canAcquire(CONFIG)).isTrue();
 
@@ -108,7 +108,7 @@ class InFlightRecordsTest {
     }
 
     @Test
-    void theLogMayBeginWithinABatch() {
+    void handlesLogStartOffsetWithinBatch() {
         var records = new InFlightRecords(0);
         acquire(records, fetched(0, 9, false));
 
@@ -128,7 +128,7 @@ class InFlightRecordsTest {
     }
 
     @Test
-    void aRefusalSaysWhichRecordIsMeant() {
+    void rejectionNamesOffendingOffset() {
         var records = new InFlightRecords(0);
         acquire(records, fetched(0, 9, false));
 
@@ -142,7 +142,7 @@ class InFlightRecordsTest {
     }
 
     @Test
-    void stateThatOverlapsIsNotLoaded() {
+    void rejectsOverlappingStateBatches() {
         var overlapping =
                 List.of(batch(0, 9, RecordState.AVAILABLE), batch(5, 12, RecordState.ACKNOWLEDGED));
 

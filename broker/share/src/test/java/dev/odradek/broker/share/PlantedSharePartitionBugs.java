@@ -6,7 +6,7 @@ import static dev.odradek.sim.planted.CodeEdit.replaceCall;
 import static dev.odradek.sim.planted.PlantedBug.Tier.BUILD;
 import static dev.odradek.sim.planted.PlantedBug.bug;
 
-import dev.odradek.broker.share.ShareHistory.Law;
+import dev.odradek.broker.share.ShareHistory.ShareInvariant;
 import dev.odradek.groups.sharestate.ShareStates;
 import dev.odradek.sim.planted.PlantedBug;
 import dev.odradek.wire.ErrorCode;
@@ -23,16 +23,16 @@ final class PlantedSharePartitionBugs {
                     bug(46, "HANDED_OUT_WHILE_IT_IS_HELD")
                             .describedAs("an acquired record stays available to other members")
                             .plantedBy(dropStore("broker.share.Acquisition", "lock", "state"))
-                            .foundBy(Law.ONE_HOLDER.toString(), 4, BUILD),
+                            .foundBy(ShareInvariant.ONE_HOLDER.toString(), 4, BUILD),
                     bug(46, "ACCEPTED_WITHOUT_BEING_WRITTEN")
                             .describedAs("acknowledgements are missing from the persisted state")
                             .plantedBy(dropCall("broker.share.StateMessages", "write", "forEach"))
-                            .foundBy(Law.SETTLED_STAYS.toString(), 1, BUILD),
+                            .foundBy(ShareInvariant.SETTLED_STAYS.toString(), 1, BUILD),
                     bug(46, "DELIVERED_FOR_EVER")
                             .describedAs("KAFKA-19972: deliveries are not counted")
                             .plantedBy(
                                     dropStore("broker.share.Acquisition", "lock", "deliveryCount"))
-                            .foundBy(Law.DELIVERY_LIMIT.toString(), 1, BUILD),
+                            .foundBy(ShareInvariant.DELIVERY_LIMIT.toString(), 1, BUILD),
                     bug(46, "RELEASED_AND_NOT_FOUND_AGAIN")
                             .describedAs("a released record is never delivered again")
                             .plantedBy(
@@ -40,12 +40,12 @@ final class PlantedSharePartitionBugs {
                                             "broker.share.Settlement",
                                             "complete",
                                             "trackAvailable"))
-                            .foundBy(Law.NOTHING_SKIPPED.toString(), 1, BUILD),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 1, BUILD),
                     bug(46, "LOCKS_THAT_NEVER_EXPIRE")
                             .describedAs("KAFKA-18084: acquisition locks never expire")
                             .plantedBy(
                                     dropCall("broker.share.SharePartition", "acquire", "expireAt"))
-                            .foundBy(Law.NOTHING_SKIPPED.toString(), 14, BUILD),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 14, BUILD),
                     bug(47, "START_OFFSET_NOT_STORED")
                             .describedAs(
                                     "the start offset is not persisted before the first delivery")
@@ -55,7 +55,7 @@ final class PlantedSharePartitionBugs {
                                             "storeStart",
                                             "write",
                                             "broker.share.PlantedSharePartitionBugs#skipWrite"))
-                            .foundBy(Law.NOTHING_SKIPPED.toString(), 1, BUILD),
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 1, BUILD),
                     bug(47, "DELETED_RECORDS_AWAITED")
                             .describedAs(
                                     "Kafka 4.3: a new leader keeps reading before the log start offset")
@@ -64,7 +64,7 @@ final class PlantedSharePartitionBugs {
                                             "broker.share.InFlightRecords",
                                             "onLogStart",
                                             "skipUnknownGaps"))
-                            .foundBy(Law.NOTHING_SKIPPED.toString(), 15, BUILD));
+                            .foundBy(ShareInvariant.NOTHING_SKIPPED.toString(), 15, BUILD));
 
     /// Replaces [ShareStates#write] and reports success without writing.
     static void skipWrite(

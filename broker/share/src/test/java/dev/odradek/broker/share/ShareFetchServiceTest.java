@@ -6,7 +6,7 @@ import static dev.odradek.broker.partition.TestLogs.batch;
 import static dev.odradek.broker.partition.TestLogs.registration;
 import static dev.odradek.broker.share.ShareMember.acquired;
 import static dev.odradek.broker.share.ShareMember.data;
-import static dev.odradek.broker.share.ShareMember.wanting;
+import static dev.odradek.broker.share.ShareMember.fetchRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.odradek.base.disk.ColdReads;
@@ -51,26 +51,26 @@ class ShareFetchServiceTest {
     private static final int LOCK_MS = 30_000;
     private static final int ACCEPT = Acknowledgement.ACCEPT;
     private static final int RELEASE = Acknowledgement.RELEASE;
-    private static final String OF_GROUPS = "kafka.server:type=ShareGroupMetrics,name=";
-    private static final String OF_PARTITIONS = "kafka.server:type=SharePartitionMetrics,*";
+    private static final String GROUP_METRICS = "kafka.server:type=ShareGroupMetrics,name=";
+    private static final String PARTITION_METRICS = "kafka.server:type=SharePartitionMetrics,*";
 
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(7));
     private final Queue<Runnable> held = new ArrayDeque<>();
-    private boolean holdsAnswers;
-    private ErrorCode trouble = ErrorCode.NONE;
+    private boolean holdsResponses;
+    private ErrorCode coordinatorError = ErrorCode.NONE;
     private ShareFetchConfig config =
             new ShareFetchConfig(LOCK_MS, 5, 2_000, "earliest", false, true);
-    private final KeptStates states =
-            new KeptStates(
-                    answer -> {
-                        if (holdsAnswers) {
-                            held.add(answer);
+    private final FakeShareStates states =
+            new FakeShareStates(
+                    pending -> {
+                        if (holdsResponses) {
+                            held.add(pending);
                         } else {
-                            answer.run();
+                            pending.run();
                         }
                     },
-                    () -> trouble);
+                    () -> coordinatorError);
     private TestLogs logs;
     private Partition partition;
     private ShareFetchService service;
@@ -113,7 +113,7 @@ class ShareFetchServiceTest {
         tasks.runDue();
     }
 
-    private ShareFetchResponse now(Pending<ShareFetchResponse> fetch) {
+    private ShareFetchResponse complete(Pending<ShareFetchResponse> fetch) {
         tasks.runDue();
         return fetch.response();
     }
@@ -130,27 +130,27 @@ class ShareFetchServiceTest {
         return new MetricReader(metrics);
     }
 
-    private static String ofPartition(String name) {
+    private static String partitionMetric(String name) {
         return "kafka.server:type=SharePartitionMetrics,group=g,topic=orders,partition=0,name="
                 + name;
     }
 
-    private static String ofTopic(String name) {
+    private static String topicMetric(String name) {
         return "kafka.server:type=BrokerTopicMetrics,topic=orders,name=" + name + "RequestsPerSec";
     }
 
     @Test
-    void acknowledgementsThatSucceedAreCountedByRecord() {
+    void countsSuccessfulAcknowledgementsPerRecord() {
         append(batch("a", "b", "c", "d", "e", "f", "g", "h"));
         ShareMember member = member("m1");
-        now(member.fetch(wanting(10, 500)));
+        complete(member.fetch(fetchRequest(10, 500)));
 
         member.acknowledge(0, 3, Acknowledgement.RENEW);
         member.acknowledge(0, 9, ACCEPT);
         member.acknowledge(0, 2, ACCEPT);
-        now(
+        complete(
                 member.fetch(
-                        wanting(10, 0),
+                        fetchRequest(10, 0),
                         ShareMember.batch(
                                 3,
                                 6,
@@ -160,44 +160,44 @@ class ShareFetchServiceTest {
                                 RELEASE)));
 
         MetricReader metrics = metrics();
-        String records = OF_GROUPS + "RecordAcknowledgementsPerSec,ackType=";
+        String records = GROUP_METRICS + "RecordAcknowledgementsPerSec,ackType=";
         assertThat(metrics.count(records + "Renew")).isEqualTo(4L);
         assertThat(metrics.count(records + "Accept")).isEqualTo(3L);
         assertThat(metrics.count(records + "Release")).isEqualTo(2L);
         assertThat(metrics.count(records + "Reject")).isEqualTo(1L);
-        assertThat(metrics.count(ofTopic("TotalShareAcknowledgement"))).isEqualTo(4L);
-        assertThat(metrics.count(ofTopic("FailedShareAcknowledgement"))).isEqualTo(1L);
-        assertThat(metrics.count(ofTopic("TotalShareFetch"))).isEqualTo(2L);
-        assertThat(metrics.count(ofTopic("FailedShareFetch"))).isNull();
+        assertThat(metrics.count(topicMetric("TotalShareAcknowledgement"))).isEqualTo(4L);
+        assertThat(metrics.count(topicMetric("FailedShareAcknowledgement"))).isEqualTo(1L);
+        assertThat(metrics.count(topicMetric("TotalShareFetch"))).isEqualTo(2L);
+        assertThat(metrics.count(topicMetric("FailedShareFetch"))).isNull();
     }
 
     @Test
-    void aFetchThatFailsIsCounted() {
-        trouble = ErrorCode.FENCED_LEADER_EPOCH;
+    void countsFailedFetch() {
+        coordinatorError = ErrorCode.FENCED_LEADER_EPOCH;
 
-        now(member("m1").fetch(wanting(10, 0)));
+        complete(member("m1").fetch(fetchRequest(10, 0)));
 
-        assertThat(metrics().count(ofTopic("FailedShareFetch"))).isEqualTo(1L);
+        assertThat(metrics().count(topicMetric("FailedShareFetch"))).isEqualTo(1L);
     }
 
     @Test
-    void aPartitionHasMetricsFromItsFirstRecordsUntilTheGroupHasGone() {
+    void partitionMetricsExistFromFirstRecordsUntilGroupLeaves() {
         MetricReader metrics = metrics();
         ShareMember member = member("m1");
-        member.fetch(wanting(10, 500));
+        member.fetch(fetchRequest(10, 500));
         tasks.runDue();
-        assertThat(metrics.names(OF_PARTITIONS)).isEmpty();
+        assertThat(metrics.names(PARTITION_METRICS)).isEmpty();
 
         append(batch("a", "b", "c"));
-        assertThat(metrics.names(OF_PARTITIONS)).hasSize(6);
-        assertThat(metrics.value(ofPartition("InFlightMessageCount"))).isEqualTo(3);
-        assertThat(metrics.value(ofPartition("InFlightBatchCount"))).isEqualTo(1);
-        assertThat(metrics.read(ofPartition("InFlightBatchMessageCount"), "Max")).isEqualTo(3.0);
-        assertThat(metrics.count(ofPartition("FetchLockTimeMs"))).isEqualTo(1L);
+        assertThat(metrics.names(PARTITION_METRICS)).hasSize(6);
+        assertThat(metrics.value(partitionMetric("InFlightMessageCount"))).isEqualTo(3);
+        assertThat(metrics.value(partitionMetric("InFlightBatchCount"))).isEqualTo(1);
+        assertThat(metrics.read(partitionMetric("InFlightBatchMessageCount"), "Max")).isEqualTo(3.0);
+        assertThat(metrics.count(partitionMetric("FetchLockTimeMs"))).isEqualTo(1L);
 
         member.acknowledge(0, 0, ACCEPT);
         tasks.runForMs(LOCK_MS);
-        assertThat(metrics.count(ofPartition("AcquisitionLockTimeoutPerSec"))).isEqualTo(2L);
+        assertThat(metrics.count(partitionMetric("AcquisitionLockTimeoutPerSec"))).isEqualTo(2L);
 
         member.disconnect();
         tasks.runDue();
@@ -209,38 +209,38 @@ class ShareFetchServiceTest {
     }
 
     @Test
-    void metricsTellAFullPartitionFromAnEmptyOne() {
+    void metricsDistinguishFullPartitionFromEmptyOne() {
         config = new ShareFetchConfig(LOCK_MS, 5, 2, "earliest", false, true);
         MetricReader metrics = metrics();
-        String open = OF_GROUPS + "RequestTopicPartitionsFetchRatio,group=g";
-        String waits = OF_GROUPS + "TopicPartitionsAcquireTimeMs,group=g";
+        String open = GROUP_METRICS + "RequestTopicPartitionsFetchRatio,group=g";
+        String waits = GROUP_METRICS + "TopicPartitionsAcquireTimeMs,group=g";
         ShareMember member = member("m1");
         append(batch("a"));
-        now(member.fetch(wanting(10, 500)));
+        complete(member.fetch(fetchRequest(10, 500)));
 
-        member.fetch(wanting(10, 500));
+        member.fetch(fetchRequest(10, 500));
         tasks.runForMs(500);
         assertThat(metrics.read(open, "Min")).isEqualTo(100.0);
         assertThat(metrics.read(waits, "Max")).isEqualTo(0.0);
 
         append(batch("b"));
-        now(member.fetch(wanting(10, 500)));
-        member.fetch(wanting(10, 500));
+        complete(member.fetch(fetchRequest(10, 500)));
+        member.fetch(fetchRequest(10, 500));
         tasks.runForMs(500);
         assertThat(metrics.read(open, "Min")).isEqualTo(0.0);
         assertThat(metrics.read(waits, "Max")).isEqualTo(500.0);
-        assertThat(metrics.count(OF_GROUPS + "PartitionLoadTimeMs")).isEqualTo(1L);
+        assertThat(metrics.count(GROUP_METRICS + "PartitionLoadTimeMs")).isEqualTo(1L);
         assertThat(metrics.count("kafka.server:type=DelayedShareFetchMetrics,name=ExpiresPerSec"))
                 .isEqualTo(2L);
     }
 
     @Test
-    void eachMemberGetsRecordsOfItsOwn() {
+    void membersAcquireDisjointRecords() {
         append(batch("a", "b"));
         append(batch("c"));
 
-        ShareFetchResponse first = now(member("m1").fetch(wanting(2, 500)));
-        ShareFetchResponse second = now(member("m2").fetch(wanting(2, 500)));
+        ShareFetchResponse first = complete(member("m1").fetch(fetchRequest(2, 500)));
+        ShareFetchResponse second = complete(member("m2").fetch(fetchRequest(2, 500)));
 
         assertThat(acquired(first)).containsExactly("0-1/1");
         assertThat(acquired(second)).containsExactly("2-2/1");
@@ -251,10 +251,10 @@ class ShareFetchServiceTest {
     }
 
     @Test
-    void anAppendWakesOneOfThoseWhoWait() {
+    void appendWakesOneWaitingFetch() {
         var members = List.of(member("m1"), member("m2"), member("m3"));
         var fetches = new ArrayList<Pending<ShareFetchResponse>>();
-        members.forEach(each -> fetches.add(each.fetch(wanting(10, 500))));
+        members.forEach(each -> fetches.add(each.fetch(fetchRequest(10, 500))));
         tasks.runDue();
         assertThat(service.waiting().requests()).isEqualTo(3);
 
@@ -270,8 +270,8 @@ class ShareFetchServiceTest {
     }
 
     @Test
-    void aWaitEndsEmptyWhenItsTimeIsUp() {
-        var fetch = member("m1").fetch(wanting(10, 500));
+    void returnsEmptyResponseAfterMaxWait() {
+        var fetch = member("m1").fetch(fetchRequest(10, 500));
 
         tasks.runForMs(499);
         assertThat(fetch.isDone()).isFalse();
@@ -284,31 +284,31 @@ class ShareFetchServiceTest {
     @Test
     void reportsEmptyPartitionOnceWhenItIsReady() {
         ShareMember member = member("m1");
-        holdsAnswers = true;
-        assertThat(now(member.fetch(wanting(10, 0))).responses()).as("loading").isEmpty();
-        holdsAnswers = false;
+        holdsResponses = true;
+        assertThat(complete(member.fetch(fetchRequest(10, 0))).responses()).as("loading").isEmpty();
+        holdsResponses = false;
         held.remove().run();
         tasks.runDue();
 
-        ShareFetchResponse ready = now(member.fetch(wanting(10, 0)));
+        ShareFetchResponse ready = complete(member.fetch(fetchRequest(10, 0)));
 
         assertThat(ready.responses()).hasSize(1);
         assertThat(data(ready).errorCode()).isZero();
         assertThat(data(ready).records().sizeBytes()).isZero();
-        assertThat(now(member.fetch(wanting(10, 0))).responses()).isEmpty();
-        assertThat(now(member("m2").fetch(wanting(10, 0))).responses()).hasSize(1);
+        assertThat(complete(member.fetch(fetchRequest(10, 0))).responses()).isEmpty();
+        assertThat(complete(member("m2").fetch(fetchRequest(10, 0))).responses()).hasSize(1);
     }
 
     @Test
     void reportsEmptyPartitionAgainAfterError() {
         ShareMember member = member("m1");
-        member.fetch(wanting(10, 500));
+        member.fetch(fetchRequest(10, 500));
         tasks.runForMs(500);
         partition.apply(registration(2, 1, List.of(BROKER, 2), List.of(2)));
-        assertThat(data(now(member.fetch(wanting(10, 0)))).errorCode()).isNotZero();
+        assertThat(data(complete(member.fetch(fetchRequest(10, 0)))).errorCode()).isNotZero();
         partition.apply(registration(BROKER, 2, List.of(BROKER), List.of(BROKER)));
 
-        ShareFetchResponse recovered = now(member.fetch(wanting(10, 0)));
+        ShareFetchResponse recovered = complete(member.fetch(fetchRequest(10, 0)));
 
         assertThat(recovered.responses()).hasSize(1);
         assertThat(data(recovered).errorCode()).isZero();
@@ -319,26 +319,26 @@ class ShareFetchServiceTest {
         append(batch("old"));
         config = new ShareFetchConfig(LOCK_MS, 5, 2_000, "latest", false, true);
         ShareMember member = member("m1");
-        now(member.fetch(wanting(10, 0)));
+        complete(member.fetch(fetchRequest(10, 0)));
         append(batch("new"));
-        assertThat(acquired(now(member.fetch(wanting(10, 500))))).containsExactly("1-1/1");
+        assertThat(acquired(complete(member.fetch(fetchRequest(10, 500))))).containsExactly("1-1/1");
 
         partition.apply(registration(2, 1, List.of(BROKER, 2), List.of(2)));
         partition.apply(registration(BROKER, 2, List.of(BROKER), List.of(BROKER)));
 
-        assertThat(acquired(now(member("m2").fetch(wanting(10, 500))))).containsExactly("1-1/1");
+        assertThat(acquired(complete(member("m2").fetch(fetchRequest(10, 500))))).containsExactly("1-1/1");
     }
 
     @Test
     void deliversNothingUntilStartOffsetIsStored() {
         append(batch("a"));
-        holdsAnswers = true;
-        var fetch = member("m1").fetch(wanting(10, 500));
+        holdsResponses = true;
+        var fetch = member("m1").fetch(fetchRequest(10, 500));
         tasks.runDue();
         held.remove().run();
         tasks.runDue();
 
-        trouble = ErrorCode.NOT_COORDINATOR;
+        coordinatorError = ErrorCode.NOT_COORDINATOR;
         held.remove().run();
         tasks.runForMs(500);
 
@@ -353,7 +353,7 @@ class ShareFetchServiceTest {
     void newMemberSeesResetDespiteLingeringSession(int stateEpoch, long offset, String expected) {
         append(batch("a"));
         ShareMember departed = member("m1");
-        now(departed.fetch(wanting(10, 500)));
+        complete(departed.fetch(fetchRequest(10, 500)));
         departed.acknowledge(0, 0, ACCEPT);
         tasks.runDue();
         append(batch("b", "c"));
@@ -361,42 +361,42 @@ class ShareFetchServiceTest {
 
         ShareMember member = member("m2");
 
-        assertThat(data(now(member.fetch(wanting(10, 500)))).errorCode())
+        assertThat(data(complete(member.fetch(fetchRequest(10, 500)))).errorCode())
                 .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER.code());
-        assertThat(acquired(now(member.fetch(wanting(10, 500))))).containsExactly(expected);
+        assertThat(acquired(complete(member.fetch(fetchRequest(10, 500))))).containsExactly(expected);
     }
 
     @Test
     void continuingSessionSeesResetOfIdlePartition() {
         append(batch("a", "b"));
         ShareMember member = member("m1");
-        now(member.fetch(wanting(10, 500)));
+        complete(member.fetch(fetchRequest(10, 500)));
         member.acknowledge(0, 1, ACCEPT);
         tasks.runDue();
         states.initialize(1, 1);
-        assertThat(now(member.fetch(wanting(10, 0))).responses()).isEmpty();
+        assertThat(complete(member.fetch(fetchRequest(10, 0))).responses()).isEmpty();
 
         tasks.runForMs(StateVerifier.VERIFY_INTERVAL_MS);
 
-        assertThat(data(now(member.fetch(wanting(10, 500)))).errorCode())
+        assertThat(data(complete(member.fetch(fetchRequest(10, 500)))).errorCode())
                 .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER.code());
-        assertThat(acquired(now(member.fetch(wanting(10, 500))))).containsExactly("1-1/1");
+        assertThat(acquired(complete(member.fetch(fetchRequest(10, 500))))).containsExactly("1-1/1");
     }
 
     @Test
     void newMemberGetsRecordsWhenStateCannotBeVerified() {
         append(batch("a"));
         append(batch("b"));
-        now(member("m1").fetch(wanting(1, 500)));
-        trouble = ErrorCode.COORDINATOR_NOT_AVAILABLE;
+        complete(member("m1").fetch(fetchRequest(1, 500)));
+        coordinatorError = ErrorCode.COORDINATOR_NOT_AVAILABLE;
 
-        assertThat(acquired(now(member("m2").fetch(wanting(1, 500))))).containsExactly("1-1/1");
+        assertThat(acquired(complete(member("m2").fetch(fetchRequest(1, 500))))).containsExactly("1-1/1");
     }
 
     @Test
-    void fewerBytesThanAreWantedAreWorthAWait() {
+    void waitsForMinBytes() {
         append(batch("a"));
-        var fetch = member("m1").fetch(wanting(10, 500).minBytes(100));
+        var fetch = member("m1").fetch(fetchRequest(10, 500).minBytes(100));
         tasks.runDue();
         assertThat(fetch.isDone()).isFalse();
 
@@ -406,19 +406,19 @@ class ShareFetchServiceTest {
     }
 
     @Test
-    void anAcknowledgementIsAnsweredOnceItIsWritten() {
+    void respondsToAcknowledgementAfterStateIsWritten() {
         append(batch("a", "b", "c"));
         ShareMember member = member("m1");
-        now(member.fetch(wanting(10, 500)));
-        holdsAnswers = true;
+        complete(member.fetch(fetchRequest(10, 500)));
+        holdsResponses = true;
 
-        var answer = member.acknowledge(0, 2, ACCEPT);
+        var pending = member.acknowledge(0, 2, ACCEPT);
         tasks.runDue();
-        assertThat(answer.isDone()).isFalse();
+        assertThat(pending.isDone()).isFalse();
         held.remove().run();
         tasks.runDue();
 
-        assertThat(error(answer.response())).isEqualTo(ErrorCode.NONE);
+        assertThat(error(pending.response())).isEqualTo(ErrorCode.NONE);
         var written = states.written().getLast();
         assertThat(written.startOffset()).isZero();
         assertThat(written.deliveryCompleteCount()).isEqualTo(3);
@@ -427,15 +427,15 @@ class ShareFetchServiceTest {
     }
 
     @Test
-    void whatChangesDuringAWriteIsWrittenTogether() {
+    void batchesChangesMadeDuringWrite() {
         append(batch("a"));
         append(batch("b"));
         append(batch("c"));
         ShareMember member = member("m1");
-        now(member.fetch(wanting(3, 500).batchSize(1)));
-        holdsAnswers = true;
+        complete(member.fetch(fetchRequest(3, 500).batchSize(1)));
+        holdsResponses = true;
 
-        var answers =
+        var completions =
                 List.of(
                         member.acknowledge(0, 0, ACCEPT),
                         member.acknowledge(1, 1, ACCEPT),
@@ -447,21 +447,21 @@ class ShareFetchServiceTest {
         held.remove().run();
         tasks.runDue();
 
-        assertThat(answers).allMatch(each -> error(each.response()) == ErrorCode.NONE);
+        assertThat(completions).allMatch(each -> error(each.response()) == ErrorCode.NONE);
         // The first write stores the start offset.
         assertThat(states.written()).hasSize(3);
     }
 
     @Test
-    void whatCannotBeWrittenIsAsItWas() {
+    void rollsBackStateWhenWriteFails() {
         append(batch("a"));
         ShareMember member = member("m1");
-        now(member.fetch(wanting(10, 500)));
-        trouble = ErrorCode.NOT_COORDINATOR;
+        complete(member.fetch(fetchRequest(10, 500)));
+        coordinatorError = ErrorCode.NOT_COORDINATOR;
 
         var failed = member.acknowledge(0, 0, ACCEPT);
         tasks.runDue();
-        trouble = ErrorCode.NONE;
+        coordinatorError = ErrorCode.NONE;
         var repeated = member.acknowledge(0, 0, ACCEPT);
         tasks.runDue();
 
@@ -470,10 +470,10 @@ class ShareFetchServiceTest {
     }
 
     @Test
-    void anExpiredLockGivesTheRecordToWhoeverWaits() {
+    void expiredLockReleasesRecordToWaitingFetch() {
         append(batch("a"));
-        now(member("m1").fetch(wanting(10, 500)));
-        var waiting = member("m2").fetch(wanting(10, 60_000));
+        complete(member("m1").fetch(fetchRequest(10, 500)));
+        var waiting = member("m2").fetch(fetchRequest(10, 60_000));
 
         tasks.runForMs(LOCK_MS - 1);
         assertThat(waiting.isDone()).isFalse();
@@ -483,10 +483,10 @@ class ShareFetchServiceTest {
     }
 
     @Test
-    void aRenewedLockLastsLonger() {
+    void renewalExtendsLock() {
         append(batch("a"));
         ShareMember member = member("m1");
-        now(member.fetch(wanting(10, 500)));
+        complete(member.fetch(fetchRequest(10, 500)));
         tasks.runForMs(LOCK_MS / 2);
 
         var renewed = member.acknowledge(0, 0, Acknowledgement.RENEW);
@@ -499,15 +499,15 @@ class ShareFetchServiceTest {
     }
 
     @Test
-    void aBrokenConnectionGivesItsRecordsToOthersAndEndsItsFetch() {
+    void disconnectReleasesRecordsAndCompletesFetch() {
         append(batch("a"));
-        ShareMember gone = member("m1");
-        now(gone.fetch(wanting(10, 500)));
-        var endless = gone.fetch(wanting(10, 60_000));
-        var waiting = member("m2").fetch(wanting(10, 60_000));
+        ShareMember disconnected = member("m1");
+        complete(disconnected.fetch(fetchRequest(10, 500)));
+        var endless = disconnected.fetch(fetchRequest(10, 60_000));
+        var waiting = member("m2").fetch(fetchRequest(10, 60_000));
         tasks.runDue();
 
-        gone.disconnect();
+        disconnected.disconnect();
         tasks.runDue();
 
         assertThat(acquired(endless.response())).isEmpty();
@@ -516,37 +516,37 @@ class ShareFetchServiceTest {
     }
 
     @Test
-    void acknowledgementsRideOnAFetch() {
+    void acceptsAcknowledgementsPiggybackedOnFetch() {
         append(batch("a", "b"));
         ShareMember member = member("m1");
-        now(member.fetch(wanting(10, 500)));
+        complete(member.fetch(fetchRequest(10, 500)));
         append(batch("c"));
 
         ShareFetchResponse next =
-                now(member.fetch(wanting(10, 500), ShareMember.batch(0, 1, ACCEPT, RELEASE)));
+                complete(member.fetch(fetchRequest(10, 500), ShareMember.batch(0, 1, ACCEPT, RELEASE)));
 
         assertThat(data(next).acknowledgeErrorCode()).isZero();
         assertThat(acquired(next)).containsExactly("1-1/2", "2-2/1");
     }
 
     @Test
-    void anAcknowledgementOfAnothersRecordIsRefused() {
+    void rejectsAcknowledgementOfRecordAcquiredByAnotherMember() {
         append(batch("a"));
-        now(member("m1").fetch(wanting(10, 500)));
+        complete(member("m1").fetch(fetchRequest(10, 500)));
         ShareMember other = member("m2");
-        now(other.fetch(wanting(10, 0)));
+        complete(other.fetch(fetchRequest(10, 0)));
 
-        var answer = other.acknowledge(0, 0, ACCEPT);
+        var pending = other.acknowledge(0, 0, ACCEPT);
         tasks.runDue();
 
-        assertThat(error(answer.response())).isEqualTo(ErrorCode.INVALID_RECORD_STATE);
-        assertThat(answer.response().responses().getFirst().partitions().getFirst().errorMessage())
+        assertThat(error(pending.response())).isEqualTo(ErrorCode.INVALID_RECORD_STATE);
+        assertThat(pending.response().responses().getFirst().partitions().getFirst().errorMessage())
                 .isEqualTo("The record at offset 0 is acquired by another member.");
     }
 
     @Test
-    void whoeverWaitsHearsThatAnotherBrokerLeads() {
-        var waiting = member("m1").fetch(wanting(10, 60_000));
+    void leaderChangeCompletesWaitingFetch() {
+        var waiting = member("m1").fetch(fetchRequest(10, 60_000));
         tasks.runDue();
 
         partition.apply(registration(2, 1, List.of(BROKER, 2), List.of(2)));
@@ -557,16 +557,16 @@ class ShareFetchServiceTest {
     }
 
     @Test
-    void recordsThatWereDeletedAreNotWaitedFor() {
+    void skipsDeletedRecords() {
         append(batch("a"));
         append(batch("b"));
         ShareMember member = member("m1");
-        now(member.fetch(wanting(1, 500)));
+        complete(member.fetch(fetchRequest(1, 500)));
 
         partition.deleteRecordsBefore(2, _ -> {});
         append(batch("c"));
 
-        assertThat(acquired(now(member.fetch(wanting(10, 500))))).containsExactly("2-2/1");
+        assertThat(acquired(complete(member.fetch(fetchRequest(10, 500))))).containsExactly("2-2/1");
         var late = member.acknowledge(0, 0, ACCEPT);
         tasks.runDue();
         assertThat(error(late.response())).isEqualTo(ErrorCode.NONE);
@@ -577,20 +577,20 @@ class ShareFetchServiceTest {
         append(batch("a"));
         append(batch("b"));
         ShareMember member = member("m1");
-        now(member.fetch(wanting(1, 500)));
+        complete(member.fetch(fetchRequest(1, 500)));
         partition.deleteRecordsBefore(2, _ -> {});
-        assertThat(acquired(now(member.fetch(wanting(10, 0))))).isEmpty();
+        assertThat(acquired(complete(member.fetch(fetchRequest(10, 0))))).isEmpty();
 
         append(batch("c"));
 
-        assertThat(acquired(now(member.fetch(wanting(10, 0))))).containsExactly("2-2/1");
+        assertThat(acquired(complete(member.fetch(fetchRequest(10, 0))))).containsExactly("2-2/1");
     }
 
     @Test
-    void committedRecordsOnlyWhereTheGroupSaysSo() {
+    void readCommittedGroupSkipsAbortedRecords() {
         config = new ShareFetchConfig(LOCK_MS, 5, 2_000, "earliest", true, true);
         append(TestLogs.transactional(7, 0, "aborted"));
-        var waiting = member("m1").fetch(wanting(10, 60_000));
+        var waiting = member("m1").fetch(fetchRequest(10, 60_000));
         append(batch("a"));
         assertThat(waiting.isDone()).isFalse();
 
@@ -604,11 +604,11 @@ class ShareFetchServiceTest {
     }
 
     @Test
-    void aGroupWithoutMembersIsForgotten() {
+    void unloadsPartitionAfterLastMemberLeaves() {
         append(batch("a"));
         ShareMember member = member("m1");
-        now(member.fetch(wanting(10, 500)));
-        holdsAnswers = true;
+        complete(member.fetch(fetchRequest(10, 500)));
+        holdsResponses = true;
 
         member.disconnect();
         tasks.runDue();
@@ -619,32 +619,32 @@ class ShareFetchServiceTest {
     }
 
     @Test
-    void aFetchWaitsWhileTheShareCoordinatorIsNotThere() {
-        trouble = ErrorCode.COORDINATOR_NOT_AVAILABLE;
+    void fetchWaitsWhileShareCoordinatorIsUnavailable() {
+        coordinatorError = ErrorCode.COORDINATOR_NOT_AVAILABLE;
         ShareMember member = member("m1");
-        var fetch = member.fetch(wanting(10, 500));
+        var fetch = member.fetch(fetchRequest(10, 500));
 
         tasks.runForMs(499);
         assertThat(fetch.isDone()).isFalse();
         tasks.runForMs(1);
-        trouble = ErrorCode.NONE;
+        coordinatorError = ErrorCode.NONE;
         append(batch("a"));
 
         assertThat(data(fetch.response()).errorCode())
                 .isEqualTo(ErrorCode.OFFSET_NOT_AVAILABLE.code());
-        assertThat(acquired(now(member.fetch(wanting(10, 500))))).containsExactly("0-0/1");
+        assertThat(acquired(complete(member.fetch(fetchRequest(10, 500))))).containsExactly("0-0/1");
     }
 
     /// An authorization whose decision is pending until it has been requested asynchronously.
-    private static final class LateRights implements FetchAuthorization {
-        private final ErrorCode verdict;
-        private final Consumer<Runnable> answers;
+    private static final class DeferredAuthorization implements FetchAuthorization {
+        private final ErrorCode decision;
+        private final Consumer<Runnable> completions;
         private boolean isKnown;
 
-        /// @param answers runs or defers the task that completes the authorization
-        LateRights(ErrorCode verdict, Consumer<Runnable> answers) {
-            this.verdict = verdict;
-            this.answers = answers;
+        /// @param completions runs or defers the task that completes the authorization
+        DeferredAuthorization(ErrorCode decision, Consumer<Runnable> completions) {
+            this.decision = decision;
+            this.completions = completions;
         }
 
         @Override
@@ -652,15 +652,15 @@ class ShareFetchServiceTest {
             if (!isKnown) {
                 throw AuthorizationPendingException.INSTANCE;
             }
-            return verdict;
+            return decision;
         }
 
         @Override
         public void authorizeAsync(
-                List<FetchKey> partitions, boolean isFollower, Runnable onAnswer) {
-            answers.accept(() -> {
+                List<FetchKey> partitions, boolean isFollower, Runnable onDone) {
+            completions.accept(() -> {
                 isKnown = true;
-                onAnswer.run();
+                onDone.run();
             });
         }
 
@@ -671,10 +671,10 @@ class ShareFetchServiceTest {
     }
 
     @Test
-    void whoHasGoneBeforeItsRightsAreKnownReadsNothing() {
+    void acquiresNothingIfDisconnectedDuringAuthorization() {
         append(batch("a"));
-        ShareMember member = member("m1").with(new LateRights(ErrorCode.NONE, held::add));
-        var fetch = member.fetch(wanting(10, 500));
+        ShareMember member = member("m1").with(new DeferredAuthorization(ErrorCode.NONE, held::add));
+        var fetch = member.fetch(fetchRequest(10, 500));
         tasks.runDue();
 
         member.disconnect();
@@ -687,13 +687,13 @@ class ShareFetchServiceTest {
     }
 
     @Test
-    void whoMayNotReadTheTopicGetsNothingAndAcknowledgesNothing() {
+    void unauthorizedMemberCannotFetchOrAcknowledge() {
         append(batch("a"));
         ShareMember member =
                 member("m1")
-                        .with(new LateRights(ErrorCode.TOPIC_AUTHORIZATION_FAILED, Runnable::run));
+                        .with(new DeferredAuthorization(ErrorCode.TOPIC_AUTHORIZATION_FAILED, Runnable::run));
 
-        ShareFetchResponse fetched = now(member.fetch(wanting(10, 500)));
+        ShareFetchResponse fetched = complete(member.fetch(fetchRequest(10, 500)));
         var acknowledged = member.acknowledge(0, 0, ACCEPT);
         tasks.runDue();
 
@@ -704,26 +704,26 @@ class ShareFetchServiceTest {
     }
 
     @Test
-    void aSessionTooManyIsRefusedAfterAWhile() {
+    void rejectsSessionOverLimitAfterMaxWait() {
         for (String id : List.of("m1", "m2", "m3")) {
-            now(member(id).fetch(wanting(10, 0)));
+            complete(member(id).fetch(fetchRequest(10, 0)));
         }
-        var refused = member("m4").fetch(wanting(10, 500));
+        var rejected = member("m4").fetch(fetchRequest(10, 500));
 
         tasks.runForMs(499);
-        assertThat(refused.isDone()).isFalse();
+        assertThat(rejected.isDone()).isFalse();
         tasks.runForMs(1);
 
-        assertThat(refused.response().errorCode())
+        assertThat(rejected.response().errorCode())
                 .isEqualTo(ErrorCode.SHARE_SESSION_LIMIT_REACHED.code());
     }
 
     @Test
-    void aGroupBeginsWhereItsSettingsSay() {
+    void startsAtConfiguredOffsetReset() {
         append(batch("old"));
         logs.wallMs = 100_000;
         config = new ShareFetchConfig(LOCK_MS, 5, 2_000, "latest", false, true);
-        var latest = member("m1").fetch(wanting(10, 60_000));
+        var latest = member("m1").fetch(fetchRequest(10, 60_000));
         tasks.runDue();
         assertThat(latest.isDone()).isFalse();
 
@@ -733,45 +733,45 @@ class ShareFetchServiceTest {
     }
 
     @Test
-    void aGroupMayBeginLongerAgoThanTimeIsCounted() {
+    void handlesOverflowingOffsetResetDuration() {
         append(batch("a"));
         config =
                 new ShareFetchConfig(LOCK_MS, 5, 2_000, "by_duration:P1000000000000D", false, true);
 
-        assertThat(acquired(now(member("m1").fetch(wanting(10, 500))))).containsExactly("0-0/1");
+        assertThat(acquired(complete(member("m1").fetch(fetchRequest(10, 500))))).containsExactly("0-0/1");
     }
 
     @Test
-    void aRecordWhoseAcknowledgementCannotBeWrittenIsHandedOutAgainWhenItsLockExpires() {
+    void redeliversRecordAfterFailedAcknowledgementWriteAndLockExpiry() {
         append(batch("a"));
         append(batch("b"));
         ShareMember member = member("m1");
-        now(member.fetch(wanting(1, 500)));
+        complete(member.fetch(fetchRequest(1, 500)));
         tasks.runForMs(LOCK_MS / 2);
-        now(member.fetch(wanting(1, 500)));
-        holdsAnswers = true;
+        complete(member.fetch(fetchRequest(1, 500)));
+        holdsResponses = true;
         var failed = member.acknowledge(1, 1, ACCEPT);
         // The lock on the first record expires while no member holds the second.
         tasks.runForMs(LOCK_MS / 2);
-        trouble = ErrorCode.NOT_COORDINATOR;
+        coordinatorError = ErrorCode.NOT_COORDINATOR;
         held.remove().run();
-        trouble = ErrorCode.NONE;
-        holdsAnswers = false;
+        coordinatorError = ErrorCode.NONE;
+        holdsResponses = false;
         held.remove().run();
         tasks.runDue();
         assertThat(error(failed.response())).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
 
         tasks.runForMs(LOCK_MS);
 
-        assertThat(acquired(now(member("m2").fetch(wanting(10, 500)))))
+        assertThat(acquired(complete(member("m2").fetch(fetchRequest(10, 500)))))
                 .containsExactly("0-0/2", "1-1/2");
     }
 
     @Test
-    void aGroupIsForgottenThoughItsLastMemberWasWaitingWhenItsConnectionBroke() {
+    void unloadsPartitionWhenLastMemberDisconnectsDuringWait() {
         for (int i = 0; i < 20; i++) {
             ShareMember member = member("m" + i);
-            var waiting = member.fetch(wanting(10, 60_000));
+            var waiting = member.fetch(fetchRequest(10, 60_000));
             tasks.runDue();
 
             member.disconnect();

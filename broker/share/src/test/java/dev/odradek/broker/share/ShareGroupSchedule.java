@@ -12,7 +12,7 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.broker.partition.PartitionLookup;
 import dev.odradek.broker.partition.TestLogs;
 import dev.odradek.broker.share.ShareHistory.Exchange;
-import dev.odradek.broker.share.ShareHistory.Law;
+import dev.odradek.broker.share.ShareHistory.ShareInvariant;
 import dev.odradek.broker.share.ShareMember.Pending;
 import dev.odradek.log.producer.AppendOrigin;
 import dev.odradek.sim.SimClock;
@@ -46,25 +46,25 @@ final class ShareGroupSchedule {
     private final TestLogs logs;
     private final Partition partition;
     private final ShareFetchService service;
-    private final List<Player> players = new ArrayList<>();
+    private final List<MemberState> members = new ArrayList<>();
     private final ShareHistory history = new ShareHistory("the group", LOCK_MS, DELIVERIES);
     // False in half of the runs, because a deletion can hide a skipped record.
     private final boolean deletesRecords;
-    private boolean isCalm;
+    private boolean faultsStopped;
     private int leaderEpoch;
     private int joined;
 
-    private static final class Player {
+    private static final class MemberState {
         private final ShareMember member;
         private final List<AcquiredRecords> held = new ArrayList<>();
-        private long askedMs;
-        private int askedEpoch;
+        private long sentMs;
+        private int sentEpoch;
         private @Nullable Pending<ShareFetchResponse> fetch;
-        private @Nullable Pending<ShareAcknowledgeResponse> answer;
+        private @Nullable Pending<ShareAcknowledgeResponse> pendingAck;
         private AcquiredRecords acknowledged = new AcquiredRecords();
         private int type;
 
-        Player(ShareMember member) {
+        MemberState(ShareMember member) {
             this.member = member;
         }
     }
@@ -78,7 +78,7 @@ final class ShareGroupSchedule {
         TaskQueue coordinator = tasks.queue("coordinator", 10_000);
         String offsetReset = random.nextInt(3) == 0 ? "earliest" : "latest";
         if (offsetReset.equals("earliest")) {
-            history.begun(() -> 0);
+            history.started(() -> 0);
         }
         var config = new ShareFetchConfig(LOCK_MS, DELIVERIES, 100, offsetReset, false, true);
         this.service =
@@ -88,10 +88,10 @@ final class ShareGroupSchedule {
                                 clock,
                                 tasks.queue("timers", 10_000),
                                 new DirectoryPools(tasks, 1),
-                                new KeptStates(
-                                        answer -> coordinator.schedule(random.nextInt(50), answer),
+                                new FakeShareStates(
+                                        pendingAck -> coordinator.schedule(random.nextInt(50), pendingAck),
                                         () ->
-                                                !isCalm && random.nextInt(10) == 0
+                                                !faultsStopped && random.nextInt(10) == 0
                                                         ? ErrorCode.NOT_COORDINATOR
                                                         : ErrorCode.NONE),
                                 _ -> config),
@@ -99,13 +99,13 @@ final class ShareGroupSchedule {
                         new FetchService.Limits(1_000_000, 60_000),
                         100);
         for (int i = 0; i < MEMBERS; i++) {
-            players.add(join());
+            members.add(join());
         }
     }
 
-    private Player join() {
+    private MemberState join() {
         String id = "m" + joined++;
-        return new Player(new ShareMember(id, service, tasks.queue("loop-" + id, 10_000)));
+        return new MemberState(new ShareMember(id, service, tasks.queue("loop-" + id, 10_000)));
     }
 
     void run() {
@@ -113,30 +113,30 @@ final class ShareGroupSchedule {
             for (int i = 0; i < STEPS; i++) {
                 step();
             }
-            isCalm = true;
+            faultsStopped = true;
             for (int i = 0; i < 2_000 && !isDone(); i++) {
-                players.forEach(this::work);
+                members.forEach(this::work);
                 tasks.runForMs(WAIT_MS / 5);
             }
             ViolationException.check(
-                    isDone(), Law.NOTHING_SKIPPED.toString(), "%s never finishes consuming", history);
+                    isDone(), ShareInvariant.NOTHING_SKIPPED.toString(), "%s never finishes consuming", history);
         } finally {
             logs.close();
         }
     }
 
     private void step() {
-        int chosen = random.nextInt(players.size());
+        int chosen = random.nextInt(members.size());
         switch (random.nextInt(40)) {
             case 0, 1, 2, 3, 4, 5 -> append();
             case 6 -> {
-                Player gone = players.get(chosen);
-                if (gone.answer != null) {
-                    maybeSettled(gone);
+                MemberState leaving = members.get(chosen);
+                if (leaving.pendingAck != null) {
+                    maybeSettled(leaving);
                 }
-                history.ended(gone.member);
-                gone.member.disconnect();
-                players.set(chosen, join());
+                history.sessionEnded(leaving.member);
+                leaving.member.disconnect();
+                members.set(chosen, join());
             }
             case 7 -> changeLeader();
             case 8 -> {
@@ -144,7 +144,7 @@ final class ShareGroupSchedule {
                     deleteRecords();
                 }
             }
-            default -> work(players.get(chosen));
+            default -> work(members.get(chosen));
         }
         tasks.runForMs(random.nextInt(30) == 0 ? LOCK_MS : random.nextInt(60));
     }
@@ -158,7 +158,7 @@ final class ShareGroupSchedule {
     /// Advances the log start offset slightly into the records that the group is processing.
     private void deleteRecords() {
         long offset =
-                Math.min(history.firstOpen() + random.nextInt(6), partition.log().highWatermark());
+                Math.min(history.firstUnsettled() + random.nextInt(6), partition.log().highWatermark());
         history.deletedBefore(offset);
         partition.deleteRecordsBefore(offset, _ -> {});
     }
@@ -171,92 +171,92 @@ final class ShareGroupSchedule {
     }
 
     /// Handles completed requests, then fetches more records or acknowledges acquired ones.
-    private void work(Player player) {
-        if (player.fetch != null && player.fetch.isDone()) {
-            player.fetch = null;
+    private void work(MemberState state) {
+        if (state.fetch != null && state.fetch.isDone()) {
+            state.fetch = null;
         }
-        if (player.answer != null && player.answer.isDone()) {
-            onAnswer(player, player.answer.response());
-            player.answer = null;
+        if (state.pendingAck != null && state.pendingAck.isDone()) {
+            onAcknowledgeResponse(state, state.pendingAck.response());
+            state.pendingAck = null;
         }
-        if (player.fetch != null || player.answer != null) {
+        if (state.fetch != null || state.pendingAck != null) {
             return;
         }
-        player.askedMs = clock.monotonicMs();
-        player.askedEpoch = leaderEpoch;
-        if (player.held.isEmpty() || (!isCalm && random.nextInt(4) == 0)) {
-            player.fetch =
-                    player.member.fetch(
-                            ShareMember.wanting(1 + random.nextInt(10), WAIT_MS)
+        state.sentMs = clock.monotonicMs();
+        state.sentEpoch = leaderEpoch;
+        if (state.held.isEmpty() || (!faultsStopped && random.nextInt(4) == 0)) {
+            state.fetch =
+                    state.member.fetch(
+                            ShareMember.fetchRequest(1 + random.nextInt(10), WAIT_MS)
                                     .shareAcquireMode((byte) random.nextInt(2)));
-            player.fetch.then(response -> take(player, response));
+            state.fetch.then(response -> onFetchResponse(state, response));
             return;
         }
-        AcquiredRecords records = player.held.remove(random.nextInt(player.held.size()));
-        if (!isCalm && random.nextInt(10) == 0) {
+        AcquiredRecords records = state.held.remove(random.nextInt(state.held.size()));
+        if (!faultsStopped && random.nextInt(10) == 0) {
             // The member drops the records, so their lock must expire.
             return;
         }
-        player.type = isCalm ? 1 : 1 + random.nextInt(3);
-        player.acknowledged = records;
-        history.givenBack(player.member, records.firstOffset(), records.lastOffset());
-        player.answer =
-                player.member.acknowledge(records.firstOffset(), records.lastOffset(), player.type);
+        state.type = faultsStopped ? 1 : 1 + random.nextInt(3);
+        state.acknowledged = records;
+        history.acknowledgementSent(state.member, records.firstOffset(), records.lastOffset());
+        state.pendingAck =
+                state.member.acknowledge(records.firstOffset(), records.lastOffset(), state.type);
     }
 
-    private Exchange answered(Player player) {
+    private Exchange exchange(MemberState state) {
         return new Exchange(
-                player.member, player.askedMs, clock.monotonicMs(), player.askedEpoch, leaderEpoch);
+                state.member, state.sentMs, clock.monotonicMs(), state.sentEpoch, leaderEpoch);
     }
 
-    private void take(Player player, ShareFetchResponse response) {
-        history.goesOn(player.member, player.askedMs);
+    private void onFetchResponse(MemberState state, ShareFetchResponse response) {
+        history.sessionContinued(state.member, state.sentMs);
         var data = ShareMember.data(response);
         if (!response.responses().isEmpty() && data.errorCode() == ErrorCode.NONE.code()) {
-            history.begun(() ->
+            history.started(() ->
                     data.acquiredRecords().isEmpty()
                             ? partition.log().highWatermark()
                             : data.acquiredRecords().getFirst().firstOffset());
         }
         for (AcquiredRecords records : data.acquiredRecords()) {
-            history.handedOut(
-                    answered(player),
+            history.delivered(
+                    exchange(state),
                     records.firstOffset(),
                     records.lastOffset(),
                     records.deliveryCount());
-            player.held.add(records);
+            state.held.add(records);
         }
     }
 
-    private void onAnswer(Player player, ShareAcknowledgeResponse response) {
-        history.goesOn(player.member, player.askedMs);
+    private void onAcknowledgeResponse(MemberState state, ShareAcknowledgeResponse response) {
+        history.sessionContinued(state.member, state.sentMs);
         short error =
                 response.errorCode() != 0
                         ? response.errorCode()
                         : response.responses().getFirst().partitions().getFirst().errorCode();
-        AcquiredRecords records = player.acknowledged;
+        AcquiredRecords records = state.acknowledged;
         if (error == ErrorCode.NOT_LEADER_OR_FOLLOWER.code()) {
-            maybeSettled(player);
-        } else if (error == 0 && player.type == Acknowledgement.RELEASE) {
+            maybeSettled(state);
+        } else if (error == 0 && state.type == Acknowledgement.RELEASE) {
             history.released(
-                    answered(player),
+                    exchange(state),
                     records.firstOffset(),
                     records.lastOffset(),
                     records.deliveryCount());
         } else if (error == 0) {
-            history.settled(answered(player), records.firstOffset(), records.lastOffset());
+            history.settled(exchange(state), records.firstOffset(), records.lastOffset());
         }
     }
 
     /// Records an acknowledgement whose outcome is unknown, for example after a leader change.
-    private void maybeSettled(Player player) {
-        if (player.type != Acknowledgement.RELEASE) {
+    private void maybeSettled(MemberState state) {
+        if (state.type != Acknowledgement.RELEASE) {
             history.maybeSettled(
-                    player.acknowledged.firstOffset(), player.acknowledged.lastOffset());
+                    state.acknowledged.firstOffset(), state.acknowledged.lastOffset());
         }
     }
 
     private boolean isDone() {
-        return history.firstOpen() == partition.log().highWatermark();
+        return history.firstUnsettled() == partition.log().highWatermark();
     }
 }

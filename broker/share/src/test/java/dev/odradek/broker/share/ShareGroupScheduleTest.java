@@ -8,7 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests the invariants of [ShareGroupSchedule]. See [Seeds] for the options.
 class ShareGroupScheduleTest {
     @Test
-    void lawsHoldWhateverMembersDo(@TempDir Path directory) {
+    void invariantsHoldForRandomSchedules(@TempDir Path directory) {
         Seeds.forEach(30, seed -> new ShareGroupSchedule(seed, directory.resolve("" + seed)).run());
     }
 }

@@ -18,15 +18,15 @@ public final class ShareHistory {
     private final String name;
     private final int lockMs;
     private final int deliveriesMax;
-    private final Map<Long, Shared> records = new HashMap<>();
-    private final List<Suspicion> suspicions = new ArrayList<>();
+    private final Map<Long, RecordHistory> records = new HashMap<>();
+    private final List<PossibleConflict> conflicts = new ArrayList<>();
     private final List<Long> lostAtMs = new ArrayList<>();
-    private long firstOpen;
+    private long firstUnsettled;
     private long end;
-    private boolean hasBegun;
+    private boolean hasStarted;
 
     /// The invariants that hold regardless of member behavior.
-    public enum Law {
+    public enum ShareInvariant {
         /// Two members never hold the same record under the same leader.
         ONE_HOLDER("OneHolderPerRecord"),
         /// A record is never delivered again after a member's accept or reject was confirmed.
@@ -39,7 +39,7 @@ public final class ShareHistory {
 
         private final String invariant;
 
-        Law(String invariant) {
+        ShareInvariant(String invariant) {
             this.invariant = invariant;
         }
 
@@ -56,11 +56,11 @@ public final class ShareHistory {
     /// @param epochMax the leader epoch when the response arrived, or `Integer.MAX_VALUE` if
     ///   unknown
     public record Exchange(
-            Object session, long sentMs, long answeredMs, int epochMin, int epochMax) {
+            Object session, long sentMs, long receivedMs, int epochMin, int epochMax) {
         /// Returns whether this exchange certainly came after `other`, on the same or a later
         /// leader.
         private boolean follows(@Nullable Exchange other) {
-            return other != null && sentMs > other.answeredMs && epochMin >= other.epochMax;
+            return other != null && sentMs > other.receivedMs && epochMin >= other.epochMax;
         }
 
         private boolean hasLeaderOf(Exchange other) {
@@ -68,7 +68,7 @@ public final class ShareHistory {
         }
     }
 
-    private static final class Shared {
+    private static final class RecordHistory {
         private @Nullable Exchange holder;
         private int deliveries;
         private long deliveredMs;
@@ -80,20 +80,20 @@ public final class ShareHistory {
 
     /// A possible violation: two members hold one record, unless the broker has closed one of their
     /// sessions.
-    private static final class Suspicion {
+    private static final class PossibleConflict {
         private final long offset;
         private final Exchange first;
         private final Exchange second;
-        private boolean firstGoesOn;
-        private boolean secondGoesOn;
+        private boolean firstContinued;
+        private boolean secondContinued;
 
-        Suspicion(long offset, Exchange first, Exchange second) {
+        PossibleConflict(long offset, Exchange first, Exchange second) {
             this.offset = offset;
             this.first = first;
             this.second = second;
         }
 
-        boolean isOf(Object session) {
+        boolean involves(Object session) {
             return first.session.equals(session) || second.session.equals(session);
         }
     }
@@ -109,36 +109,36 @@ public final class ShareHistory {
 
     /// Records that the group has a start offset of at most `startOffsetMax`. Only the first call
     /// counts, because the start offset must not be chosen again.
-    public void begun(LongSupplier startOffsetMax) {
-        if (!hasBegun) {
-            hasBegun = true;
-            firstOpen = Math.max(firstOpen, startOffsetMax.getAsLong());
+    public void started(LongSupplier startOffsetMax) {
+        if (!hasStarted) {
+            hasStarted = true;
+            firstUnsettled = Math.max(firstUnsettled, startOffsetMax.getAsLong());
         }
     }
 
     /// Records that offsets before `offset` may have been deleted from the log.
     public void deletedBefore(long offset) {
-        firstOpen = Math.max(firstOpen, offset);
+        firstUnsettled = Math.max(firstUnsettled, offset);
     }
 
     /// Records that a member received the records from `first` to `last`.
     ///
     /// @param deliveries the delivery count that the leader reported
-    public void handedOut(Exchange by, long first, long last, int deliveries) {
+    public void delivered(Exchange by, long first, long last, int deliveries) {
         for (long offset = first; offset <= last; offset++) {
-            Shared record = records.computeIfAbsent(offset, _ -> new Shared());
-            check(!by.follows(record.settled), Law.SETTLED_STAYS, offset, "was delivered again");
+            RecordHistory record = records.computeIfAbsent(offset, _ -> new RecordHistory());
+            check(!by.follows(record.settled), ShareInvariant.SETTLED_STAYS, offset, "was delivered again");
             int before = by.follows(record.released) ? record.deliveriesKept : 0;
             check(
                     deliveries > before && deliveries <= deliveriesMax,
-                    Law.DELIVERY_LIMIT,
+                    ShareInvariant.DELIVERY_LIMIT,
                     offset,
                     "was delivered with count %d after count %d (limit %d)".formatted(deliveries, before, deliveriesMax));
             Exchange holder = record.holder;
             if (holder != null
                     && by.hasLeaderOf(holder)
-                    && by.answeredMs < Math.min(holder.sentMs, by.sentMs) + lockMs) {
-                suspicions.add(new Suspicion(offset, holder, by));
+                    && by.receivedMs < Math.min(holder.sentMs, by.sentMs) + lockMs) {
+                conflicts.add(new PossibleConflict(offset, holder, by));
             }
             record.holder = by;
             record.deliveries = deliveries;
@@ -150,9 +150,9 @@ public final class ShareHistory {
 
     /// Records that a member sent an acknowledgement. From now on, another member may acquire the
     /// records.
-    public void givenBack(Object session, long first, long last) {
+    public void acknowledgementSent(Object session, long first, long last) {
         for (long offset = first; offset <= last; offset++) {
-            Shared record = records.get(offset);
+            RecordHistory record = records.get(offset);
             if (record != null && record.holder != null && record.holder.session.equals(session)) {
                 record.holder = null;
             }
@@ -164,7 +164,7 @@ public final class ShareHistory {
     /// @param deliveries the delivery count with which the member received the records
     public void released(Exchange by, long first, long last, int deliveries) {
         for (long offset = first; offset <= last; offset++) {
-            Shared record = records.computeIfAbsent(offset, _ -> new Shared());
+            RecordHistory record = records.computeIfAbsent(offset, _ -> new RecordHistory());
             if (deliveries >= record.deliveriesKept) {
                 record.released = by;
                 record.deliveriesKept = deliveries;
@@ -176,14 +176,14 @@ public final class ShareHistory {
     public void settled(Exchange by, long first, long last) {
         maybeSettled(first, last);
         for (long offset = first; offset <= last; offset++) {
-            records.computeIfAbsent(offset, _ -> new Shared()).settled = by;
+            records.computeIfAbsent(offset, _ -> new RecordHistory()).settled = by;
         }
     }
 
     /// Records an accept or reject whose outcome is unknown.
     public void maybeSettled(long first, long last) {
         for (long offset = first; offset <= last; offset++) {
-            records.computeIfAbsent(offset, _ -> new Shared()).maybeSettled = true;
+            records.computeIfAbsent(offset, _ -> new RecordHistory()).maybeSettled = true;
         }
     }
 
@@ -193,15 +193,15 @@ public final class ShareHistory {
     }
 
     /// Records that the broker handled a request as part of a known session.
-    public void goesOn(Object session, long sentMs) {
-        for (Suspicion each : suspicions) {
-            if (sentMs > each.second.answeredMs) {
-                each.firstGoesOn |= each.first.session.equals(session);
-                each.secondGoesOn |= each.second.session.equals(session);
+    public void sessionContinued(Object session, long sentMs) {
+        for (PossibleConflict each : conflicts) {
+            if (sentMs > each.second.receivedMs) {
+                each.firstContinued |= each.first.session.equals(session);
+                each.secondContinued |= each.second.session.equals(session);
             }
             check(
-                    !each.firstGoesOn || !each.secondGoesOn,
-                    Law.ONE_HOLDER,
+                    !each.firstContinued || !each.secondContinued,
+                    ShareInvariant.ONE_HOLDER,
                     each.offset,
                     "was delivered in %s while held from %s".formatted(each.second, each.first));
         }
@@ -209,20 +209,20 @@ public final class ShareHistory {
 
     /// Records that a session has or may have closed, so other members may have acquired its
     /// records.
-    public void ended(Object session) {
-        suspicions.removeIf(each -> each.isOf(session));
+    public void sessionEnded(Object session) {
+        conflicts.removeIf(each -> each.involves(session));
     }
 
     /// Returns the first offset that the group has not completed, as far as its members know.
-    public long firstOpen() {
-        while (isDone(firstOpen)) {
-            firstOpen++;
+    public long firstUnsettled() {
+        while (isDone(firstUnsettled)) {
+            firstUnsettled++;
         }
-        return firstOpen;
+        return firstUnsettled;
     }
 
     private boolean isDone(long offset) {
-        Shared record = records.get(offset);
+        RecordHistory record = records.get(offset);
         if (record != null && record.maybeSettled) {
             return true;
         }
@@ -236,23 +236,23 @@ public final class ShareHistory {
 
     /// Checks that no record has stopped being delivered although the members had time to fetch it.
     public void checkNothingSkipped(long nowMs) {
-        long open = firstOpen();
-        Shared record = records.get(open);
+        long open = firstUnsettled();
+        RecordHistory record = records.get(open);
         check(
                 open >= end || (record != null && record.deliveredMs + 2L * lockMs > nowMs),
-                Law.NOTHING_SKIPPED,
+                ShareInvariant.NOTHING_SKIPPED,
                 open,
                 "was never settled, although later records were delivered");
     }
 
-    private void check(boolean holds, Law law, long offset, String what) {
+    private void check(boolean holds, ShareInvariant invariant, long offset, String what) {
         if (!holds) {
-            throw new ViolationException(law.toString(), "%s: record %d %s", name, offset, what);
+            throw new ViolationException(invariant.toString(), "%s: record %d %s", name, offset, what);
         }
     }
 
     @Override
     public String toString() {
-        return "%s, first unsettled offset %d of %d".formatted(name, firstOpen(), end);
+        return "%s, first unsettled offset %d of %d".formatted(name, firstUnsettled(), end);
     }
 }

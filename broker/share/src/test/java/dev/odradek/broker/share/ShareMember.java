@@ -27,7 +27,7 @@ final class ShareMember {
     private final ShareFetchService service;
     private final TaskQueue loop;
     private final ConnectionState connection;
-    private FetchAuthorization rights = FetchAuthorization.ALLOW_ALL;
+    private FetchAuthorization authorization = FetchAuthorization.ALLOW_ALL;
     private int epoch;
 
     /// Holds the response to a request once it arrives.
@@ -36,8 +36,8 @@ final class ShareMember {
         private Consumer<T> then = _ -> {};
 
         /// Sets the callback for the response. Must be called before the response arrives.
-        void then(Consumer<T> told) {
-            then = told;
+        void then(Consumer<T> callback) {
+            then = callback;
         }
 
         boolean isDone() {
@@ -51,7 +51,7 @@ final class ShareMember {
             return response;
         }
 
-        private void give(T given) {
+        private void complete(T given) {
             if (response != null) {
                 throw new AssertionError("received a second response");
             }
@@ -71,7 +71,7 @@ final class ShareMember {
 
     /// Sets the authorization for the member's requests.
     ShareMember with(FetchAuthorization given) {
-        rights = given;
+        authorization = given;
         return this;
     }
 
@@ -79,7 +79,7 @@ final class ShareMember {
         return id;
     }
 
-    static ShareFetchRequest wanting(int recordsMax, int waitMs) {
+    static ShareFetchRequest fetchRequest(int recordsMax, int waitMs) {
         return new ShareFetchRequest()
                 .maxRecords(recordsMax)
                 .batchSize(recordsMax)
@@ -115,10 +115,10 @@ final class ShareMember {
                         request,
                         GROUP,
                         id,
-                        rights,
+                        authorization,
                         response -> {
                             release(response);
-                            pending.give(response);
+                            pending.complete(response);
                         }));
         return pending;
     }
@@ -142,7 +142,7 @@ final class ShareMember {
         request.topics().add(topic);
         var pending = new Pending<ShareAcknowledgeResponse>();
         loop.execute(
-                () -> service.acknowledge(context(), request, GROUP, id, rights, pending::give));
+                () -> service.acknowledge(context(), request, GROUP, id, authorization, pending::complete));
         return pending;
     }
 

@@ -32,7 +32,7 @@ class ShareSessionsTest {
     }
 
     @Test
-    void aSessionGrowsOnlySoFar() {
+    void limitsPartitionsPerSession() {
         var tasks = new SimTasks(new SimClock(), new Random(1));
         var connection = new TestConnection(tasks, ListenerRole.BROKER).state();
         List<PartitionId> first = partitions(0, ShareSessions.PARTITIONS_MAX);

@@ -26,21 +26,21 @@ public final class Consume implements Function<Properties, Map<String, String>> 
         long deadline =
                 System.nanoTime() + 1_000_000 * Long.parseLong(task.getProperty("timeout.ms"));
         long[] next = new long[partitions];
-        Properties own = new Properties();
-        own.putAll(task);
+        Properties clientProperties = new Properties();
+        clientProperties.putAll(task);
         for (int partition = 0; partition < partitions; partition++) {
-            Object given = own.remove("next." + partition);
+            Object given = clientProperties.remove("next." + partition);
             next[partition] = given == null ? partition : Long.parseLong(given.toString());
         }
         for (String name : new String[] {"topic", "count", "partitions", "timeout.ms"}) {
-            own.remove(name);
+            clientProperties.remove(name);
         }
-        own.putIfAbsent("auto.offset.reset", "earliest");
-        own.putIfAbsent("enable.auto.commit", "false");
+        clientProperties.putIfAbsent("auto.offset.reset", "earliest");
+        clientProperties.putIfAbsent("enable.auto.commit", "false");
         long read = 0;
         try (var consumer =
                 new KafkaConsumer<byte[], byte[]>(
-                        own, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+                        clientProperties, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.subscribe(java.util.List.of(topic));
             while (read < count) {
                 if (System.nanoTime() > deadline) {
@@ -53,12 +53,12 @@ public final class Consume implements Function<Properties, Map<String, String>> 
             }
             consumer.commitSync();
         }
-        Map<String, String> answer = new TreeMap<>();
+        Map<String, String> result = new TreeMap<>();
         for (int partition = 0; partition < partitions; partition++) {
-            answer.put("next." + partition, Long.toString(next[partition]));
+            result.put("next." + partition, Long.toString(next[partition]));
         }
-        answer.put("read", Long.toString(read));
-        return answer;
+        result.put("read", Long.toString(read));
+        return result;
     }
 
     private static void check(ConsumerRecord<byte[], byte[]> entry, long[] next, int partitions) {

@@ -17,12 +17,12 @@ public final class CreateTopics implements Function<Properties, Map<String, Stri
     public Map<String, String> apply(Properties task) {
         String topics = task.getProperty("topics");
         int partitions = Integer.parseInt(task.getProperty("partitions"));
-        Properties own = new Properties();
-        own.putAll(task);
-        own.remove("topics");
-        own.remove("partitions");
+        Properties clientProperties = new Properties();
+        clientProperties.putAll(task);
+        clientProperties.remove("topics");
+        clientProperties.remove("partitions");
         Map<String, String> tookMs = new HashMap<>();
-        try (AdminClient admin = AdminClient.create(own)) {
+        try (AdminClient admin = AdminClient.create(clientProperties)) {
             for (String topic : topics.split(",", -1)) {
                 long start = System.nanoTime();
                 admin.createTopics(

@@ -25,14 +25,14 @@ public final class Produce implements Function<Properties, Map<String, String>> 
         long count = Long.parseLong(task.getProperty("count"));
         int partitions = Integer.parseInt(task.getProperty("partitions"));
         var failure = new AtomicReference<@Nullable Exception>();
-        Properties own = new Properties();
-        own.putAll(task);
+        Properties clientProperties = new Properties();
+        clientProperties.putAll(task);
         for (String name : new String[] {"topic", "from", "count", "partitions"}) {
-            own.remove(name);
+            clientProperties.remove(name);
         }
         try (var producer =
                 new KafkaProducer<byte[], byte[]>(
-                        own, new ByteArraySerializer(), new ByteArraySerializer())) {
+                        clientProperties, new ByteArraySerializer(), new ByteArraySerializer())) {
             for (long n = from; n < from + count; n++) {
                 var unused =
                         producer.send(

@@ -17,7 +17,7 @@ class MessageSourceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ParcelRequest", "DepotRecord"})
-    void aSchemaBecomesTheGoldenText(String name) throws IOException {
+    void generatedSourceMatchesGoldenFile(String name) throws IOException {
         Schema schema =
                 Objects.requireNonNull(
                         new SchemaReader().read(RESOURCES.resolve(name + ".json"), "our-own"));

@@ -17,7 +17,7 @@ class OutputFolderTest {
     @TempDir Path folder;
 
     @Test
-    void onlyFilesThatChangedAreWritten() throws IOException {
+    void writesOnlyChangedFiles() throws IOException {
         OutputFolder first = new OutputFolder(folder);
         first.write("a.b", "Same", "same");
         first.write("a.b", "Other", "before");
@@ -36,7 +36,7 @@ class OutputFolderTest {
     }
 
     @Test
-    void filesOfEarlierRunsAreDeleted() throws IOException {
+    void deletesFilesOfEarlierRuns() throws IOException {
         new OutputFolder(folder).write("a", "Gone", "");
 
         OutputFolder second = new OutputFolder(folder);
@@ -48,7 +48,7 @@ class OutputFolderTest {
     }
 
     @Test
-    void twoFilesOfOneNameAreRefused() throws IOException {
+    void rejectsDuplicateFileName() throws IOException {
         OutputFolder output = new OutputFolder(folder);
         output.write("a", "Twice", "");
         assertThatIllegalArgumentException().isThrownBy(() -> output.write("a", "Twice", ""));

@@ -21,12 +21,12 @@ class SchemaReaderTest {
                         "our-own");
     }
 
-    private static void refused(String fields, String message) {
+    private static void assertRejected(String fields, String message) {
         assertThatIllegalArgumentException().isThrownBy(() -> read(fields)).withMessage(message);
     }
 
     @Test
-    void aMessageWithoutVersionsIsSkipped() throws IOException {
+    void skipsMessageWithoutValidVersions() throws IOException {
         assertThat(
                         new SchemaReader()
                                 .parse(
@@ -36,38 +36,38 @@ class SchemaReaderTest {
     }
 
     @Test
-    void keysThatMayChangeTheBytesAreNotOverlooked() {
-        refused(
+    void rejectsUnknownSchemaKey() {
+        assertRejected(
                 "{\"name\": \"A\", \"type\": \"int8\", \"versions\": \"0+\", \"packed\": true}",
                 "Box.Box.A has the unknown key packed");
     }
 
     @Test
-    void aFieldThatIsTaggedInSomeOfItsVersionsIsRefused() {
-        refused(
+    void rejectsFieldTaggedInOnlySomeVersions() {
+        assertRejected(
                 "{\"name\": \"A\", \"type\": \"int8\", \"versions\": \"0+\","
                         + " \"tag\": 0, \"taggedVersions\": \"2+\"}",
                 "Box.Box.A is tagged in some versions only");
     }
 
     @Test
-    void aFieldThatHidesAMethodOfEveryMessageIsRefused() {
-        refused(
+    void rejectsReservedFieldName() {
+        assertRejected(
                 "{\"name\": \"ApiKey\", \"type\": \"int16\", \"versions\": \"0+\"}",
                 "Box has a field with the reserved name apiKey");
     }
 
     @Test
-    void twoStructsOfOneNameAreRefused() {
+    void rejectsDuplicateStructName() {
         String struct =
                 "{\"name\": \"%s\", \"type\": \"Lid\", \"versions\": \"0+\", \"fields\": []}";
-        refused(
+        assertRejected(
                 struct.formatted("A") + "," + struct.formatted("B"),
                 "Box has two structs named Lid");
     }
 
     @Test
-    void aDefaultThatIsJsonNullIsTheDefaultOfTheType() throws IOException {
+    void jsonNullDefaultMeansTypeDefault() throws IOException {
         Schema schema =
                 read(
                         "{\"name\": \"A\", \"type\": \"[]int32\", \"versions\": \"0+\","
@@ -77,13 +77,13 @@ class SchemaReaderTest {
     }
 
     @Test
-    void fieldsOfVersionsThatAreGoneAreLeftOut() throws IOException {
+    void omitsFieldsOutsideValidVersions() throws IOException {
         Schema schema = read("{\"name\": \"A\", \"type\": \"int8\", \"versions\": \"4+\"}");
         assertThat(Objects.requireNonNull(schema).root().fields()).isEmpty();
     }
 
     @Test
-    void versionRangesReadInEveryForm() {
+    void parsesEveryVersionRangeForm() {
         assertThat(Versions.parse("3")).isEqualTo(new Versions(3, 3));
         assertThat(Versions.parse("3-7")).isEqualTo(new Versions(3, 7));
         assertThat(Versions.parse("3+").contains(Short.MAX_VALUE)).isTrue();

@@ -26,7 +26,7 @@ class ConfigChangesTest {
     private final ConfigChanges changes = new ConfigChanges(broker);
 
     @Test
-    void entriesAreAddedToAListAndTakenOutOfIt() {
+    void appendsToAndSubtractsFromList() {
         var added =
                 topic(Map.of(), new ConfigChange("cleanup.policy", Operation.APPEND, "compact"));
         assertThat(added)
@@ -47,15 +47,15 @@ class ConfigChangesTest {
     }
 
     @Test
-    void whatIsNoListTakesNoEntries() {
-        assertRefused(
+    void rejectsAppendToNonListSetting() {
+        assertRejected(
                 topic(Map.of(), new ConfigChange("retention.ms", Operation.APPEND, "5")),
                 40,
                 "Can't APPEND to key retention.ms because its type is not LIST.");
     }
 
     @Test
-    void aTopicKeepsWhatIsNotMentionedAndWritesNoUnchangedValue() {
+    void topicChangeKeepsOtherSettingsAndSkipsUnchangedValues() {
         var outcome =
                 topic(
                         Map.of("retention.ms", "5", "segment.ms", "7"),
@@ -70,17 +70,17 @@ class ConfigChangesTest {
     }
 
     @Test
-    void unknownAndInvalidTopicSettingsAreRefused() {
-        assertRefused(
+    void rejectsUnknownAndInvalidTopicSettings() {
+        assertRejected(
                 topic(Map.of(), new ConfigChange("retention", Operation.SET, "5")),
                 40,
                 "Unknown topic config name: retention");
-        assertRefused(
+        assertRejected(
                 topic(Map.of(), new ConfigChange("segment.bytes", Operation.SET, "5")),
                 40,
                 "Invalid value 5 for configuration segment.bytes: must be a 32-bit integer, at"
                         + " least 1048576");
-        assertRefused(
+        assertRejected(
                 topic(
                         Map.of(),
                         new ConfigChange("max.compaction.lag.ms", Operation.SET, "5"),
@@ -91,36 +91,36 @@ class ConfigChangesTest {
     }
 
     @Test
-    void malformedWishesAreRefused() {
+    void rejectsMalformedChanges() {
         var twice = new ConfigChange("retention.ms", Operation.SET, "5");
-        assertRefused(topic(Map.of(), twice, twice), 42, "Error due to duplicate config keys");
-        assertRefused(
+        assertRejected(topic(Map.of(), twice, twice), 42, "Error due to duplicate config keys");
+        assertRejected(
                 topic(Map.of(), new ConfigChange("retention.ms", Operation.SET, null)),
                 42,
                 "Null value not supported for : retention.ms");
-        assertRefused(
+        assertRejected(
                 changes.incremental(Scope.BROKER, "2", Map.of(), List.of()),
                 42,
                 "Unexpected broker id, expected 1, but received 2");
-        assertRefused(
+        assertRejected(
                 changes.incremental(Scope.BROKER, "x", Map.of(), List.of()),
                 42,
                 "Node id must be an integer, but it is: x");
     }
 
     @Test
-    void aBrokerChangesWhatIsDynamicAndNothingElse() {
+    void acceptsOnlyDynamicBrokerSettings() {
         assertThat(broker("", "log.retention.ms", "60000")).isInstanceOf(Accepted.class);
-        assertRefused(
+        assertRejected(
                 broker("1", "node.id", "7"),
                 42,
                 "Cannot update these configs dynamically: [node.id]");
-        assertRefused(
+        assertRejected(
                 broker("", "listeners", "PLAINTEXT://localhost:9"),
                 42,
                 "Cannot update these configs at default cluster level, broker id must be"
                         + " specified: [listeners]");
-        assertRefused(
+        assertRejected(
                 broker("1", "num.io.threads", "100"),
                 42,
                 "Dynamic thread count update validation failed for num.io.threads=100, value should"
@@ -128,18 +128,18 @@ class ConfigChangesTest {
     }
 
     @Test
-    void whatOnlySecureListenersUseMayBeChangedAndALeftOverDoesNotMatter() {
+    void acceptsUnusedSecuritySettingsButRejectsProtocolChange() {
         assertThat(broker("1", "listener.name.plaintext.ssl.keystore.location", "/k"))
                 .isInstanceOf(Accepted.class);
         assertThat(broker("1", "sasl.enabled.mechanisms", "PLAIN")).isInstanceOf(Accepted.class);
-        assertRefused(
+        assertRejected(
                 broker("1", "listener.security.protocol.map", "PLAINTEXT:SSL,CONTROLLER:PLAINTEXT"),
                 42,
                 "Security protocol cannot be updated for existing listener PLAINTEXT");
     }
 
     @Test
-    void aLimitThatLocksEverybodyOutIsRefusedWhileRunning() {
+    void rejectsDynamicLimitThatBlocksAllConnections() {
         for (String name : List.of("max.connections", "max.connection.creation.rate")) {
             String forOneListener = "listener.name.plaintext." + name;
             for (String resource : List.of("", "1")) {
@@ -152,14 +152,14 @@ class ConfigChangesTest {
         assertThat(broker("", "max.connections.per.ip", "0")).isInstanceOf(Rejected.class);
         assertThat(broker("", "listener.name.elsewhere.max.connections", "0"))
                 .isInstanceOf(Rejected.class);
-        assertRefused(
+        assertRejected(
                 broker("", "max.connections", "0"),
                 42,
                 "Invalid max.connections 0: must be at least 1, or no client could connect, not" + " even to undo the change");
     }
 
     @Test
-    void aLimitOfTheFileThatLocksEverybodyOutDoesNotComeBack() {
+    void rejectsDeletionThatRestoresStaticLimitOfZero() {
         var locked = StartTest.with("max.connections", "0");
         var open = locked.withDynamic(Map.of("max.connections", "5"), Map.of());
 
@@ -178,7 +178,7 @@ class ConfigChangesTest {
     }
 
     @Test
-    void entriesWithBlanksAroundThemAreTheSameEntries() {
+    void subtractIgnoresWhitespaceAroundEntries() {
         assertThat(
                         topic(
                                 Map.of("cleanup.policy", "delete , compact"),
@@ -190,7 +190,7 @@ class ConfigChangesTest {
     }
 
     @Test
-    void whatIsChangedAtRunTimeHoldsUntilItIsTakenBack() {
+    void dynamicValueAppliesUntilRemoved() {
         BrokerConfig changed =
                 broker.withDynamic(
                         Map.of("log.retention.ms", "60000", "num.io.threads", "9"),
@@ -206,7 +206,7 @@ class ConfigChangesTest {
     }
 
     @Test
-    void aChangeThatDoesNothingIsNamed() {
+    void warnsAboutDynamicChangesWithoutEffect() {
         BrokerConfig changed =
                 broker.withDynamic(
                         Map.of(
@@ -249,7 +249,7 @@ class ConfigChangesTest {
 
     /// All other settings cannot be updated dynamically, so they need no such mark.
     @Test
-    void onlyWhatMayBeChangedAtRunTimeIsMarkedAsReadAtTheStart() {
+    void onlyDynamicSettingsAreMarkedReadAtStartup() {
         assertThat(Settings.all())
                 .filteredOn(setting -> setting.supportLevel() == SupportLevel.READ_AT_STARTUP)
                 .isNotEmpty()
@@ -257,8 +257,8 @@ class ConfigChangesTest {
     }
 
     @Test
-    void groupsAndSubscriptionsHaveTheirOwnRules() {
-        assertRefused(
+    void validatesGroupAndClientMetricsConfigs() {
+        assertRejected(
                 changes.incremental(
                         Scope.GROUP,
                         "g",
@@ -269,7 +269,7 @@ class ConfigChangesTest {
                 40,
                 "consumer.session.timeout.ms must be greater than or equal to"
                         + " group.consumer.min.session.timeout.ms");
-        assertRefused(
+        assertRejected(
                 changes.incremental(
                         Scope.CLIENT_METRICS,
                         "m",
@@ -281,7 +281,7 @@ class ConfigChangesTest {
     }
 
     @Test
-    void replacingRemovesWhatIsNotWantedAnyMore() {
+    void replaceRemovesOmittedSettings() {
         assertThat(
                         changes.replace(
                                 Scope.TOPIC,
@@ -308,7 +308,7 @@ class ConfigChangesTest {
                 List.of(new ConfigChange(name, Operation.SET, value)));
     }
 
-    private static void assertRefused(ChangeOutcome outcome, int code, String message) {
+    private static void assertRejected(ChangeOutcome outcome, int code, String message) {
         assertThat(outcome).isEqualTo(new Rejected((short) code, message));
     }
 }

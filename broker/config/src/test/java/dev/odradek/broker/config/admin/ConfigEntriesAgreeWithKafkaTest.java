@@ -26,7 +26,7 @@ import scala.jdk.javaapi.OptionConverters;
 /// strings.
 class ConfigEntriesAgreeWithKafkaTest {
     private static final Map<String, String> FILE = file();
-    private static final Map<String, String> FOR_ALL =
+    private static final Map<String, String> CLUSTER_DEFAULTS =
             Map.of(
                     "log.retention.ms", "86400000",
                     "num.io.threads", "9",
@@ -35,7 +35,7 @@ class ConfigEntriesAgreeWithKafkaTest {
                     "group.consumer.assignment.interval.ms", "2000",
                     "max.connections", "77",
                     "unheard.of", "5");
-    private static final Map<String, String> FOR_ONE =
+    private static final Map<String, String> BROKER_OVERRIDES =
             Map.of(
                     "num.io.threads", "10",
                     "log.segment.bytes", "2097152",
@@ -57,28 +57,28 @@ class ConfigEntriesAgreeWithKafkaTest {
     }
 
     private final BrokerConfig fromFile = BrokerConfig.of(FILE);
-    private final BrokerConfig changed = fromFile.withDynamic(FOR_ALL, FOR_ONE);
+    private final BrokerConfig changed = fromFile.withDynamic(CLUSTER_DEFAULTS, BROKER_OVERRIDES);
 
     @Test
-    void ofABrokerAsItsFileSays() {
+    void describesBrokerWithStaticConfig() {
         assertThat(ours(ConfigEntries.ofBroker(fromFile)))
                 .isEqualTo(theirs(ConfigResource.Type.BROKER, "1", Map.of(), Map.of(), Map.of()));
     }
 
     @Test
-    void ofABrokerThatWasChangedAtRunTime() {
+    void describesBrokerWithDynamicConfig() {
         assertThat(ours(ConfigEntries.ofBroker(changed)))
-                .isEqualTo(theirs(ConfigResource.Type.BROKER, "1", FOR_ALL, FOR_ONE, Map.of()));
+                .isEqualTo(theirs(ConfigResource.Type.BROKER, "1", CLUSTER_DEFAULTS, BROKER_OVERRIDES, Map.of()));
     }
 
     @Test
-    void ofAllBrokers() {
+    void describesClusterDefaults() {
         assertThat(ours(ConfigEntries.ofClusterDefault(changed)))
-                .isEqualTo(theirs(ConfigResource.Type.BROKER, "", FOR_ALL, FOR_ONE, Map.of()));
+                .isEqualTo(theirs(ConfigResource.Type.BROKER, "", CLUSTER_DEFAULTS, BROKER_OVERRIDES, Map.of()));
     }
 
     @Test
-    void ofATopic() {
+    void describesTopic() {
         Map<String, String> overrides =
                 Map.of(
                         "retention.ms",
@@ -91,12 +91,12 @@ class ConfigEntriesAgreeWithKafkaTest {
             assertThat(ours(ConfigEntries.ofTopic(fromFile, own)))
                     .isEqualTo(theirs(ConfigResource.Type.TOPIC, "t", Map.of(), Map.of(), own));
             assertThat(ours(ConfigEntries.ofTopic(changed, own)))
-                    .isEqualTo(theirs(ConfigResource.Type.TOPIC, "t", FOR_ALL, FOR_ONE, own));
+                    .isEqualTo(theirs(ConfigResource.Type.TOPIC, "t", CLUSTER_DEFAULTS, BROKER_OVERRIDES, own));
         }
     }
 
     @Test
-    void ofAGroup() {
+    void describesGroup() {
         Map<String, String> own =
                 Map.of(
                         "consumer.session.timeout.ms",
@@ -104,14 +104,14 @@ class ConfigEntriesAgreeWithKafkaTest {
                         "share.auto.offset.reset",
                         "earliest");
         assertThat(ours(ConfigEntries.ofGroup(changed, own)))
-                .isEqualTo(theirs(ConfigResource.Type.GROUP, "g", FOR_ALL, FOR_ONE, own));
+                .isEqualTo(theirs(ConfigResource.Type.GROUP, "g", CLUSTER_DEFAULTS, BROKER_OVERRIDES, own));
     }
 
     @Test
-    void ofAClientMetricsSubscription() {
+    void describesClientMetricsSubscription() {
         Map<String, String> own = Map.of("metrics", "a.,b.", "interval.ms", "1000");
         assertThat(ours(ConfigEntries.ofClientMetrics(changed, own)))
-                .isEqualTo(theirs(ConfigResource.Type.CLIENT_METRICS, "m", FOR_ALL, FOR_ONE, own));
+                .isEqualTo(theirs(ConfigResource.Type.CLIENT_METRICS, "m", CLUSTER_DEFAULTS, BROKER_OVERRIDES, own));
     }
 
     private static Map<String, String> ours(List<ConfigEntry> entries) {
@@ -144,13 +144,13 @@ class ConfigEntriesAgreeWithKafkaTest {
     private static Map<String, String> theirs(
             ConfigResource.Type type,
             String name,
-            Map<String, String> forAll,
-            Map<String, String> forOne,
+            Map<String, String> clusterDefaults,
+            Map<String, String> brokerOverrides,
             Map<String, String> own) {
         var config = new KafkaConfig(FILE, false);
         config.dynamicConfig().initialize(OptionConverters.toScala(java.util.Optional.empty()));
-        config.dynamicConfig().updateDefaultConfig(properties(forAll), false);
-        config.dynamicConfig().updateBrokerConfig(1, properties(forOne), false);
+        config.dynamicConfig().updateDefaultConfig(properties(clusterDefaults), false);
+        config.dynamicConfig().updateBrokerConfig(1, properties(brokerOverrides), false);
         var helper =
                 new ConfigHelper(
                         proxy(MetadataCache.class, true),
@@ -195,9 +195,9 @@ class ConfigEntriesAgreeWithKafkaTest {
         return properties;
     }
 
-    private static <T> T proxy(Class<T> type, Object answer) {
+    private static <T> T proxy(Class<T> type, Object result) {
         return type.cast(
                 Proxy.newProxyInstance(
-                        type.getClassLoader(), new Class<?>[] {type}, (_, _, _) -> answer));
+                        type.getClassLoader(), new Class<?>[] {type}, (_, _, _) -> result));
     }
 }

@@ -17,45 +17,45 @@ import org.pcollections.TreePMap;
 /// Compares the configs in a CreateTopics response with those of Apache Kafka. The rules differ
 /// from those of DescribeConfigs: here `log.roll.hours` is not a source of `segment.ms`.
 class CreatedTopicConfigsAgreeWithKafkaTest {
-    private static final Map<String, String> FOR_ALL =
+    private static final Map<String, String> CLUSTER_DEFAULTS =
             Map.of("log.retention.ms", "86400000", "log.cleanup.policy", "compact,delete");
-    private static final Map<String, String> FOR_ONE = Map.of("log.segment.bytes", "2097152");
+    private static final Map<String, String> BROKER_OVERRIDES = Map.of("log.segment.bytes", "2097152");
 
     private final Map<String, String> file = StartTest.minimal();
 
     @Test
-    void withWhatTheFileSaysAndTheDefaults() {
+    void matchesKafkaWithStaticConfigAndDefaults() {
         file.put("log.roll.hours", "24");
         file.put("log.retention.minutes", "30");
         file.put("compression.type", "zstd");
 
-        agree(Map.of(), Map.of(), Map.of());
+        assertMatchesKafka(Map.of(), Map.of(), Map.of());
     }
 
     @Test
-    void withWhatIsSetAtRunTime() {
+    void matchesKafkaWithDynamicConfig() {
         file.put("log.retention.hours", "24");
         file.put("log.segment.bytes", "1048576");
 
-        agree(FOR_ALL, FOR_ONE, Map.of());
+        assertMatchesKafka(CLUSTER_DEFAULTS, BROKER_OVERRIDES, Map.of());
     }
 
     @Test
-    void withWhatTheTopicHasOfItsOwn() {
-        agree(FOR_ALL, FOR_ONE, Map.of("retention.ms", "5000", "internal.segment.bytes", "9"));
+    void matchesKafkaWithTopicOverrides() {
+        assertMatchesKafka(CLUSTER_DEFAULTS, BROKER_OVERRIDES, Map.of("retention.ms", "5000", "internal.segment.bytes", "9"));
     }
 
-    private void agree(
-            Map<String, String> forAll, Map<String, String> forOne, Map<String, String> own) {
+    private void assertMatchesKafka(
+            Map<String, String> clusterDefaults, Map<String, String> brokerOverrides, Map<String, String> own) {
         var config = BrokerConfig.of(file);
         var configs =
                 new ConfigsImage(
                         ConfigsImage.EMPTY
                                 .byResource()
-                                .plus(ConfigResource.ALL_BROKERS, TreePMap.from(forAll))
+                                .plus(ConfigResource.ALL_BROKERS, TreePMap.from(clusterDefaults))
                                 .plus(
                                         ConfigResource.broker(config.nodeId()),
-                                        TreePMap.from(forOne)));
+                                        TreePMap.from(brokerOverrides)));
         Map<String, List<Object>> ours = new TreeMap<>();
         for (var each : new ClusterConfigRules(() -> config).topicConfigs(configs, own)) {
             ours.put(each.name(), List.of(String.valueOf(each.value()), each.source()));
@@ -63,7 +63,7 @@ class CreatedTopicConfigsAgreeWithKafkaTest {
 
         Map<String, List<Object>> theirs = new TreeMap<>();
         KafkaRaftServer.configSchema()
-                .resolveEffectiveTopicConfigs(file, forAll, forOne, own)
+                .resolveEffectiveTopicConfigs(file, clusterDefaults, brokerOverrides, own)
                 .forEach((name, each) ->
                         theirs.put(
                                 name,

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Compares the settings table with Apache Kafka's config definitions.
 class SettingsAgreeWithKafkaTest {
-    private static final String OWN = "odradek.";
+    private static final String ODRADEK_PREFIX = "odradek.";
 
     record Definitions(Scope scope, Map<String, ConfigDef.ConfigKey> keys) {
         @Override
@@ -58,7 +58,7 @@ class SettingsAgreeWithKafkaTest {
 
     @ParameterizedTest
     @MethodSource("definitions")
-    void everySettingOfKafkaIsARowAndNoOtherIs(Definitions kafka) {
+    void definesExactlyKafkaSettings(Definitions kafka) {
         assertThat(
                         Settings.of(kafka.scope()).keySet().stream()
                                 .filter(name -> !name.startsWith("odradek.")))
@@ -67,7 +67,7 @@ class SettingsAgreeWithKafkaTest {
 
     @ParameterizedTest
     @MethodSource("definitions")
-    void typeDefaultImportanceAndVisibilityAreKafkas(Definitions kafka) {
+    void typeDefaultImportanceAndVisibilityMatchKafka(Definitions kafka) {
         Map<String, String> ours = new TreeMap<>();
         Map<String, String> theirs = new TreeMap<>();
         for (ConfigDef.ConfigKey key : kafka.keys().values()) {
@@ -100,13 +100,13 @@ class SettingsAgreeWithKafkaTest {
 
     @ParameterizedTest
     @MethodSource("definitions")
-    void ourBoundsAreKafkas(Definitions kafka) {
+    void boundsMatchKafka(Definitions kafka) {
         List<String> differences = new ArrayList<>();
         for (ConfigDef.ConfigKey key : kafka.keys().values()) {
             Setting<?> setting = setting(kafka, key.name);
             for (String text : probes(key)) {
                 boolean theirs = kafkaAccepts(key, text);
-                boolean ours = weAccept(setting, text);
+                boolean ours = odradekAccepts(setting, text);
                 if (theirs != ours) {
                     differences.add(key.name + "=" + text + ": Kafka accepts " + theirs + ", Odradek accepts " + ours);
                 }
@@ -116,19 +116,19 @@ class SettingsAgreeWithKafkaTest {
     }
 
     @Test
-    void dynamicModesAreKafkas() {
+    void updateModesMatchKafka() {
         Map<String, String> ours = new HashMap<>();
         for (Scope scope : List.of(Scope.BROKER, Scope.BROKER_AT_RUN_TIME)) {
             Settings.of(scope).values().stream()
                     .filter(setting -> setting.mode() != UpdateMode.READ_ONLY)
-                    .filter(setting -> !setting.name().startsWith(OWN))
+                    .filter(setting -> !setting.name().startsWith(ODRADEK_PREFIX))
                     .forEach(setting -> ours.put(setting.name(), setting.mode().kafkaName()));
         }
         assertThat(ours).isEqualTo(new HashMap<>(DynamicBrokerConfig.dynamicConfigUpdateModes()));
     }
 
     @Test
-    void synonymsOfTopicsAreKafkas() {
+    void topicSynonymsMatchKafka() {
         Map<String, List<String>> theirs = new TreeMap<>();
         ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS.forEach((name, synonyms) ->
                 theirs.put(
@@ -151,7 +151,7 @@ class SettingsAgreeWithKafkaTest {
     }
 
     @Test
-    void synonymsOfGroupsAreKafkas() {
+    void groupSynonymsMatchKafka() {
         for (Setting<?> setting : Settings.of(Scope.GROUP).values()) {
             Optional<String> ours = setting.synonyms().stream().map(Synonym::name).findFirst();
             assertThat(ours)
@@ -161,7 +161,7 @@ class SettingsAgreeWithKafkaTest {
     }
 
     @Test
-    void synonymsOfBrokersAreKafkas() {
+    void brokerSynonymsMatchKafka() {
         Collection<String> names = new ArrayList<>(KafkaConfig.configDef().names());
         names.add("listener.name.client.max.connections");
         names.add("listener.name.client.scram-sha-256.sasl.jaas.config");
@@ -177,7 +177,7 @@ class SettingsAgreeWithKafkaTest {
     }
 
     @Test
-    void everySettingHasALineOfDocumentation() {
+    void everySettingHasShortDescription() {
         assertThat(Settings.all())
                 .allSatisfy(setting ->
                         assertThat(setting.doc())
@@ -254,7 +254,7 @@ class SettingsAgreeWithKafkaTest {
         }
     }
 
-    private static boolean weAccept(Setting<?> setting, String text) {
+    private static boolean odradekAccepts(Setting<?> setting, String text) {
         try {
             setting.parse(text);
             return true;

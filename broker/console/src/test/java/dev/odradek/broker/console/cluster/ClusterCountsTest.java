@@ -29,13 +29,13 @@ class ClusterCountsTest {
     }
 
     @Test
-    void aReplicaThatIsBehindIsTrouble() {
+    void partitionWithReplicaOutsideIsrIsUnderReplicated() {
         assertThat(isUnderReplicated(REPLICAS, List.of())).isFalse();
         assertThat(isUnderReplicated(List.of(1, 2), List.of())).isTrue();
     }
 
     @Test
-    void aMoveIsTroubleOnlyWhereAnOldReplicaIsBehind() {
+    void addingReplicaDoesNotCountAsUnderReplicated() {
         assertThat(isUnderReplicated(List.of(1, 2), List.of(3))).isFalse();
         assertThat(isUnderReplicated(List.of(1), List.of(3))).isTrue();
     }

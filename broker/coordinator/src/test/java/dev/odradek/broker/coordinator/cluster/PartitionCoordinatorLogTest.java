@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class PartitionCoordinatorLogTest {
     @Test
-    void whatTheNextLeaderCommitsIsNotTakenForWhatWasAppendedHere(@TempDir Path path) {
+    void ignoresHighWatermarkOfNextLeader(@TempDir Path path) {
         var logs = new TestLogs(path);
         Partition partition = logs.partition(0);
         partition.apply(registration(BROKER, 0, List.of(BROKER, 2), List.of(BROKER, 2)));

@@ -10,50 +10,50 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class ProducerIdsTest {
-    private final ArrayDeque<Consumer<ProducerIds.Block>> asked = new ArrayDeque<>();
-    private final ProducerIds ids = new ProducerIds(asked::add);
-    private final List<String> given = new ArrayList<>();
+    private final ArrayDeque<Consumer<ProducerIds.Block>> requests = new ArrayDeque<>();
+    private final ProducerIds ids = new ProducerIds(requests::add);
+    private final List<String> allocated = new ArrayList<>();
 
     private void next() {
-        ids.next((id, error) -> given.add(id + " " + error));
+        ids.next((id, error) -> allocated.add(id + " " + error));
     }
 
-    private void answer(ErrorCode error, long first, int count) {
-        asked.remove().accept(new ProducerIds.Block(error, first, count));
-    }
-
-    @Test
-    void idsComeOneByOneFromABlock() {
-        next();
-        answer(ErrorCode.NONE, 1000, 2);
-        next();
-
-        assertThat(given).containsExactly("1000 NONE", "1001 NONE");
-        assertThat(asked).isEmpty();
+    private void respond(ErrorCode error, long first, int count) {
+        requests.remove().accept(new ProducerIds.Block(error, first, count));
     }
 
     @Test
-    void manyWaitersCauseOneRequestAndAnotherWhenTheBlockIsTooSmall() {
+    void allocatesIdsSequentiallyFromBlock() {
         next();
+        respond(ErrorCode.NONE, 1000, 2);
         next();
-        next();
-        assertThat(asked).hasSize(1);
 
-        answer(ErrorCode.NONE, 0, 2);
-        assertThat(given).containsExactly("0 NONE", "1 NONE");
-        assertThat(asked).hasSize(1);
-        answer(ErrorCode.NONE, 5000, 2);
-
-        assertThat(given).endsWith("5000 NONE");
+        assertThat(allocated).containsExactly("1000 NONE", "1001 NONE");
+        assertThat(requests).isEmpty();
     }
 
     @Test
-    void aRefusalIsRetriableAndTheNextTryAsksAgain() {
+    void waitersShareOneRequestUntilBlockIsExhausted() {
         next();
-        answer(ErrorCode.STALE_BROKER_EPOCH, 0, 0);
         next();
-        answer(ErrorCode.NONE, 7, 1);
+        next();
+        assertThat(requests).hasSize(1);
 
-        assertThat(given).containsExactly("-1 COORDINATOR_LOAD_IN_PROGRESS", "7 NONE");
+        respond(ErrorCode.NONE, 0, 2);
+        assertThat(allocated).containsExactly("0 NONE", "1 NONE");
+        assertThat(requests).hasSize(1);
+        respond(ErrorCode.NONE, 5000, 2);
+
+        assertThat(allocated).endsWith("5000 NONE");
+    }
+
+    @Test
+    void failedAllocationIsRetriableAndRequestedAgain() {
+        next();
+        respond(ErrorCode.STALE_BROKER_EPOCH, 0, 0);
+        next();
+        respond(ErrorCode.NONE, 7, 1);
+
+        assertThat(allocated).containsExactly("-1 COORDINATOR_LOAD_IN_PROGRESS", "7 NONE");
     }
 }

@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TopicCreationTest {
     private static final String OFFSETS = "__consumer_offsets";
 
-    private final List<CreateTopicsRequest> asked = new ArrayList<>();
-    private final List<Consumer<CreateTopicsResponse>> answers = new ArrayList<>();
+    private final List<CreateTopicsRequest> requests = new ArrayList<>();
+    private final List<Consumer<CreateTopicsResponse>> callbacks = new ArrayList<>();
     private final TestCluster cluster = new TestCluster();
     private final TopicCreation creation = creation();
 
@@ -36,37 +36,37 @@ class TopicCreationTest {
         return new TopicCreation(
                 cluster.view(),
                 new LiveConfig(config),
-                (request, answer) -> {
-                    asked.add(request);
-                    answers.add(answer);
+                (request, callback) -> {
+                    requests.add(request);
+                    callbacks.add(callback);
                 });
     }
 
     @Test
-    void aTopicIsAskedForOnceUntilTheControllerHasAnswered() {
+    void requestsTopicOnceUntilControllerResponds() {
         creation.create(Set.of("a"));
         creation.create(Set.of("a"));
-        assertThat(asked).hasSize(1);
-        assertThat(asked.getFirst().topics().getFirst().numPartitions()).isEqualTo(-1);
-        assertThat(asked.getFirst().topics().getFirst().replicationFactor()).isEqualTo((short) -1);
+        assertThat(requests).hasSize(1);
+        assertThat(requests.getFirst().topics().getFirst().numPartitions()).isEqualTo(-1);
+        assertThat(requests.getFirst().topics().getFirst().replicationFactor()).isEqualTo((short) -1);
 
-        var refused =
+        var rejected =
                 new CreateTopicsResponse.CreatableTopicResult()
                         .name("a")
                         .errorCode(ErrorCode.NOT_CONTROLLER.code());
-        answers.getFirst().accept(new CreateTopicsResponse().topics(List.of(refused)));
+        callbacks.getFirst().accept(new CreateTopicsResponse().topics(List.of(rejected)));
         creation.create(Set.of("a"));
-        assertThat(asked).hasSize(2);
+        assertThat(requests).hasSize(2);
     }
 
     @Test
-    void theNumbersInThisBrokersFileHoldWhateverTheControllerHas() {
+    void explicitBrokerDefaultsOverrideControllerDefaults() {
         creation("num.partitions=5", "default.replication.factor=3").create(Set.of("a"));
-        assertThat(asked.getLast().topics())
+        assertThat(requests.getLast().topics())
                 .containsExactly(topic("a").numPartitions(5).replicationFactor((short) 3));
 
         creation("num.partitions=1").create(Set.of("b"));
-        assertThat(asked.getLast().topics())
+        assertThat(requests.getLast().topics())
                 .containsExactly(topic("b").numPartitions(1).replicationFactor((short) -1));
     }
 
@@ -75,20 +75,20 @@ class TopicCreationTest {
     }
 
     @Test
-    void nothingIsMadeWhereThatIsSwitchedOffButWhatTheBrokerNeedsItself() {
+    void createsOnlyInternalTopicsWhenAutoCreationIsDisabled() {
         var off = creation("auto.create.topics.enable=false");
         off.create(Set.of("a"));
-        assertThat(asked).isEmpty();
+        assertThat(requests).isEmpty();
 
         off.createTopic(CoordinatorType.GROUP);
-        assertThat(asked).hasSize(1);
+        assertThat(requests).hasSize(1);
     }
 
     @Test
-    void theTopicOfOffsetsIsMadeAsTheSettingsSay() {
+    void createsOffsetsTopicFromSettings() {
         creation.createTopic(CoordinatorType.GROUP);
 
-        var topic = asked.getFirst().topics().getFirst();
+        var topic = requests.getFirst().topics().getFirst();
         assertThat(topic.numPartitions()).isEqualTo(50);
         assertThat(topic.replicationFactor()).isEqualTo((short) 1);
         assertThat(topic.configs())
@@ -98,13 +98,13 @@ class TopicCreationTest {
     }
 
     @Test
-    void theTopicOfShareGroupsIsMadeAsTheSettingsSay() {
+    void createsShareStateTopicFromSettings() {
         creation(
                         "share.coordinator.state.topic.replication.factor=3",
                         "share.coordinator.state.topic.min.isr=2")
                 .create(Set.of("__share_group_state"));
 
-        var topic = asked.getFirst().topics().getFirst();
+        var topic = requests.getFirst().topics().getFirst();
         assertThat(topic.numPartitions()).isEqualTo(50);
         assertThat(topic.replicationFactor()).isEqualTo((short) 3);
         assertThat(topic.configs())
@@ -118,10 +118,10 @@ class TopicCreationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {OFFSETS, "__transaction_state", "__share_group_state"})
-    void aNodeStartedWithoutPropertiesKeepsInternalTopicsByItself(String name) {
+    void quickStartNodeCreatesInternalTopicsWithOneReplica(String name) {
         creation().create(Set.of(name));
 
-        var topic = asked.getFirst().topics().getFirst();
+        var topic = requests.getFirst().topics().getFirst();
         assertThat(topic.replicationFactor()).isEqualTo((short) 1);
         assertThat(topic.configs())
                 .filteredOn(config -> config.name().equals("min.insync.replicas"))
@@ -129,10 +129,10 @@ class TopicCreationTest {
     }
 
     @Test
-    void theTopicOfTransactionsIsMadeAsTheSettingsSay() {
+    void createsTransactionStateTopicFromSettings() {
         creation("transaction.state.log.min.isr=1").createTopic(CoordinatorType.TRANSACTION);
 
-        var topic = asked.getFirst().topics().getFirst();
+        var topic = requests.getFirst().topics().getFirst();
         assertThat(topic.name()).isEqualTo("__transaction_state");
         assertThat(topic.numPartitions()).isEqualTo(50);
         assertThat(topic.configs())
@@ -148,7 +148,7 @@ class TopicCreationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", ".", "..", "a/b", "ä", "a b"})
-    void anIllegalNameIsSaidToBeOne(String name) {
+    void reportsInvalidTopicName(String name) {
         assertThat(creation.errorFor(name)).isEqualTo(ErrorCode.INVALID_TOPIC_EXCEPTION);
         assertThat(creation.errorFor("a".repeat(250))).isEqualTo(ErrorCode.INVALID_TOPIC_EXCEPTION);
         assertThat(creation.errorFor("a".repeat(249)))
@@ -156,7 +156,7 @@ class TopicCreationTest {
     }
 
     @Test
-    void aCoordinatorIsWhereItsPartitionIsLedAndReachedThroughTheListenerAskedFor() {
+    void locatesCoordinatorAtPartitionLeaderOnRequestedListener() {
         assertThat(creation.locate(CoordinatorType.GROUP, 0, "PLAINTEXT"))
                 .isInstanceOf(LookupResult.NoTopic.class);
         var id = new Uuid(5, 5);

@@ -62,7 +62,7 @@ final class PartitionGaugesTest {
         return partition;
     }
 
-    private @Nullable Object of(String name, int partition) {
+    private @Nullable Object partitionGauge(String name, int partition) {
         return reader.value(
                 "kafka.cluster:type=Partition,name=%s,topic=orders,partition=%d"
                         .formatted(name, partition));
@@ -73,23 +73,23 @@ final class PartitionGaugesTest {
     }
 
     @Test
-    void aLeaderTellsOfItsReplicasAndAFollowerDoesNot() {
+    void onlyLeaderReportsReplicaGauges() {
         partition(0, registration(BROKER, 1, List.of(BROKER, 2, 3), List.of(BROKER)));
         partition(1, registration(2, 1, List.of(BROKER, 2, 3), List.of(2)));
 
-        assertThat(of("UnderReplicated", 0)).isEqualTo(1);
-        assertThat(of("UnderMinIsr", 0)).isEqualTo(1);
-        assertThat(of("AtMinIsr", 0)).isEqualTo(0);
-        assertThat(of("InSyncReplicasCount", 0)).isEqualTo(1);
-        assertThat(of("ReplicasCount", 0)).isEqualTo(3);
-        assertThat(of("LastStableOffsetLag", 0)).isEqualTo(0L);
-        assertThat(of("UnderReplicated", 1)).isEqualTo(0);
-        assertThat(of("ReplicasCount", 1)).isEqualTo(0);
+        assertThat(partitionGauge("UnderReplicated", 0)).isEqualTo(1);
+        assertThat(partitionGauge("UnderMinIsr", 0)).isEqualTo(1);
+        assertThat(partitionGauge("AtMinIsr", 0)).isEqualTo(0);
+        assertThat(partitionGauge("InSyncReplicasCount", 0)).isEqualTo(1);
+        assertThat(partitionGauge("ReplicasCount", 0)).isEqualTo(3);
+        assertThat(partitionGauge("LastStableOffsetLag", 0)).isEqualTo(0L);
+        assertThat(partitionGauge("UnderReplicated", 1)).isEqualTo(0);
+        assertThat(partitionGauge("ReplicasCount", 1)).isEqualTo(0);
         assertThat(reader.names("kafka.cluster:type=Partition,*")).hasSize(12);
     }
 
     @Test
-    void theShareCoordinatorTellsHowFarItHasPrunedWhatItLeads() {
+    void reportsLastPrunedOffsetOfLedShareStatePartitions() {
         CoordinatorMetrics.addPruning(metrics, partitions, () -> 2);
         String bean =
                 "kafka.server:type=share-coordinator-metrics,topic=__share_group_state,partition=1";
@@ -107,7 +107,7 @@ final class PartitionGaugesTest {
     }
 
     @Test
-    void theBrokerCountsItsPartitions() {
+    void reportsBrokerPartitionCounts() {
         partition(0, registration(BROKER, 1, List.of(BROKER, 2, 3), List.of(BROKER)));
         partition(1, registration(BROKER, 1, List.of(BROKER, 2, 3), List.of(BROKER, 2)));
         partition(2, registration(BROKER, 1, List.of(BROKER, 2), List.of(BROKER, 2)));
@@ -123,7 +123,7 @@ final class PartitionGaugesTest {
     }
 
     @Test
-    void aLogTellsItsOffsetsAndSize() {
+    void reportsLogOffsetsAndSize() {
         Partition partition =
                 partition(0, registration(BROKER, 1, List.of(BROKER), List.of(BROKER)));
         partition.append(batch(7, 0, "a", "b"), AppendOrigin.CLIENT, true);
@@ -141,7 +141,7 @@ final class PartitionGaugesTest {
     }
 
     @Test
-    void whoAsksForWhatIsNotThereIsToldSo() {
+    void returnsNullForUnknownLogMetric() {
         partition(0, registration(BROKER, 1, List.of(BROKER), List.of(BROKER)));
         String log = "kafka.log:type=Log,name=Size,topic=orders,partition=";
 
@@ -153,7 +153,7 @@ final class PartitionGaugesTest {
     }
 
     @Test
-    void anUnfinishedTransactionCountsWhenItIsLate() {
+    void countsPartitionsWithLateTransactions() {
         Partition partition =
                 partition(0, registration(BROKER, 1, List.of(BROKER), List.of(BROKER)));
         partition.append(TestLogs.transactional(7, 0, "a"), AppendOrigin.CLIENT, true);

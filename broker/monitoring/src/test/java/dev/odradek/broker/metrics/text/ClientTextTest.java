@@ -25,7 +25,7 @@ final class ClientTextTest {
     }
 
     @Test
-    void clientsCannotBreakTheFormat() {
+    void sanitizesClientSuppliedNamesAndLabels() {
         var bytes = new ByteArrayOutputStream();
         var out = new TextWriter(bytes);
         var metrics =

@@ -53,7 +53,7 @@ class MetricsTextTest {
     }
 
     @Test
-    void eachKindOfMetricIsShown() {
+    void rendersEachMetricType() {
         metrics.gauge("kafka.server:type=ReplicaManager,name=LeaderCount", () -> 3);
         metrics.gauge("kafka.server:type=KafkaServer,name=ClusterId", () -> "a text");
         metrics.gauge("odradek.log:type=WriteBack,name=Behind", () -> true);
@@ -92,7 +92,7 @@ class MetricsTextTest {
     }
 
     @Test
-    void metricsOfOneKindMayDifferInTheirAttributesAndComeLate() {
+    void handlesDifferingAttributesAndLateRegistration() {
         var registry = new RegistryText(metrics, Naming.STRIMZI);
         String kind = "kafka.server:type=group-coordinator-metrics,state=";
         metrics.add(kind + "Empty", new Metric.Group(Map.of("share-group-count", () -> 1)));
@@ -108,7 +108,7 @@ class MetricsTextTest {
     }
 
     @Test
-    void aMetricThatFailsLeavesTheOthers() {
+    void failingMetricDoesNotAffectOthers() {
         metrics.gauge(
                 "kafka.server:type=A,name=Broken",
                 () -> {
@@ -123,7 +123,7 @@ class MetricsTextTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 128, 129, 5_000})
-    void partitionsReadTogetherAreThoseReadOneByOne(int count) {
+    void batchedPartitionReadsMatchIndividualReads(int count) {
         List<String> topics = List.of("orders", "\"\\\n<b>", "עברית \uD83D");
         var partitions = new ArrayList<TopicPartition>();
         for (int i = 0; i < count; i++) {
@@ -149,7 +149,7 @@ class MetricsTextTest {
     }
 
     @Test
-    void labelsStayText() {
+    void escapesLabelValues() {
         assertThat(label("<b onload=\"x\">\\ \n \r \t"))
                 .isEqualTo("<b onload=\\\"x\\\">\\\\ \\n \r \t");
         assertThat(label("עברית \u202Eabc ü € 😀")).isEqualTo("עברית \u202Eabc ü € 😀");
@@ -160,7 +160,7 @@ class MetricsTextTest {
     }
 
     @Test
-    void numbersAreExact() {
+    void formatsNumbersExactly() {
         assertThat(text(out -> out.number(Long.MIN_VALUE))).isEqualTo("-9223372036854775808");
         assertThat(text(out -> out.number(Long.MAX_VALUE))).isEqualTo("9223372036854775807");
         assertThat(text(out -> out.number(-10L))).isEqualTo("-10");
@@ -171,10 +171,10 @@ class MetricsTextTest {
     }
 
     @Test
-    void aGroupIsBehindByWhatItHasNotRead() {
+    void computesConsumerGroupLag() {
         var here = new TopicPartition("t", 0);
         var there = new TopicPartition("t", 1);
-        var gone = new TopicPartition("deleted", 0);
+        var deleted = new TopicPartition("deleted", 0);
         var group =
                 new GroupProgress(
                         "g",
@@ -182,14 +182,14 @@ class MetricsTextTest {
                         List.of(
                                 new GroupProgress.Position(here, 10),
                                 new GroupProgress.Position(there, 7),
-                                new GroupProgress.Position(gone, 1)));
+                                new GroupProgress.Position(deleted, 1)));
 
-        String told =
+        String output =
                 text(out ->
                         new GroupText(_ -> null, 0, Map.of())
                                 .write(List.of(group), _ -> Map.of(here, 15L, there, 6L), out));
 
-        assertThat(told)
+        assertThat(output)
                 .contains("kafka_consumergroup_members{consumergroup=\"g\"} 2\n")
                 .contains(
                         "kafka_consumergroup_lag"
@@ -208,7 +208,7 @@ class MetricsTextTest {
     /// Validates the output with promtool, if it is installed, using every kind of character that a
     /// client can put in a label.
     @Test
-    void prometheusReadsIt(@TempDir Path folder) throws Exception {
+    void promtoolAcceptsOutput(@TempDir Path directory) throws Exception {
         Path promtool = promtool();
         Assumptions.assumeTrue(promtool != null, "promtool is not installed");
         var hostile = new StringBuilder("\"\\} 1 # {");
@@ -219,7 +219,7 @@ class MetricsTextTest {
                 "kafka.server:type=Fetch,client-id=*",
                 visitor -> visitor.metric(new Metric.Gauge(() -> 1), hostile.toString()));
         metrics.add("kafka.log:type=LogFlushStats,name=LogFlushRateAndTimeMs", new Timer(CLOCK));
-        Path file = folder.resolve("metrics");
+        Path file = directory.resolve("metrics");
         for (Set<Part> parts : List.of(EnumSet.of(Part.STRIMZI), EnumSet.of(Part.CONFLUENT))) {
             try (var out = Files.newOutputStream(file)) {
                 new MetricsText(metrics, null, null).write(parts, out);
@@ -229,18 +229,18 @@ class MetricsTextTest {
                             .redirectInput(file.toFile())
                             .redirectErrorStream(true)
                             .start();
-            String said = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            String toolOutput = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
             // Promtool objects to some metric names, but it reports those with a different exit
             // status.
-            assertThat(check.waitFor()).as(said).isNotEqualTo(UNREADABLE);
-            assertThat(said).doesNotContain("error while linting");
+            assertThat(check.waitFor()).as(toolOutput).isNotEqualTo(UNREADABLE);
+            assertThat(toolOutput).doesNotContain("error while linting");
         }
     }
 
     private static @Nullable Path promtool() {
-        for (String folder : System.getenv("PATH").split(File.pathSeparator)) {
-            Path tool = Path.of(folder, "promtool");
+        for (String directory : System.getenv("PATH").split(File.pathSeparator)) {
+            Path tool = Path.of(directory, "promtool");
             if (Files.isExecutable(tool)) {
                 return tool;
             }

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class NamingTest {
     /// Maps the series that the exporter produces for keys that its rules do not anticipate to the
     /// corrected series that Odradek exposes.
-    private static final Map<String, String> MENDED =
+    private static final Map<String, String> CORRECTED =
             Map.of(
                     "kafka_log_log_retentionsizein_percent{topic_x_partition}",
                     "kafka_log_log_retentionsizein_percent{partition,topic}",
@@ -39,7 +39,7 @@ class NamingTest {
 
     @ParameterizedTest
     @EnumSource
-    void metricsHaveTheNamesThatDashboardsExpect(Naming naming) throws IOException {
+    void metricNamesMatchJmxExporterRules(Naming naming) throws IOException {
         var metrics = new Metrics();
         for (String line : lines("kafka-mbeans.txt")) {
             String[] parts = line.split("  ", 2);
@@ -62,13 +62,13 @@ class NamingTest {
         new RegistryText(metrics, naming).write(out);
         out.flush();
 
-        Set<String> shown = series(bytes.toString(StandardCharsets.UTF_8).lines().toList());
+        Set<String> exposed = series(bytes.toString(StandardCharsets.UTF_8).lines().toList());
         Set<String> expected =
                 series(lines(naming.name().toLowerCase(java.util.Locale.ROOT) + "-series.txt"))
                         .stream()
-                        .map(each -> MENDED.getOrDefault(each, each))
+                        .map(each -> CORRECTED.getOrDefault(each, each))
                         .collect(Collectors.toCollection(TreeSet::new));
-        assertThat(shown).containsAll(expected);
+        assertThat(exposed).containsAll(expected);
     }
 
     private static List<String> lines(String resource) throws IOException {

@@ -30,7 +30,7 @@ class FrameAssemblerTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final ReadGate gate = new ReadGate(channel, clock, this::resume);
     private final List<byte[]> frames = new ArrayList<>();
-    private @Nullable String broken;
+    private @Nullable String fatalError;
     private final FrameAssembler assembler =
             new FrameAssembler(
                     clock,
@@ -46,14 +46,14 @@ class FrameAssemblerTest {
     }
 
     @AfterEach
-    void nothingLeaks() {
+    void closeAndCheckForLeaks() {
         channel.finishAndReleaseAll();
         assertThat(allocator.metric().usedDirectMemory()).isZero();
         assertThat(budget.usedBytes()).isZero();
     }
 
     @Test
-    void framesAreFoundHoweverTheBytesCome() {
+    void assemblesFramesFromArbitraryFragments() {
         for (int seed = 0; seed < 200; seed++) {
             frames.clear();
             var random = new Random(seed);
@@ -80,7 +80,7 @@ class FrameAssemblerTest {
     }
 
     @Test
-    void aBufferIsNoMoreThanFourTimesWhatHasArrived() {
+    void bufferIsAtMostFourTimesReceivedBytes() {
         byte[] frame = new byte[MAX];
         var stream = new ByteArrayOutputStream();
         append(stream, frame);
@@ -97,7 +97,7 @@ class FrameAssemblerTest {
     }
 
     @Test
-    void nothingIsHandedOnWhileTheGateIsClosed() {
+    void deliversNoFramesWhileGateIsClosed() {
         var stream = new ByteArrayOutputStream();
         append(stream, new byte[10]);
         append(stream, new byte[20]);
@@ -112,7 +112,7 @@ class FrameAssemblerTest {
     }
 
     @Test
-    void aRequestThatStopsIsClosedAfterHalfAMinute() {
+    void stalledRequestTimesOutAfterThirtySeconds() {
         read(new byte[] {0, 0, 1, 0});
         clock.advance(Duration.ofSeconds(29));
         assertThat(assembler.stallReason(clock.nanoTime())).isNull();
@@ -121,7 +121,7 @@ class FrameAssemblerTest {
     }
 
     @Test
-    void aSlowRequestMayTakeAnyTime() {
+    void slowButSteadyRequestDoesNotTimeOut() {
         read(new byte[] {0, 1, 0, 0});
         for (int second = 0; second < 1024; second++) {
             clock.advance(Duration.ofSeconds(1));
@@ -156,7 +156,7 @@ class FrameAssemblerTest {
     }
 
     @Test
-    void aRequestThatWaitsForMemoryIsHandedOnWhenItsClientLeaves() {
+    void deliversRequestWaitingForMemoryOnDisconnect() {
         FrameBudget.Share other = budget.share(FrameClass.Origin.CLIENTS, () -> {});
         for (int i = 0; i < 200; i++) {
             other.forceAcquire(100_000);
@@ -175,7 +175,7 @@ class FrameAssemblerTest {
     }
 
     @Test
-    void timeInWhichWeDidNotReadDoesNotCount() {
+    void timeWithReadsPausedDoesNotCountTowardTimeout() {
         read(new byte[] {0, 0, 1, 0});
         gate.hold(ReadGate.Hold.MEMORY);
         clock.advance(Duration.ofHours(1));
@@ -190,20 +190,20 @@ class FrameAssemblerTest {
     }
 
     @Test
-    void whatFollowsABrokenLengthIsIgnored() {
+    void ignoresBytesAfterInvalidSize() {
         read(new byte[] {-1, 0, 0, 0, 0, 0, 0, 1, 7});
         read(new byte[] {0, 0, 0, 1, 7});
 
         assertThat(frames).isEmpty();
-        assertThat(broken).contains("-16777216");
+        assertThat(fatalError).contains("-16777216");
     }
 
     /// Simulates a channel read, which fills the assembler's partial buffer if there is one.
     private void read(byte[] bytes) {
         int at = 0;
         while (at < bytes.length) {
-            ByteBuf wanting = assembler.partialBuffer();
-            ByteBuf into = wanting == null ? allocator.directBuffer(65536) : wanting.retain();
+            ByteBuf partial = assembler.partialBuffer();
+            ByteBuf into = partial == null ? allocator.directBuffer(65536) : partial.retain();
             int count = Math.min(into.writableBytes(), bytes.length - at);
             into.writeBytes(bytes, at, count);
             at += count;
@@ -235,7 +235,7 @@ class FrameAssemblerTest {
 
         @Override
         public void onFatalError(CloseReason reason, String detail) {
-            broken = detail;
+            fatalError = detail;
         }
     }
 }

@@ -21,7 +21,7 @@ class FrameBudgetTest {
     private final List<String> granted = new ArrayList<>();
 
     @Test
-    void grantsWholeReservationsOncePartialOnesTakeAQuarter() {
+    void reservesWholeFramesOncePartialReservationsUseAQuarter() {
         assertThat(share("a").reserve(PRODUCE, 100 * MIB, 64 * MIB))
                 .isEqualTo(new Reservation(FrameClass.HUGE, 64 * MIB, false));
         assertThat(share("b").reserve(PRODUCE, 100 * MIB, 16 * KIB))
@@ -72,7 +72,7 @@ class FrameBudgetTest {
     }
 
     @Test
-    void aClosedConnectionGivesUpItsPlaceAndItsGrant() {
+    void cancelWaitReleasesQueuePositionAndGrant() {
         FrameBudget.Share holder = share("holder");
         holder.forceAcquire(LIMIT);
         FrameBudget.Share early = share("early");
@@ -90,7 +90,7 @@ class FrameBudgetTest {
     }
 
     @Test
-    void allSendersFinishWithinTheBoundInAnyOrder() {
+    void allSendersFinishWithinBoundInAnyOrder() {
         for (int seed = 0; seed < 200; seed++) {
             var random = new Random(seed);
             List<Sender> senders = new ArrayList<>();

@@ -33,8 +33,8 @@ class HttpListenerTest {
     private final List<Throwable> failures = new ArrayList<>();
     private final WorkerPool workers =
             new ThreadTasks(Clock.system(), (_, failure) -> failures.add(failure)).pool("http", 2);
-    private final CountDownLatch brokenOff = new CountDownLatch(1);
-    private final Semaphore unanswered = new Semaphore(0);
+    private final CountDownLatch streamAborted = new CountDownLatch(1);
+    private final Semaphore pendingRequests = new Semaphore(0);
     private final TestNode node = new TestNode();
     private int port;
 
@@ -79,7 +79,7 @@ class HttpListenerTest {
                                             out.write(piece);
                                         }
                                     } catch (IOException e) {
-                                        brokenOff.countDown();
+                                        streamAborted.countDown();
                                         throw e;
                                     }
                                 });
@@ -92,7 +92,7 @@ class HttpListenerTest {
                                         out.write(new byte[10]);
                                         throw new IllegalStateException("a bug");
                                     }));
-            case "/never" -> unanswered.release();
+            case "/never" -> pendingRequests.release();
             case "/post" -> reply.send(200, Map.of("X-Y", "z"), request.body());
             default -> reply.text(200, request.path() + " " + request.query());
         }
@@ -105,7 +105,7 @@ class HttpListenerTest {
     }
 
     /// Sends a request and reads until the connection is closed.
-    private String all(String request) throws IOException {
+    private String exchange(String request) throws IOException {
         try (Socket socket = connect()) {
             socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -113,16 +113,16 @@ class HttpListenerTest {
     }
 
     @Test
-    void requestsOfAConnectionAreAnsweredInOrder() throws IOException {
-        String answers =
-                all(
+    void respondsToPipelinedRequestsInOrder() throws IOException {
+        String responses =
+                exchange(
                         "GET /long HTTP/1.1\r\nHost: a\r\n\r\n"
                                 + "GET /a?x=1&x=%C3%BC HTTP/1.1\r\nHost: a\r\n\r\n"
                                 + "HEAD /b HTTP/1.1\r\nHost: a\r\n\r\n"
                                 + "GET /c HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
 
-        assertThat(answers.chars().filter(c -> c == 0).count()).isEqualTo(LONG_BYTES);
-        assertThat(answers.substring(answers.lastIndexOf('\0')))
+        assertThat(responses.chars().filter(c -> c == 0).count()).isEqualTo(LONG_BYTES);
+        assertThat(responses.substring(responses.lastIndexOf('\0')))
                 .containsSubsequence("\r\n0\r\n\r\nHTTP/1.1 200 OK", "/a {x=[1, ü]}\n")
                 .containsSubsequence("content-length: 6", "\r\n\r\nHTTP/1.1 200 OK", "/c {}\n")
                 .doesNotContain("/b {}");
@@ -135,21 +135,21 @@ class HttpListenerTest {
         "GET HTTP/1.1, 400",
         "nonsense, 400",
     })
-    void whatIsNotUnderstoodIsRefused(String line, int status) throws IOException {
-        assertThat(all(line + "\r\nHost: a\r\nConnection: close\r\n\r\n"))
+    void rejectsInvalidRequestLine(String line, int status) throws IOException {
+        assertThat(exchange(line + "\r\nHost: a\r\nConnection: close\r\n\r\n"))
                 .startsWith("HTTP/1.1 " + status);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"GET /", "GET / HTTP/1.1\r\nX: "})
-    void aRequestIsBounded(String beginning) throws IOException {
-        assertThat(all(beginning + "x".repeat(9_000) + "\r\n\r\n")).startsWith("HTTP/1.1 4");
+    void rejectsOversizedRequestHead(String prefix) throws IOException {
+        assertThat(exchange(prefix + "x".repeat(9_000) + "\r\n\r\n")).startsWith("HTTP/1.1 4");
     }
 
     @Test
-    void aRequestMayComeInPieces() throws IOException {
+    void acceptsRequestInSeveralFragments() throws IOException {
         assertThat(
-                        all(
+                        exchange(
                                 "GET / HTTP/1.1\r\nConnection: close\r\nX: "
                                         + "x".repeat(7_000)
                                         + "\r\n\r\n"))
@@ -157,37 +157,37 @@ class HttpListenerTest {
     }
 
     @Test
-    void aBodyIsRefused() throws IOException {
+    void rejectsBodyInGetRequest() throws IOException {
         assertThat(
-                        all(
+                        exchange(
                                 "GET / HTTP/1.1\r\nHost: a\r\nContent-Length: 100000\r\n\r\n"
                                         + "x".repeat(2_000)))
                 .startsWith("HTTP/1.1 413");
     }
 
     @Test
-    void aBodyThatIsWantedIsRead() throws IOException {
+    void readsPostBody() throws IOException {
         String body = "x".repeat(100_000);
-        String answers =
-                all(
+        String responses =
+                exchange(
                         "POST /post HTTP/1.1\r\nHost: a\r\nContent-Length: 100000\r\n\r\n"
                                 + body
                                 + "POST /post HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n"
                                 + "GET /c HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
-        assertThat(answers)
+        assertThat(responses)
                 .containsSubsequence("200 OK", "X-Y: z", body, "200 OK", "200 OK", "/c {}\n");
     }
 
     @Test
-    void whoWaitsForLeaveToSendABodyGetsIt() throws IOException {
+    void sendsContinueWhenExpected() throws IOException {
         try (Socket socket = connect()) {
             socket.getOutputStream()
                     .write(
                             ("POST /post HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\n"
                                             + "Connection: close\r\nContent-Length: 4\r\n\r\n")
                                     .getBytes(StandardCharsets.ISO_8859_1));
-            byte[] leave = socket.getInputStream().readNBytes("HTTP/1.1 100 Continue".length());
-            assertThat(new String(leave, StandardCharsets.ISO_8859_1)).contains("100 Continue");
+            byte[] interim = socket.getInputStream().readNBytes("HTTP/1.1 100 Continue".length());
+            assertThat(new String(interim, StandardCharsets.ISO_8859_1)).contains("100 Continue");
             socket.getOutputStream().write("body".getBytes(StandardCharsets.ISO_8859_1));
             assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                     .contains("200 OK")
@@ -204,9 +204,9 @@ class HttpListenerTest {
         "PUT /post, Content-Length: 5, 413",
         "DELETE /post, X: y, 405",
     })
-    void aBodyIsBounded(String line, String header, String status) throws IOException {
+    void rejectsOversizedOrUnsupportedBody(String line, String header, String status) throws IOException {
         assertThat(
-                        all(
+                        exchange(
                                 line
                                         + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n"
                                         + header
@@ -215,7 +215,7 @@ class HttpListenerTest {
     }
 
     @Test
-    void bodiesAreBoundedTogether() throws IOException {
+    void limitsTotalSizeOfRequestBodies() throws IOException {
         List<Socket> open = new ArrayList<>();
         String head =
                 "POST /post HTTP/1.1\r\nHost: a\r\nContent-Length: " + BODY_BYTES_MAX + "\r\n\r\n";
@@ -225,7 +225,7 @@ class HttpListenerTest {
                 open.add(socket);
                 socket.getOutputStream().write((head + "x").getBytes(StandardCharsets.ISO_8859_1));
             }
-            TestNode.await("the body memory is exhausted", () -> isAnswered(head, "HTTP/1.1 503"));
+            TestNode.await("the body memory is exhausted", () -> respondsWith(head, "HTTP/1.1 503"));
         } finally {
             for (Socket each : open) {
                 each.close();
@@ -233,34 +233,34 @@ class HttpListenerTest {
         }
         TestNode.await(
                 "the body memory is available again",
-                () -> isAnswered(head + "x".repeat(BODY_BYTES_MAX), "HTTP/1.1 200"));
+                () -> respondsWith(head + "x".repeat(BODY_BYTES_MAX), "HTTP/1.1 200"));
     }
 
-    private boolean isAnswered(String request, String beginning) {
+    private boolean respondsWith(String request, String prefix) {
         try (Socket socket = connect()) {
             socket.setSoTimeout(500);
             socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
-            byte[] answer = socket.getInputStream().readNBytes(beginning.length());
-            return new String(answer, StandardCharsets.ISO_8859_1).equals(beginning);
+            byte[] response = socket.getInputStream().readNBytes(prefix.length());
+            return new String(response, StandardCharsets.ISO_8859_1).equals(prefix);
         } catch (IOException _) {
             return false;
         }
     }
 
     @Test
-    void anAnswerThatFailsDoesNotLookWhole() throws IOException {
-        assertThat(all("GET /broken HTTP/1.1\r\nHost: a\r\n\r\n")).doesNotContain("\r\n0\r\n");
+    void failedStreamingResponseOmitsLastChunk() throws IOException {
+        assertThat(exchange("GET /broken HTTP/1.1\r\nHost: a\r\n\r\n")).doesNotContain("\r\n0\r\n");
         TestNode.await("the exception is reported", () -> !failures.isEmpty());
     }
 
     @Test
-    void whoLeavesHoldsNobodyUp() throws Exception {
+    void disconnectUnblocksStreamingWriter() throws Exception {
         try (Socket socket = connect()) {
             socket.getOutputStream()
                     .write("GET /long HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
             assertThat(socket.getInputStream().read()).isEqualTo('H');
         }
-        assertThat(brokenOff.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(streamAborted.await(10, TimeUnit.SECONDS)).isTrue();
     }
 
     @ParameterizedTest
@@ -272,7 +272,7 @@ class HttpListenerTest {
                 "POST /post HTTP/1.1\r\nContent-Length: 9\r\n\r\nx",
                 "GET /never HTTP/1.1\r\n\r\n"
             })
-    void oldConnectionsMakeRoomForNewOnes(String sent) throws Exception {
+    void evictsOldestConnectionAtLimit(String sent) throws Exception {
         List<Socket> open = new ArrayList<>();
         try {
             for (int i = 0; i < HttpConnections.MAX_CONNECTIONS; i++) {
@@ -280,7 +280,7 @@ class HttpListenerTest {
                 open.add(socket);
                 socket.getOutputStream().write(sent.getBytes(StandardCharsets.ISO_8859_1));
                 if (sent.contains("/never")) {
-                    assertThat(unanswered.tryAcquire(10, TimeUnit.SECONDS)).isTrue();
+                    assertThat(pendingRequests.tryAcquire(10, TimeUnit.SECONDS)).isTrue();
                 } else if (sent.endsWith("\r\n\r\n")) {
                     assertThat(socket.getInputStream().read()).isEqualTo('H');
                 }
@@ -313,7 +313,7 @@ class HttpListenerTest {
 
     private boolean isServed() {
         try {
-            return all("GET / HTTP/1.0\r\n\r\n").startsWith("HTTP/1.1 200");
+            return exchange("GET / HTTP/1.0\r\n\r\n").startsWith("HTTP/1.1 200");
         } catch (IOException _) {
             return false;
         }
@@ -329,7 +329,7 @@ class HttpListenerTest {
                 "gzip; q=0.000|false",
                 "identity|false"
             })
-    void gzipIsForWhoTakesIt(String accepted, boolean takes) {
-        assertThat(HttpResponder.acceptsGzip(List.of(accepted))).isEqualTo(takes);
+    void parsesAcceptEncodingForGzip(String accepted, boolean expected) {
+        assertThat(HttpResponder.acceptsGzip(List.of(accepted))).isEqualTo(expected);
     }
 }

@@ -7,7 +7,7 @@ import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.net.NetworkConfig;
 import dev.odradek.broker.net.RawClient;
 import dev.odradek.broker.net.TestNode;
-import dev.odradek.broker.net.ToyHandler;
+import dev.odradek.broker.net.StubHandler;
 import dev.odradek.wire.message.ApiVersionsRequest;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.MetadataRequest;
@@ -22,31 +22,31 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 class ConnectionLimitsTest {
-    private static final int ANY = Integer.MAX_VALUE;
-    private static final ToyHandler<?, ?> METADATA =
-            new ToyHandler<>(Apis.METADATA, (_, _, reply) -> reply.send(new MetadataResponse()));
+    private static final int UNLIMITED = Integer.MAX_VALUE;
+    private static final StubHandler<?, ?> METADATA =
+            new StubHandler<>(Apis.METADATA, (_, _, reply) -> reply.send(new MetadataResponse()));
 
     @Test
-    void anIdleConnectionIsClosed() throws IOException {
+    void closesIdleConnection() throws IOException {
         try (var node = new TestNode(idleAfter(60_000), ConnectionLimits.NONE, METADATA)) {
             RawClient idle = node.client();
-            ask(idle);
+            roundTrip(idle);
             node.clock.advance(Duration.ofSeconds(59));
             RawClient busy = node.client();
-            ask(busy);
+            roundTrip(busy);
             node.clock.advance(Duration.ofSeconds(2));
             node.server.sweep();
 
             assertThat(idle.isClosedByNode()).isTrue();
-            ask(busy);
+            roundTrip(busy);
             assertThat(node.closed(CloseReason.IDLE)).isEqualTo(1);
         }
     }
 
     @Test
-    void aConnectionThatWaitsForItsAnswerIsNotIdle() throws IOException {
+    void connectionWithPendingResponseIsNotIdle() throws IOException {
         List<Responder<MetadataResponse>> waiting = new CopyOnWriteArrayList<>();
-        var slow = new ToyHandler<>(Apis.METADATA, (_, _, reply) -> waiting.add(reply));
+        var slow = new StubHandler<>(Apis.METADATA, (_, _, reply) -> waiting.add(reply));
         try (var node = new TestNode(idleAfter(60_000), ConnectionLimits.NONE, slow)) {
             RawClient client = node.client();
             client.send(Apis.METADATA, 9, 1, new MetadataRequest());
@@ -60,10 +60,10 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void aSenderOfOneByteASecondIsClosed() throws IOException {
+    void closesSenderOfOneBytePerSecond() throws IOException {
         try (var node = new TestNode(METADATA)) {
             RawClient client = node.client();
-            ask(client);
+            roundTrip(client);
             client.sendHex("00000064");
             TestNode.await("the size prefix has arrived", () -> node.server.requestMemoryUsedBytes() > 0);
             int seconds = 0;
@@ -80,13 +80,13 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void moreConnectionsThanTheNodeTakesWaitForAPlace() throws IOException {
-        var limits = new ConnectionLimits(2, ANY, Map.of(), ANY, ANY, Map.of(), Map.of());
+    void connectionsAboveLimitWaitForFreeSlot() throws IOException {
+        var limits = new ConnectionLimits(2, UNLIMITED, Map.of(), UNLIMITED, UNLIMITED, Map.of(), Map.of());
         try (var node = new TestNode(NetworkConfig.defaults(), limits, METADATA)) {
             RawClient first = node.client();
             RawClient second = node.client();
-            ask(first);
-            ask(second);
+            roundTrip(first);
+            roundTrip(second);
             RawClient third = node.client();
             third.send(Apis.METADATA, 9, 1, new MetadataRequest());
             node.server.sweep();
@@ -99,57 +99,57 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void anotherBrokerTakesThePlaceOfTheLongestIdleClient() throws IOException {
-        var limits = new ConnectionLimits(2, ANY, Map.of(), ANY, ANY, Map.of(), Map.of());
+    void interBrokerConnectionEvictsLongestIdleClient() throws IOException {
+        var limits = new ConnectionLimits(2, UNLIMITED, Map.of(), UNLIMITED, UNLIMITED, Map.of(), Map.of());
         try (var node = new TestNode(NetworkConfig.defaults(), limits, METADATA)) {
             RawClient older = node.client();
-            ask(older);
+            roundTrip(older);
             node.clock.advance(Duration.ofSeconds(1));
             RawClient newer = node.client();
-            ask(newer);
+            roundTrip(newer);
             node.server.sweep();
 
-            ask(node.client("PEERS"));
+            roundTrip(node.client("PEERS"));
 
             assertThat(older.isClosedByNode()).isTrue();
-            ask(newer);
+            roundTrip(newer);
         }
     }
 
     @Test
-    void clientsTakeNoPlaceFromControllers() throws IOException {
-        var limits = new ConnectionLimits(1, ANY, Map.of(), ANY, ANY, Map.of(), Map.of());
+    void clientsDoNotDisplaceControllerConnections() throws IOException {
+        var limits = new ConnectionLimits(1, UNLIMITED, Map.of(), UNLIMITED, UNLIMITED, Map.of(), Map.of());
         try (var node = new TestNode(NetworkConfig.defaults(), limits, METADATA)) {
             RawClient controller = node.client("CONTROLLER");
-            askController(controller);
+            controllerRoundTrip(controller);
             node.clock.advance(Duration.ofSeconds(1));
             RawClient client = node.client();
-            ask(client);
+            roundTrip(client);
             node.server.sweep();
 
-            ask(node.client("PEERS"));
+            roundTrip(node.client("PEERS"));
 
             assertThat(client.isClosedByNode()).isTrue();
-            askController(controller);
+            controllerRoundTrip(controller);
         }
     }
 
     @Test
-    void aListenerHasItsOwnLimit() throws IOException {
+    void enforcesPerListenerLimit() throws IOException {
         var limits =
                 new ConnectionLimits(
-                        ANY,
-                        ANY,
+                        UNLIMITED,
+                        UNLIMITED,
                         Map.of(),
-                        ANY,
-                        ANY,
+                        UNLIMITED,
+                        UNLIMITED,
                         Map.of(),
-                        Map.of("CLIENTS", new ConnectionLimits.Listener(1, ANY)));
+                        Map.of("CLIENTS", new ConnectionLimits.Listener(1, UNLIMITED)));
         try (var node = new TestNode(NetworkConfig.defaults(), limits, METADATA)) {
-            ask(node.client());
+            roundTrip(node.client());
             RawClient second = node.client();
             second.send(Apis.METADATA, 9, 1, new MetadataRequest());
-            ask(node.client("PEERS"));
+            roundTrip(node.client("PEERS"));
             assertThat(second.available()).isZero();
 
             node.server.limits(ConnectionLimits.NONE);
@@ -158,41 +158,41 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void anAddressHasALimitOfItsOwn() throws IOException {
+    void enforcesPerAddressLimit() throws IOException {
         InetAddress here = InetAddress.getByName("127.0.0.1");
-        var limits = new ConnectionLimits(ANY, 0, Map.of(here, 2), ANY, ANY, Map.of(), Map.of());
+        var limits = new ConnectionLimits(UNLIMITED, 0, Map.of(here, 2), UNLIMITED, UNLIMITED, Map.of(), Map.of());
         try (var node = new TestNode(NetworkConfig.defaults(), limits, METADATA)) {
             RawClient first = node.client();
-            ask(first);
-            ask(node.client());
+            roundTrip(first);
+            roundTrip(node.client());
             assertThat(node.client().isClosedByNode()).isTrue();
             assertThat(node.closed(CloseReason.CONNECTION_LIMIT)).isEqualTo(1);
 
             first.close();
             TestNode.await("the connection is closed", () -> node.server.connectionCount() == 1);
-            ask(node.client());
+            roundTrip(node.client());
         }
     }
 
     @Test
-    void connectionsOfAnAddressThatComeTooFastAreClosed() throws IOException {
-        var limits = new ConnectionLimits(ANY, ANY, Map.of(), ANY, 2, Map.of(), Map.of());
+    void closesConnectionsAbovePerAddressRate() throws IOException {
+        var limits = new ConnectionLimits(UNLIMITED, UNLIMITED, Map.of(), UNLIMITED, 2, Map.of(), Map.of());
         try (var node = new TestNode(NetworkConfig.defaults(), limits, METADATA)) {
-            ask(node.client());
-            ask(node.client());
+            roundTrip(node.client());
+            roundTrip(node.client());
             assertThat(node.client().isClosedByNode()).isTrue();
 
             node.clock.advance(Duration.ofMillis(600));
-            ask(node.client());
+            roundTrip(node.client());
         }
     }
 
     @Test
-    void acceptingWaitsToKeepTheRate() throws IOException {
-        var limits = new ConnectionLimits(ANY, ANY, Map.of(), 2, ANY, Map.of(), Map.of());
+    void delaysAcceptToEnforceCreationRate() throws IOException {
+        var limits = new ConnectionLimits(UNLIMITED, UNLIMITED, Map.of(), 2, UNLIMITED, Map.of(), Map.of());
         try (var node = new TestNode(NetworkConfig.defaults(), limits, METADATA)) {
-            ask(node.client());
-            ask(node.client());
+            roundTrip(node.client());
+            roundTrip(node.client());
             RawClient third = node.client();
             third.send(Apis.METADATA, 9, 1, new MetadataRequest());
             node.server.sweep();
@@ -204,12 +204,12 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void silentConnectionsCostNoBuffers() throws IOException {
+    void idleConnectionsHoldNoBuffers() throws IOException {
         try (var node = new TestNode(METADATA)) {
             List<RawClient> clients = new ArrayList<>();
             for (int i = 0; i < 300; i++) {
                 RawClient client = node.client();
-                ask(client);
+                roundTrip(client);
                 clients.add(client);
             }
             node.server.sweep();
@@ -220,12 +220,12 @@ class ConnectionLimitsTest {
         }
     }
 
-    private static void ask(RawClient client) throws IOException {
+    private static void roundTrip(RawClient client) throws IOException {
         client.send(Apis.METADATA, 9, 1, new MetadataRequest());
         client.receive(Apis.METADATA, 9, 1);
     }
 
-    private static void askController(RawClient client) throws IOException {
+    private static void controllerRoundTrip(RawClient client) throws IOException {
         client.send(Apis.API_VERSIONS, 0, 1, new ApiVersionsRequest());
         client.receive(Apis.API_VERSIONS, 0, 1);
     }

@@ -8,7 +8,7 @@ import dev.odradek.base.task.LoopThread;
 import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.net.RawClient;
 import dev.odradek.broker.net.TestNode;
-import dev.odradek.broker.net.ToyHandler;
+import dev.odradek.broker.net.StubHandler;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ListOffsetsRequest;
 import dev.odradek.wire.message.ListOffsetsResponse;
@@ -100,7 +100,7 @@ class DetachingLoopTest {
 
     @ParameterizedTest
     @MethodSource("transports")
-    void blockedCallsLeaveTheLoopToSubstitutesUntilTheHomeThreadReturns(IoHandlerFactory io)
+    void substitutesRunLoopUntilOriginalThreadReturns(IoHandlerFactory io)
             throws Exception {
         DetachingLoop loop = loop(io);
         Thread home = threadOf(loop);
@@ -124,7 +124,7 @@ class DetachingLoopTest {
 
     @ParameterizedTest
     @MethodSource("transports")
-    void aLoopThatIsShutDownBesideABlockedCallEndsWhenTheCallReturns(IoHandlerFactory io)
+    void shutdownCompletesWhenBlockedCallReturns(IoHandlerFactory io)
             throws Exception {
         DetachingLoop loop = loop(io);
         Call call = start(loop);
@@ -141,7 +141,7 @@ class DetachingLoopTest {
     /// watchdog could.
     @Test
     @SuppressWarnings("ThreadPriorityCheck") // Yielding lets the substitute thread run.
-    void oneThreadAtATimeOwnsTheLoopAndEveryCallCompletesOnce() throws Exception {
+    void loopHasSingleOwnerAndEveryCallCompletesOnce() throws Exception {
         DetachingLoop loop = loop(NioIoHandler.newFactory());
         var random = new Random(Long.getLong("seed", 1));
         int count = 2000;
@@ -178,14 +178,14 @@ class DetachingLoopTest {
     }
 
     @Test
-    void connectionsOfABlockedLoopAreStillServed() throws Exception {
+    void servesConnectionsOfBlockedLoop() throws Exception {
         var released = new Semaphore(0);
         var blocked = new Semaphore(0);
         try (var node =
                 new TestNode(
-                        new ToyHandler<>(
+                        new StubHandler<>(
                                 Apis.METADATA, (_, _, reply) -> reply.send(new MetadataResponse())),
-                        new ToyHandler<>(
+                        new StubHandler<>(
                                 Apis.LIST_OFFSETS,
                                 (context, _, reply) ->
                                         context.loop()

@@ -47,18 +47,18 @@ class SocketPeersTest {
     }
 
     @AfterEach
-    void nothingLeaks() throws IOException {
+    void closeAndCheckForLeaks() throws IOException {
         other.close();
         node.close();
     }
 
     /// Records the events of a connection in order.
-    private static final class Heard implements PeerEvents {
+    private static final class RecordingPeerEvents implements PeerEvents {
         final List<String> events = new CopyOnWriteArrayList<>();
         final List<byte[]> frames = new CopyOnWriteArrayList<>();
         private final TaskQueue loop;
 
-        Heard(TaskQueue loop) {
+        RecordingPeerEvents(TaskQueue loop) {
             this.loop = loop;
         }
 
@@ -74,8 +74,8 @@ class SocketPeersTest {
         }
 
         @Override
-        public void onClosed(DisconnectCause ending) {
-            add(ending.toString());
+        public void onClosed(DisconnectCause cause) {
+            add(cause.toString());
         }
 
         private void add(String event) {
@@ -92,12 +92,12 @@ class SocketPeersTest {
         return node.server.peers().loops().getLast();
     }
 
-    private record Opened(PeerConnection connection, Heard heard) {}
+    private record Opened(PeerConnection connection, RecordingPeerEvents recorded) {}
 
     private Opened connect(String host, int port) {
-        var heard = new Heard(loop());
+        var recorded = new RecordingPeerEvents(loop());
         return new Opened(
-                node.server.peers().connect(new PeerAddress(host, port), loop(), heard), heard);
+                node.server.peers().connect(new PeerAddress(host, port), loop(), recorded), recorded);
     }
 
     private void send(Opened opened, ByteBuf frame) {
@@ -105,19 +105,19 @@ class SocketPeersTest {
     }
 
     @Test
-    void anotherNodeAnswersEachFrameInOrder() throws IOException {
-        try (var far = new TestNode()) {
-            var opened = connect("localhost", far.server.port("CLIENTS"));
+    void receivesResponsesFromAnotherNodeInOrder() throws IOException {
+        try (var remote = new TestNode()) {
+            var opened = connect("localhost", remote.server.port("CLIENTS"));
             for (int i = 0; i < 3; i++) {
                 byte[] request =
                         RawClient.frame(Apis.API_VERSIONS, 0, 100 + i, new ApiVersionsRequest());
                 send(opened, Unpooled.wrappedBuffer(request, 4, request.length - 4));
             }
 
-            TestNode.await("three responses have arrived", () -> opened.heard().frames.size() == 3);
+            TestNode.await("three responses have arrived", () -> opened.recorded().frames.size() == 3);
 
-            assertThat(opened.heard().events.getFirst()).isEqualTo("open");
-            assertThat(opened.heard().frames)
+            assertThat(opened.recorded().events.getFirst()).isEqualTo("open");
+            assertThat(opened.recorded().frames)
                     .extracting(frame -> Unpooled.wrappedBuffer(frame).readInt())
                     .containsExactly(100, 101, 102);
             loop().execute(opened.connection()::close);
@@ -125,79 +125,79 @@ class SocketPeersTest {
     }
 
     @Test
-    void largeFramesComeWholeBothWays() throws IOException {
+    void transfersLargeFramesInBothDirections() throws IOException {
         byte[] large = new byte[LARGE_BYTES];
         Arrays.fill(large, (byte) 7);
         var opened = connect("127.0.0.1", other.getLocalPort());
         send(opened, Unpooled.directBuffer(LARGE_BYTES).writeBytes(large));
 
-        try (Socket far = other.accept()) {
-            var in = new DataInputStream(far.getInputStream());
+        try (Socket remote = other.accept()) {
+            var in = new DataInputStream(remote.getInputStream());
             byte[] received = in.readNBytes(in.readInt());
             for (int i = 0; i < 2; i++) {
-                far.getOutputStream()
+                remote.getOutputStream()
                         .write(
                                 ByteBufUtil.getBytes(
                                         Unpooled.buffer().writeInt(LARGE_BYTES).writeBytes(large)));
             }
-            TestNode.await("two responses have arrived", () -> opened.heard().frames.size() == 2);
+            TestNode.await("two responses have arrived", () -> opened.recorded().frames.size() == 2);
 
             assertThat(Arrays.equals(received, large)).isTrue();
-            assertThat(opened.heard().frames).allMatch(frame -> Arrays.equals(frame, large));
+            assertThat(opened.recorded().frames).allMatch(frame -> Arrays.equals(frame, large));
         }
-        opened.heard().await("RESET");
+        opened.recorded().await("RESET");
     }
 
     @Test
-    void aPortWhereNobodyListensRefuses() throws IOException {
+    void reportsRefusedConnection() throws IOException {
         int port = other.getLocalPort();
         other.close();
 
         var opened = connect("127.0.0.1", port);
         send(opened, Unpooled.directBuffer().writeInt(1));
 
-        opened.heard().await("REFUSED");
-        assertThat(opened.heard().events).containsExactly("REFUSED");
+        opened.recorded().await("REFUSED");
+        assertThat(opened.recorded().events).containsExactly("REFUSED");
     }
 
     @Test
-    void aHostWithoutAddressIsUnreachable() {
+    void reportsUnresolvableHostAsUnreachable() {
         var opened = connect("no such host", 9092);
 
-        opened.heard().await("UNREACHABLE");
-        assertThat(opened.heard().events).containsExactly("UNREACHABLE");
+        opened.recorded().await("UNREACHABLE");
+        assertThat(opened.recorded().events).containsExactly("UNREACHABLE");
     }
 
     @Test
-    void whatIsNoFrameEndsTheConnection() throws IOException {
+    void invalidFrameClosesConnection() throws IOException {
         var opened = connect("127.0.0.1", other.getLocalPort());
 
-        try (Socket far = other.accept()) {
-            far.getOutputStream().write(new byte[] {0, 0, 0, 1, 9, -1, -1, -1, -1, 0, 0, 0, 1, 9});
+        try (Socket remote = other.accept()) {
+            remote.getOutputStream().write(new byte[] {0, 0, 0, 1, 9, -1, -1, -1, -1, 0, 0, 0, 1, 9});
 
-            opened.heard().await("RESET");
-            assertThat(opened.heard().events).containsExactly("open", "frame of 1", "RESET");
-            assertThat(far.getInputStream().read()).isEqualTo(-1);
+            opened.recorded().await("RESET");
+            assertThat(opened.recorded().events).containsExactly("open", "frame of 1", "RESET");
+            assertThat(remote.getInputStream().read()).isEqualTo(-1);
         }
     }
 
     @Test
-    void anAnnouncedLengthTakesNoMemory() throws IOException {
+    void doesNotAllocateDeclaredFrameSize() throws IOException {
         var opened = connect("127.0.0.1", other.getLocalPort());
 
-        try (Socket far = other.accept()) {
-            far.getOutputStream().write(new byte[] {0x3F, 0, 0, 0, 1});
-            opened.heard().await("open");
+        try (Socket remote = other.accept()) {
+            remote.getOutputStream().write(new byte[] {0x3F, 0, 0, 0, 1});
+            opened.recorded().await("open");
             TestNode.await(
                     "the start of the frame has arrived", () -> node.allocator.metric().usedDirectMemory() > 0);
 
             assertThat(node.allocator.metric().usedDirectMemory()).isLessThan(1024 * 1024);
         }
-        opened.heard().await("RESET");
+        opened.recorded().await("RESET");
     }
 
     @Test
-    void nothingIsHeardAfterClosing() throws IOException {
+    void deliversNoEventsAfterClose() throws IOException {
         var opened = connect("127.0.0.1", other.getLocalPort());
         var closed = new CompletableFuture<Void>();
         loop().execute(() -> {
@@ -207,16 +207,16 @@ class SocketPeersTest {
         });
         closed.join();
 
-        assertThat(opened.heard().events).doesNotContain("RESET");
+        assertThat(opened.recorded().events).doesNotContain("RESET");
     }
 
     @Test
-    void connectionsEndWithTheNetwork() throws IOException {
+    void serverShutdownClosesOutboundConnections() throws IOException {
         var opened = connect("127.0.0.1", other.getLocalPort());
-        opened.heard().await("open");
+        opened.recorded().await("open");
 
         node.server.close();
 
-        opened.heard().await("RESET");
+        opened.recorded().await("RESET");
     }
 }

@@ -27,7 +27,7 @@ class SendWindowTest {
     }
 
     @Test
-    void slowConsumersShareHalfOfTheBudgetAndAllProgress() {
+    void slowConsumersShareHalfOfBudgetAndAllMakeProgress() {
         long total = 0;
         for (int i = 0; i < 5000; i++) {
             int batch = fillBatch(window());
@@ -39,7 +39,7 @@ class SendWindowTest {
     }
 
     @Test
-    void aConsumerHasFullBatchesBesideSlowOnesWhileItIsFast() {
+    void fastConsumerGetsFullBatchesDespiteSlowOnes() {
         for (int i = 0; i < 100; i++) {
             fillBatch(window());
         }
@@ -56,7 +56,7 @@ class SendWindowTest {
     }
 
     @Test
-    void equalResponsesAboveTheBudgetShareOneCopyOnTheHeap() {
+    void equalResponsesOverBudgetShareOneHeapCopy() {
         for (int correlationId = 0; correlationId < 20; correlationId++) {
             ByteBuf encoded = response(correlationId, 7);
 

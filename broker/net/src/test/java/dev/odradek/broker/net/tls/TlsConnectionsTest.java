@@ -16,7 +16,7 @@ import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.net.NetworkConfig;
 import dev.odradek.broker.net.RawClient;
 import dev.odradek.broker.net.TestNode;
-import dev.odradek.broker.net.ToyHandler;
+import dev.odradek.broker.net.StubHandler;
 import dev.odradek.broker.net.listener.ConnectionLimits;
 import dev.odradek.broker.net.listener.ListenerBinding;
 import dev.odradek.broker.security.tls.TestAuthority;
@@ -91,7 +91,7 @@ class TlsConnectionsTest {
                                         ListenerRole.BROKER,
                                         false,
                                         engines)),
-                        new ToyHandler<>(
+                        new StubHandler<>(
                                 Apis.METADATA,
                                 (context, request, reply) -> {
                                     principal.set(context.connection().principal().toString());
@@ -144,7 +144,7 @@ class TlsConnectionsTest {
     }
 
     @AfterEach
-    void nothingLeaks() throws IOException {
+    void closeAndCheckForLeaks() throws IOException {
         node.close();
         workers.close();
     }
@@ -186,7 +186,7 @@ class TlsConnectionsTest {
 
     /// Requests metadata for topics with 1000-character names, and reads the response, which echoes
     /// the names.
-    private static void ask(Socket socket, int topics) throws IOException {
+    private static void roundTrip(Socket socket, int topics) throws IOException {
         var request = new MetadataRequest();
         request.topics(
                 Stream.generate(() -> new MetadataRequest.MetadataRequestTopic().name(NAME))
@@ -194,19 +194,19 @@ class TlsConnectionsTest {
                         .toList());
         socket.getOutputStream().write(RawClient.frame(Apis.METADATA, 9, 7, request));
         var in = new DataInputStream(socket.getInputStream());
-        byte[] answer = new byte[in.readInt()];
-        in.readFully(answer);
-        assertThat(answer.length).isGreaterThan(NAME.length() * topics);
-        assertThat(Unpooled.wrappedBuffer(answer).readInt()).isEqualTo(7);
+        byte[] response = new byte[in.readInt()];
+        in.readFully(response);
+        assertThat(response.length).isGreaterThan(NAME.length() * topics);
+        assertThat(Unpooled.wrappedBuffer(response).readInt()).isEqualTo(7);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-    void requestsOfAllSizesAreAnswered(String protocol) throws Exception {
+    void servesRequestsOfAllSizes(String protocol) throws Exception {
         start();
         try (SSLSocket socket = connect(client(null), protocol)) {
             for (int topics : new int[] {1, 100, 3_000, 3}) {
-                ask(socket, topics);
+                roundTrip(socket, topics);
             }
             assertThat(socket.getSession().getProtocol()).isEqualTo(protocol);
         }
@@ -214,17 +214,17 @@ class TlsConnectionsTest {
     }
 
     @Test
-    void theJdksEngineServesWhereCipherSuitesAreChosen() throws Exception {
+    void usesJdkEngineWhenCipherSuitesAreConfigured() throws Exception {
         start("ssl.cipher.suites", "TLS_AES_256_GCM_SHA384");
         try (SSLSocket socket = connect(client(null))) {
-            ask(socket, 500);
+            roundTrip(socket, 500);
             assertThat(socket.getSession().getCipherSuite()).isEqualTo("TLS_AES_256_GCM_SHA384");
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-    void aCertificateSaysWhoTheClientIs(String protocol) throws Exception {
+    void derivesPrincipalFromClientCertificate(String protocol) throws Exception {
         start(
                 "ssl.client.auth", "required",
                 "ssl.principal.mapping.rules", "RULE:^CN=(.*?),.*$/$1/L");
@@ -232,41 +232,41 @@ class TlsConnectionsTest {
         // The second connection resumes the session of the first.
         for (int i = 0; i < 2; i++) {
             try (SSLSocket socket = connect(alice, protocol)) {
-                ask(socket, 1);
+                roundTrip(socket, 1);
             }
             assertThat(principal.getAndSet("")).isEqualTo("User:alice");
         }
-        assertRefused(client(null), protocol);
-        assertRefused(client(new TestAuthority("CN=Somebody").issue("CN=Alice,O=x")), protocol);
-        assertRefused(client(authority.issue("O=nameless")), protocol);
+        assertRejected(client(null), protocol);
+        assertRejected(client(new TestAuthority("CN=Somebody").issue("CN=Alice,O=x")), protocol);
+        assertRejected(client(authority.issue("O=nameless")), protocol);
         assertThat(principal).hasValue("");
         TestNode.await("all failures are counted", () -> node.closed(CloseReason.AUTHENTICATION) == 3);
     }
 
-    private void assertRefused(SSLContext context, String protocol) throws IOException {
+    private void assertRejected(SSLContext context, String protocol) throws IOException {
         try (SSLSocket socket = connect(context, protocol)) {
-            assertThatThrownBy(() -> ask(socket, 1)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> roundTrip(socket, 1)).isInstanceOf(IOException.class);
         }
     }
 
     @Test
-    void whoMayShowACertificateNeedNot() throws Exception {
+    void clientCertificateIsOptionalWhenRequested() throws Exception {
         start("ssl.client.auth", "requested");
         try (SSLSocket socket = connect(client(null))) {
-            ask(socket, 1);
+            roundTrip(socket, 1);
         }
         assertThat(principal).hasValue("User:ANONYMOUS");
     }
 
     @Test
-    void plaintextAndGarbageEndTheConnection() throws Exception {
+    void plaintextAndGarbageCloseConnection() throws Exception {
         start();
         byte[] plaintext = RawClient.frame(Apis.API_VERSIONS, 0, 1, new ApiVersionsRequest());
         byte[] http = "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
         // The first record of a ClientHello that declares a length of 16 MiB.
-        byte[] endless = new byte[5 + 0x4000];
-        System.arraycopy(new byte[] {0x16, 3, 1, 0x40, 0, 1, -1, -1, -1}, 0, endless, 0, 9);
-        for (byte[] bytes : List.of(plaintext, http, endless)) {
+        byte[] oversizedHello = new byte[5 + 0x4000];
+        System.arraycopy(new byte[] {0x16, 3, 1, 0x40, 0, 1, -1, -1, -1}, 0, oversizedHello, 0, 9);
+        for (byte[] bytes : List.of(plaintext, http, oversizedHello)) {
             RawClient client = node.client("SSL");
             client.send(bytes);
             assertThat(client.endsWithin(1_000)).isTrue();
@@ -274,7 +274,7 @@ class TlsConnectionsTest {
         TestNode.await("all failures are counted", () -> node.closed(CloseReason.AUTHENTICATION) == 3);
     }
 
-    private static final class Heard implements PeerEvents {
+    private static final class RecordingPeerEvents implements PeerEvents {
         final List<String> events = new CopyOnWriteArrayList<>();
 
         @Override
@@ -288,38 +288,38 @@ class TlsConnectionsTest {
         }
 
         @Override
-        public void onClosed(DisconnectCause ending) {
-            events.add(ending.toString());
+        public void onClosed(DisconnectCause cause) {
+            events.add(cause.toString());
         }
     }
 
-    private Heard askPeer(TlsEngines engines, String host) {
+    private RecordingPeerEvents sendToPeer(TlsEngines engines, String host) {
         var peers = node.server.peers(engines);
         TaskQueue loop = peers.loops().getLast();
-        var heard = new Heard();
-        var connection = peers.connect(new PeerAddress(host, node.server.port("SSL")), loop, heard);
+        var recorded = new RecordingPeerEvents();
+        var connection = peers.connect(new PeerAddress(host, node.server.port("SSL")), loop, recorded);
         byte[] request = RawClient.frame(Apis.API_VERSIONS, 0, 5, new ApiVersionsRequest());
         loop.execute(() -> connection.send(Unpooled.wrappedBuffer(request, 4, request.length - 4)));
-        TestNode.await("a response or a disconnect follows " + heard.events, () -> heard.events.size() >= 2);
+        TestNode.await("a response or a disconnect follows " + recorded.events, () -> recorded.events.size() >= 2);
         loop.execute(connection::close);
-        return heard;
+        return recorded;
     }
 
     @Test
-    void nodesReachEachOtherAndCheckTheHost() {
+    void nodesConnectWithHostnameVerification() {
         start("ssl.client.auth", "required");
 
-        assertThat(askPeer(engines(), "localhost").events).containsExactly("open", "frame 5");
-        assertThat(askPeer(engines(), "127.0.0.1").events).containsExactly("open", "frame 5");
+        assertThat(sendToPeer(engines(), "localhost").events).containsExactly("open", "frame 5");
+        assertThat(sendToPeer(engines(), "127.0.0.1").events).containsExactly("open", "frame 5");
     }
 
     @Test
-    void aNodeMustHaveTheNameThatItIsReachedBy() {
+    void rejectsPeerWithMismatchedHostname() {
         host = "elsewhere.example";
         start();
 
-        assertThat(askPeer(engines(), "localhost").events).containsExactly("open", "RESET");
-        TlsEngines careless = engines("ssl.endpoint.identification.algorithm", "");
-        assertThat(askPeer(careless, "localhost").events).containsExactly("open", "frame 5");
+        assertThat(sendToPeer(engines(), "localhost").events).containsExactly("open", "RESET");
+        TlsEngines withoutHostnameCheck = engines("ssl.endpoint.identification.algorithm", "");
+        assertThat(sendToPeer(withoutHostnameCheck, "localhost").events).containsExactly("open", "frame 5");
     }
 }

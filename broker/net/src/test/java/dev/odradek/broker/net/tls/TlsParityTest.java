@@ -81,12 +81,12 @@ class TlsParityTest {
 
     @Test
     void verifiesClientsWithBoringSslIfTheyListOnlyItsSchemes() throws Exception {
-        TestAuthority.Issued stranger = new TestAuthority("CN=Authority").issue("CN=alice");
+        TestAuthority.Issued untrusted = new TestAuthority("CN=Authority").issue("CN=alice");
         try (var servers = TlsParity.of(authority, TestKey.P_256, "required")) {
             assertThat(servers.compare("trusted", authority.issue("CN=alice"), BORING_SSL_SCHEMES))
                     .isTrue();
             assertThat(servers.listener.usedBoringSsl()).isEqualTo(OpenSsl.isAvailable());
-            assertThat(servers.compare("untrusted", stranger, BORING_SSL_SCHEMES)).isFalse();
+            assertThat(servers.compare("untrusted", untrusted, BORING_SSL_SCHEMES)).isFalse();
             assertThat(servers.compare("anonymous", null, BORING_SSL_SCHEMES)).isFalse();
 
             assertThat(servers.listener.reaches(servers.listener)).isTrue();
@@ -142,9 +142,9 @@ class TlsParityTest {
     @Test
     void neitherEngineReachesAnUntrustedNode() throws Exception {
         try (var ordinary = TlsParity.of(authority, TestKey.P_256, "none");
-                var stranger = TlsParity.of(new TestAuthority("CN=Other"), TestKey.P_256, "none")) {
+                var untrusted = TlsParity.of(new TestAuthority("CN=Other"), TestKey.P_256, "none")) {
             for (int attempt = 0; attempt < 3; attempt++) {
-                assertThat(ordinary.listener.reaches(stranger.listener)).isFalse();
+                assertThat(ordinary.listener.reaches(untrusted.listener)).isFalse();
             }
         }
     }
@@ -167,7 +167,7 @@ class TlsParityTest {
     }
 
     @Test
-    void countsAClientThatLeavesWithinItsHello() throws Exception {
+    void countsDisconnectDuringClientHelloAsLost() throws Exception {
         try (var servers = TlsParity.of(authority, TestKey.P_256, "none")) {
             TestNode node = servers.listener.node();
             RawClient client = node.client("SSL");

@@ -11,7 +11,7 @@ import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.net.NetworkConfig;
 import dev.odradek.broker.net.TestNode;
-import dev.odradek.broker.net.ToyHandler;
+import dev.odradek.broker.net.StubHandler;
 import dev.odradek.broker.net.listener.ConnectionLimits;
 import dev.odradek.broker.net.listener.ListenerBinding;
 import dev.odradek.broker.security.tls.TestAuthority;
@@ -73,7 +73,7 @@ final class TlsTestServer implements AutoCloseable {
                         NetworkConfig.defaults(),
                         ConnectionLimits.NONE,
                         List.of(binding),
-                        new ToyHandler<>(
+                        new StubHandler<>(
                                 Apis.METADATA,
                                 (context, _, reply) -> {
                                     usedBoringSsl =
@@ -134,7 +134,7 @@ final class TlsTestServer implements AutoCloseable {
                     }
 
                     @Override
-                    public void onClosed(DisconnectCause ending) {
+                    public void onClosed(DisconnectCause cause) {
                         served.complete(false);
                     }
                 };

@@ -11,7 +11,7 @@ class KafkaPrincipalsTest {
     /// Builders compiled against Kafka 2.7 or earlier have no serialization methods. The interface
     /// stands in for such a class.
     @Test
-    void aBuilderThatCannotPassPrincipalsOnIsRefused() {
+    void rejectsBuilderWithoutPrincipalSerde() {
         var named = new PluginClass("principal.builder.class", "com.example.Builder");
 
         assertThatThrownBy(() -> KafkaPrincipals.check(named, KafkaPrincipalBuilder.class))

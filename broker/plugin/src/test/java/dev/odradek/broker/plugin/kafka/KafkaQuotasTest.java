@@ -77,7 +77,7 @@ class KafkaQuotasTest {
                     "cluster");
 
     @Test
-    void theCallbackSeesThePrincipalThatTheBuilderMade() {
+    void callbackReceivesCustomPrincipal() {
         var built = new PrincipalBuilder.CustomPrincipal(ALICE, new Resident(), new byte[0]);
         var limits = quotas.limits(ALICE, built, "app");
 
@@ -86,7 +86,7 @@ class KafkaQuotasTest {
     }
 
     @Test
-    void whereItFailsNobodyCanTell() {
+    void limitsAreUnknownWhenCallbackFails() {
         assertThat(quotas.limits(new Principal("User", "bob"), null, "app")).isNull();
     }
 }

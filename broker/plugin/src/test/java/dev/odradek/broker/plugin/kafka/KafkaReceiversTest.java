@@ -44,20 +44,20 @@ import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("removal") // Kafka still supports the older interface.
 class KafkaReceiversTest {
-    private static final List<String> HEARD = new ArrayList<>();
+    private static final List<String> EVENTS = new ArrayList<>();
 
     private final KafkaAdapters adapters = new KafkaAdapters();
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
 
     /// A reporter that records each call that it receives.
-    public abstract static class Talkative implements MetricsReporter {
-        void hear(String what) {
-            HEARD.add(getClass().getSimpleName() + " " + what);
+    public abstract static class RecordingBase implements MetricsReporter {
+        void log(String what) {
+            EVENTS.add(getClass().getSimpleName() + " " + what);
         }
 
-        void hear(ClientTelemetryPayload payload) {
-            hear(
+        void log(ClientTelemetryPayload payload) {
+            log(
                     payload.contentType()
                             + " "
                             + StandardCharsets.UTF_8.decode(payload.data())
@@ -68,17 +68,17 @@ class KafkaReceiversTest {
 
         @Override
         public void configure(Map<String, ?> configs) {
-            hear("configured for " + configs.get("node.id"));
+            log("configured for " + configs.get("node.id"));
         }
 
         @Override
         public void contextChange(MetricsContext context) {
-            hear("context " + context.contextLabels().get("kafka.cluster.id"));
+            log("context " + context.contextLabels().get("kafka.cluster.id"));
         }
 
         @Override
         public void init(List<KafkaMetric> metrics) {
-            hear("init");
+            log("init");
         }
 
         @Override
@@ -89,18 +89,18 @@ class KafkaReceiversTest {
 
         @Override
         public void close() {
-            hear("closed");
+            log("closed");
         }
     }
 
     /// Implements both the interface that Kafka added in 4.2 and the older one.
-    public static class Newer extends Talkative
+    public static class Newer extends RecordingBase
             implements ClientTelemetryExporterProvider, ClientTelemetry, ClusterResourceListener {
         @Override
         public ClientTelemetryExporter clientTelemetryExporter() {
             return (context, payload) -> {
-                hear(payload);
-                hear(
+                log(payload);
+                log(
                         "every "
                                 + context.pushIntervalMs()
                                 + " ms by "
@@ -115,15 +115,15 @@ class KafkaReceiversTest {
 
         @Override
         public void onUpdate(ClusterResource cluster) {
-            hear("cluster " + cluster.clusterId());
+            log("cluster " + cluster.clusterId());
         }
     }
 
-    public static class Older extends Talkative implements ClientTelemetry {
+    public static class Older extends RecordingBase implements ClientTelemetry {
         @Override
         public ClientTelemetryReceiver clientReceiver() {
             return (request, payload) -> {
-                hear(payload);
+                log(payload);
                 if (request.clientId().equals("bug")) {
                     throw new AssertionError("a bug");
                 }
@@ -131,9 +131,9 @@ class KafkaReceiversTest {
         }
     }
 
-    public static class WantsNothing extends Talkative {}
+    public static class WithoutTelemetry extends RecordingBase {}
 
-    public static class FailsAtTheStart extends Older {
+    public static class FailsInInit extends Older {
         @Override
         public void init(List<KafkaMetric> metrics) {
             throw new IllegalStateException("no port");
@@ -141,9 +141,9 @@ class KafkaReceiversTest {
     }
 
     @AfterEach
-    void forget() {
+    void closeAdapters() {
         adapters.close();
-        HEARD.clear();
+        EVENTS.clear();
     }
 
     private @Nullable ReceiverPlugins receivers(Class<?>... reporters) {
@@ -177,9 +177,9 @@ class KafkaReceiversTest {
     }
 
     @Test
-    void reportersAreStartedAndCalledAsInKafka() {
+    void startsAndCallsReportersInKafkaOrder() {
         ReceiverPlugins receivers = requireNonNull(receivers(Newer.class, Older.class));
-        assertThat(HEARD)
+        assertThat(EVENTS)
                 .containsExactly(
                         "Newer configured for 1",
                         "Newer context c1",
@@ -189,34 +189,34 @@ class KafkaReceiversTest {
                         "Older context c1",
                         "Older init");
 
-        HEARD.clear();
+        EVENTS.clear();
         assertThat(receivers.export(push("app"))).isTrue();
         String what = " OTLP metrics of AAAAAAAAAAAAAAAAAAAAAQ, the last";
-        assertThat(HEARD)
+        assertThat(EVENTS)
                 .containsExactly("Older" + what, "Newer" + what, "Newer every 700 ms by app");
 
-        HEARD.clear();
+        EVENTS.clear();
         adapters.close();
-        assertThat(HEARD).containsExactlyInAnyOrder("Newer closed", "Older closed");
+        assertThat(EVENTS).containsExactlyInAnyOrder("Newer closed", "Older closed");
     }
 
     @Test
-    void oneThatFailsEndsTheRound() {
+    void failingReceiverStopsExport() {
         ReceiverPlugins receivers = requireNonNull(receivers(Newer.class, Older.class));
-        HEARD.clear();
+        EVENTS.clear();
 
         assertThat(receivers.export(push("bug"))).isFalse();
-        assertThat(HEARD).hasSize(1);
+        assertThat(EVENTS).hasSize(1);
     }
 
     @Test
-    void reportersThatWantNothingOfClientsAreNotAskedToTakeIt() {
-        assertThat(receivers(WantsNothing.class)).isNull();
+    void noReceiversWhenNoReporterAcceptsTelemetry() {
+        assertThat(receivers(WithoutTelemetry.class)).isNull();
     }
 
     @Test
-    void oneThatCannotStartKeepsTheNodeFromStarting() {
-        assertThatThrownBy(() -> receivers(FailsAtTheStart.class))
+    void refusesToStartIfReporterInitFails() {
+        assertThatThrownBy(() -> receivers(FailsInInit.class))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("metric.reporters")
                 .hasMessageContaining("cannot be started")

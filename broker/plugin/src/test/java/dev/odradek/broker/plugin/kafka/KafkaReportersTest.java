@@ -52,7 +52,7 @@ class KafkaReportersTest {
     /// The metrics that each reporter has been given, by metric name and tags.
     private static final Map<String, Map<String, KafkaMetric>> KNOWN = new HashMap<>();
 
-    private static final List<String> HEARD = new ArrayList<>();
+    private static final List<String> EVENTS = new ArrayList<>();
 
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
@@ -66,7 +66,7 @@ class KafkaReportersTest {
     private final Set<String> topics = new TreeSet<>(Set.of("a"));
 
     /// A reporter that tracks the current set of metrics.
-    public static class Attentive implements MetricsReporter {
+    public static class RecordingReporter implements MetricsReporter {
         private final Map<String, KafkaMetric> known = new TreeMap<>();
 
         @Override
@@ -77,7 +77,7 @@ class KafkaReportersTest {
         @Override
         public void init(List<KafkaMetric> metrics) {
             metrics.forEach(this::metricChange);
-            HEARD.add(getClass().getSimpleName() + " started");
+            EVENTS.add(getClass().getSimpleName() + " started");
         }
 
         private static String name(KafkaMetric metric) {
@@ -102,18 +102,18 @@ class KafkaReportersTest {
 
         @Override
         public void reconfigure(Map<String, ?> configs) {
-            HEARD.add(getClass().getSimpleName() + " reconfigured with " + configs.get("my.words"));
+            EVENTS.add(getClass().getSimpleName() + " reconfigured with " + configs.get("my.words"));
         }
 
         @Override
         public void close() {
-            HEARD.add(getClass().getSimpleName() + " closed");
+            EVENTS.add(getClass().getSimpleName() + " closed");
         }
     }
 
-    public static class Another extends Attentive {}
+    public static class Another extends RecordingReporter {}
 
-    public static class Clumsy extends Attentive {
+    public static class FailingReporter extends RecordingReporter {
         @Override
         public void metricChange(KafkaMetric metric) {
             if (metric.metricName().tags().containsValue("b")) {
@@ -126,7 +126,7 @@ class KafkaReportersTest {
     public static class Older implements KafkaMetricsReporter {
         @Override
         public void init(VerifiableProperties settings) {
-            HEARD.add(
+            EVENTS.add(
                     "Older polls every " + settings.getProperty("kafka.metrics.polling.interval.secs") + " s");
         }
     }
@@ -135,7 +135,7 @@ class KafkaReportersTest {
     void close() {
         adapters.close();
         KNOWN.clear();
-        HEARD.clear();
+        EVENTS.clear();
     }
 
     private static BrokerConfig config(String... settings) {
@@ -180,15 +180,15 @@ class KafkaReportersTest {
     }
 
     @Test
-    void metricsComeAndGoAndAreReadWhenTheyAreAskedFor() {
+    void reportsAddedAndRemovedMetricsWithLiveValues() {
         var value = new AtomicInteger(1);
         Map<String, Supplier<?>> values = Map.of("some-value", value::get);
         metrics.add(
                 "kafka.server:type=test-metrics",
                 new dev.odradek.base.measure.Metric.Group(values));
         addTopics();
-        reporters.start(reporters(Attentive.class));
-        assertThat(known(Attentive.class))
+        reporters.start(reporters(RecordingReporter.class));
+        assertThat(known(RecordingReporter.class))
                 .containsExactly("test-metrics{topic=a} name-length", "test-metrics{} some-value");
 
         value.set(2);
@@ -196,15 +196,15 @@ class KafkaReportersTest {
         topics.add("b");
         tasks.runForMs(5_000);
 
-        assertThat(known(Attentive.class))
+        assertThat(known(RecordingReporter.class))
                 .containsExactly("test-metrics{topic=b} name-length", "test-metrics{} some-value");
-        assertThat(metricsOf(Attentive.class).get("test-metrics{} some-value"))
+        assertThat(metricsOf(RecordingReporter.class).get("test-metrics{} some-value"))
                 .extracting(KafkaMetric::metricValue)
                 .isEqualTo(2);
     }
 
     @Test
-    void yammersRegistryHasTheOthers() throws Exception {
+    void yammerRegistryContainsYammerStyleMetrics() throws Exception {
         var meter = new dev.odradek.base.measure.Meter("bytes", clock);
         var histogram = new dev.odradek.base.measure.Histogram(clock, 1);
         var timer = new dev.odradek.base.measure.Timer(clock);
@@ -213,7 +213,7 @@ class KafkaReportersTest {
         metrics.add("kafka.test:type=Kinds,name=Timer", timer);
         addTopics();
         reporters.start(config(OLDER, Older.class.getName()));
-        assertThat(HEARD).containsExactly("Older polls every 10 s");
+        assertThat(EVENTS).containsExactly("Older polls every 10 s");
 
         meter.mark(7);
         histogram.record(5);
@@ -255,19 +255,19 @@ class KafkaReportersTest {
     }
 
     @Test
-    void oneThatFailsKeepsNothingFromTheOthers() {
+    void failingReporterDoesNotAffectOthers() {
         addTopics();
-        reporters.start(reporters(Clumsy.class, Attentive.class));
+        reporters.start(reporters(FailingReporter.class, RecordingReporter.class));
 
         topics.add("b");
         topics.add("c");
         tasks.runForMs(5_000);
 
-        assertThat(known(Attentive.class)).hasSize(3);
+        assertThat(known(RecordingReporter.class)).hasSize(3);
     }
 
     @Test
-    void whoStopsWaitsForNoneThatHangs() {
+    void shutdownDoesNotWaitForHungReporter() {
         var busy = new AtomicBoolean();
         var worker =
                 new WorkerPool() {
@@ -286,7 +286,7 @@ class KafkaReportersTest {
                     @Override
                     public void close() {}
                 };
-        var itsTasks =
+        var busyTasks =
                 new Tasks() {
                     @Override
                     public TaskQueue queue(String name, int capacity) {
@@ -298,72 +298,72 @@ class KafkaReportersTest {
                         return worker;
                     }
                 };
-        var theirs = new KafkaAdapters();
-        theirs.reporters(new ReportedNode("c1", metrics, clock, tasks.queue("other", 10), itsTasks))
-                .start(reporters(Attentive.class));
+        var busyAdapters = new KafkaAdapters();
+        busyAdapters.reporters(new ReportedNode("c1", metrics, clock, tasks.queue("other", 10), busyTasks))
+                .start(reporters(RecordingReporter.class));
 
         busy.set(true);
-        theirs.close();
+        busyAdapters.close();
 
-        assertThat(HEARD).containsExactly("RecordingReporter started");
+        assertThat(EVENTS).containsExactly("RecordingReporter started");
     }
 
     @Test
-    void eachIsToldOnceThatTheNodeStops() {
+    void closesEachReporterOnceOnShutdown() {
         addTopics();
-        reporters.start(reporters(Attentive.class));
+        reporters.start(reporters(RecordingReporter.class));
 
         adapters.close();
 
-        assertThat(HEARD).containsExactly("RecordingReporter started", "RecordingReporter closed");
-        assertThat(known(Attentive.class)).isEmpty();
+        assertThat(EVENTS).containsExactly("RecordingReporter started", "RecordingReporter closed");
+        assertThat(known(RecordingReporter.class)).isEmpty();
     }
 
     @Test
-    void reportersAreNamedAndToldAtRunTime() {
-        reporters.reconfigure(reporters(Attentive.class));
+    void addsReconfiguresAndRemovesReportersDynamically() {
+        reporters.reconfigure(reporters(RecordingReporter.class));
         tasks.runForMs(1);
-        assertThat(HEARD).containsExactly("RecordingReporter started");
+        assertThat(EVENTS).containsExactly("RecordingReporter started");
 
-        HEARD.clear();
+        EVENTS.clear();
         addTopics();
         reporters.reconfigure(
                 config(
                         REPORTERS,
-                        Attentive.class.getName()
+                        RecordingReporter.class.getName()
                                 + ",org.example.Missing,"
                                 + Another.class.getName(),
                         "my.words",
                         "hello"));
         tasks.runForMs(2_000);
-        assertThat(HEARD).containsExactly("RecordingReporter reconfigured with hello", "Another started");
-        assertThat(known(Another.class)).isEqualTo(known(Attentive.class)).hasSize(1);
+        assertThat(EVENTS).containsExactly("RecordingReporter reconfigured with hello", "Another started");
+        assertThat(known(Another.class)).isEqualTo(known(RecordingReporter.class)).hasSize(1);
 
-        HEARD.clear();
+        EVENTS.clear();
         reporters.reconfigure(reporters(Another.class));
         tasks.runForMs(1);
-        assertThat(HEARD).contains("RecordingReporter closed").doesNotContain("Another closed");
+        assertThat(EVENTS).contains("RecordingReporter closed").doesNotContain("Another closed");
     }
 
     @Test
-    void aClassThatIsNoReporterKeepsTheNodeFromStarting() {
+    void refusesToStartIfClassIsNotAReporter() {
         assertThatThrownBy(() -> reporters.start(reporters(Older.class)))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining(REPORTERS)
                 .hasMessageContaining("must implement " + MetricsReporter.class.getName());
-        assertThatThrownBy(() -> reporters.start(config(OLDER, Attentive.class.getName())))
+        assertThatThrownBy(() -> reporters.start(config(OLDER, RecordingReporter.class.getName())))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining(OLDER)
                 .hasMessageContaining("must implement " + KafkaMetricsReporter.class.getName());
     }
 
     @Test
-    void aClassIsLookedAtBeforeItIsNamedAtRunTime() {
-        adapters.checkReporter(new PluginClass(REPORTERS, Attentive.class.getName()));
+    void validatesReporterClassBeforeDynamicUpdate() {
+        adapters.checkReporter(new PluginClass(REPORTERS, RecordingReporter.class.getName()));
         assertThatThrownBy(() ->
                         adapters.checkReporter(new PluginClass(REPORTERS, "org.example.Missing")))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("the class was not found");
-        assertThat(HEARD).isEmpty();
+        assertThat(EVENTS).isEmpty();
     }
 }

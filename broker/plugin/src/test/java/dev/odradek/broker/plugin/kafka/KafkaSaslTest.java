@@ -22,15 +22,15 @@ import org.junit.jupiter.api.Test;
 
 /// Tests authentication through Kafka's own SASL classes, combined with custom classes.
 class KafkaSaslTest {
-    private static final String OF_LISTENER = "listener.name.clients.";
+    private static final String LISTENER_PREFIX = "listener.name.clients.";
 
     private static KafkaSasl sasl(Map<String, String> settings) {
         return new KafkaSasl(SaslNode.config(settings));
     }
 
     @Test
-    void whoComesByADelegationTokenIsMarked() {
-        String scram = OF_LISTENER + "scram-sha-256.sasl.";
+    void marksPrincipalAuthenticatedByDelegationToken() {
+        String scram = LISTENER_PREFIX + "scram-sha-256.sasl.";
         try (KafkaSasl sasl =
                 sasl(
                         Map.of(
@@ -53,10 +53,10 @@ class KafkaSaslTest {
     }
 
     @Test
-    void kerberosServesUnderTheNameOfTheNodesOwnLogin() {
+    void kerberosServerUsesServicePrincipalFromCustomLogin() {
         var tickets = new UserLogins.Tickets();
         Security.insertProviderAt(tickets, 1);
-        String gssapi = OF_LISTENER + "gssapi.sasl.";
+        String gssapi = LISTENER_PREFIX + "gssapi.sasl.";
         try (KafkaSasl sasl =
                 sasl(
                         Map.of(
@@ -159,7 +159,7 @@ class KafkaSaslTest {
     }
 
     @Test
-    void principalBuildersSeeBearerTokensAsKafkaHasThem() {
+    void principalBuildersSeeBearerTokenAsKafkaType() {
         var token = new BearerToken("a.b.c", "ann", Set.of("mail"), 1L, 2L);
         var builtIn =
                 new CompletedSaslServer(

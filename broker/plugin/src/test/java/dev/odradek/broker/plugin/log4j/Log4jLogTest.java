@@ -92,16 +92,16 @@ class Log4jLogTest {
                    "AppenderRef": {"ref": "controller"}}]}}}
             """;
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @AfterEach
-    void forget() {
+    void clearProperty() {
         System.clearProperty(PROPERTY);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"yaml", "properties", "xml", "json"})
-    void linesGoWhereTheConfigurationSendsThem(String format) throws Exception {
+    void routesEventsToConfiguredAppenders(String format) throws Exception {
         ConfiguredLog log =
                 open(
                         "log4j2." + format,
@@ -123,8 +123,8 @@ class Log4jLogTest {
         log.write(NOW, "ERROR", "org.example.Mine", "three", new IOException("why"));
         log.close();
 
-        assertThat(folder.resolve("controller.log")).hasContent("D two");
-        assertThat(Files.readAllLines(folder.resolve("all.log")))
+        assertThat(directory.resolve("controller.log")).hasContent("D two");
+        assertThat(Files.readAllLines(directory.resolve("all.log")))
                 .startsWith(
                         "INFO one (dev.odradek.broker.Main)",
                         "ERROR three (org.example.Mine)",
@@ -132,7 +132,7 @@ class Log4jLogTest {
     }
 
     @Test
-    void whatHasNoEffectIsSaid() throws Exception {
+    void reportsIgnoredLoggersAndAppenders() throws Exception {
         ConfiguredLog log =
                 open(
                         "log4j2.yaml",
@@ -157,7 +157,7 @@ class Log4jLogTest {
         "empty.properties, ''",
         "half.yaml, 'Configuration: {Appenders: {Console: {name: a}}}'",
     })
-    void aFileThatSaysNothingIsRefused(String name, String content) {
+    void rejectsInvalidOrEmptyConfiguration(String name, String content) {
         assertThatThrownBy(() -> open(name, content))
                 .isInstanceOf(UnusableConfigurationException.class)
                 .message()
@@ -166,8 +166,8 @@ class Log4jLogTest {
     }
 
     private ConfiguredLog open(String name, String content) throws Exception {
-        Path file = folder.resolve(name);
-        Files.writeString(file, content.replace("FOLDER", folder.toString()));
+        Path file = directory.resolve(name);
+        Files.writeString(file, content.replace("FOLDER", directory.toString()));
         System.setProperty(PROPERTY, file.toString());
         return new Log4jOpener().open(() -> {});
     }

@@ -63,14 +63,14 @@ final class TrafficMetricsTest {
     }
 
     @Test
-    void aTopicHasNoMetersBeforeItsFirstTraffic() {
+    void createsTopicMetersOnFirstTraffic() {
         assertThat(reader.names(ALL + "*")).hasSize(PER_BROKER);
         assertThat(reader.count(ALL + "BytesInPerSec,topic=orders")).isNull();
         assertThat(reader.count(ALL + "BytesInPerSec")).isEqualTo(0L);
     }
 
     @Test
-    void partitionsOfATopicCountTogether() {
+    void aggregatesPartitionsOfTopic() {
         ByteBuf records = batch("a", "b");
         int sizeBytes = records.readableBytes();
         Partition other = logs.led(1);
@@ -85,14 +85,14 @@ final class TrafficMetricsTest {
     }
 
     @Test
-    void whatACoordinatorWritesCountsAsWell() {
+    void countsCoordinatorWrites() {
         partition.append(batch("a"), AppendOrigin.COORDINATOR, true);
 
         assertThat(count("MessagesInPerSec")).isEqualTo(1);
     }
 
     @Test
-    void aRefusalIsCountedByItsReason() {
+    void countsRejectedBatchesByReason() {
         ByteBuf corrupt = batch("a");
         corrupt.setByte(corrupt.writerIndex() - 1, 'x');
         produce(corrupt);
@@ -106,7 +106,7 @@ final class TrafficMetricsTest {
     }
 
     @Test
-    void recordsWithoutAKeyAreCountedWhereTheTopicCompacts() {
+    void countsKeylessRecordsOfCompactedTopic() {
         LogConfig compacted =
                 LogConfig.defaults()
                         .with(new CompactionConfig(true, 1_000, 0, Long.MAX_VALUE, 0.5));
@@ -119,7 +119,7 @@ final class TrafficMetricsTest {
     }
 
     @Test
-    void whoLeadsNothingOfATopicAnyMoreDoesNotTellOfWhatCameIn() {
+    void removesInboundTopicMetersAfterLosingAllLeaderships() {
         produce(batch("a"));
 
         partition.meters().broker().onNoLeadership("orders");

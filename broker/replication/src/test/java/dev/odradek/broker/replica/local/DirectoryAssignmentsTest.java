@@ -22,52 +22,52 @@ class DirectoryAssignmentsTest {
     private static final Uuid NEW = new Uuid(2, 2);
 
     private final SimTasks tasks = new SimTasks(new SimClock(), new Random(1));
-    private final List<Uuid> told = new ArrayList<>();
-    private final Queue<Consumer<AssignReplicasToDirsResponse>> unanswered = new ArrayDeque<>();
+    private final List<Uuid> reported = new ArrayList<>();
+    private final Queue<Consumer<AssignReplicasToDirsResponse>> callbacks = new ArrayDeque<>();
     private long epoch = 7;
     private final DirectoryAssignments assignments =
-            new DirectoryAssignments(1, tasks.queue("lifecycle", 100), this::ask, () -> epoch);
+            new DirectoryAssignments(1, tasks.queue("lifecycle", 100), this::send, () -> epoch);
 
-    private void ask(
-            AssignReplicasToDirsRequest request, Consumer<AssignReplicasToDirsResponse> answer) {
-        request.directories().forEach(directory -> told.add(directory.id()));
-        unanswered.add(answer);
+    private void send(
+            AssignReplicasToDirsRequest request, Consumer<AssignReplicasToDirsResponse> callback) {
+        request.directories().forEach(directory -> reported.add(directory.id()));
+        callbacks.add(callback);
     }
 
-    private void answer(ErrorCode error) {
-        unanswered.remove().accept(new AssignReplicasToDirsResponse().errorCode(error.code()));
+    private void respond(ErrorCode error) {
+        callbacks.remove().accept(new AssignReplicasToDirsResponse().errorCode(error.code()));
         tasks.runForMs(1_000);
     }
 
     /// This happens when the source directory of a replica move fills up during the move.
     @Test
-    void whoWaitsHearsOfItThoughSomethingElseIsSaidOfTheReplicaMeanwhile() {
+    void runsCallbackOfSupersededAssignment() {
         List<String> done = new ArrayList<>();
         assignments.assign(TOPIC, 0, NEW, () -> done.add("move"));
         tasks.runDue();
         assignments.assign(TOPIC, 0, DirectoryId.LOST, () -> done.add("review"));
         tasks.runDue();
 
-        answer(ErrorCode.NONE);
+        respond(ErrorCode.NONE);
         assertThat(done).isEmpty();
-        answer(ErrorCode.NOT_CONTROLLER);
+        respond(ErrorCode.NOT_CONTROLLER);
         assertThat(done).isEmpty();
-        answer(ErrorCode.NONE);
+        respond(ErrorCode.NONE);
 
-        assertThat(told).containsExactly(NEW, DirectoryId.LOST, DirectoryId.LOST);
+        assertThat(reported).containsExactly(NEW, DirectoryId.LOST, DirectoryId.LOST);
         assertThat(done).containsExactly("move", "review");
-        assertThat(unanswered).isEmpty();
+        assertThat(callbacks).isEmpty();
     }
 
     @Test
-    void nothingIsSaidBeforeTheBrokerIsRegistered() {
+    void sendsNothingBeforeBrokerIsRegistered() {
         epoch = -1;
         assignments.assign(TOPIC, 0, NEW, () -> {});
         tasks.runForMs(1_000);
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
 
         epoch = 7;
         tasks.runForMs(1_000);
-        assertThat(told).containsExactly(NEW);
+        assertThat(reported).containsExactly(NEW);
     }
 }

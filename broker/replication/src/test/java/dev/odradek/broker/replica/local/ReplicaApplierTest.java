@@ -201,7 +201,7 @@ class ReplicaApplierTest {
     }
 
     @Test
-    void aNewPartitionGetsALogAndIsLed() {
+    void createsLogAndBecomesLeaderOfNewPartition() {
         apply(topic("a", FIRST), partition(FIRST, 0, BROKER, 0));
 
         assertThat(hosted("a", 0).topicId()).isEqualTo(FIRST);
@@ -210,7 +210,7 @@ class ReplicaApplierTest {
     }
 
     @Test
-    void theTrafficOfATopicIsToldAsLongAsItsPartitionsAreHere() {
+    void keepsTopicMetersWhilePartitionsAreHosted() {
         apply(topic("a", FIRST), partition(FIRST, 0, BROKER, 0), partition(FIRST, 1, BROKER, 0));
         TopicMeters meters = hosted("a", 0).meters();
         meters.recordAppend(1, 1, 0);
@@ -230,7 +230,7 @@ class ReplicaApplierTest {
     /// metadata of its previous incarnation, and dropped the epochs that its log had recorded
     /// since.
     @Test
-    void nothingIsLedByMetadataOfAnEarlierLife() {
+    void doesNotLeadWithMetadataOfPreviousBrokerEpoch() {
         apply(broker(EPOCH - 1), topic("a", FIRST), partition(FIRST, 0, BROKER, 0));
 
         assertThat(hosted("a", 0).leadership()).isInstanceOf(Leadership.Following.class);
@@ -243,7 +243,7 @@ class ReplicaApplierTest {
     /// The controller may consider this replica complete. An empty log must not become the leader,
     /// or the followers would truncate their logs to match it.
     @Test
-    void aLogWhoseDirectoryIsGoneIsMadeAnewOnceAnotherReplicaLeads() {
+    void recreatesLostLogOnceAnotherReplicaLeads() {
         apply(broker(EPOCH), topic("a", FIRST), replicated(-1, 0));
         assertThat(hosted("a", 0)).isNull();
         assertThat(path.resolve("a-0")).doesNotExist();
@@ -255,7 +255,7 @@ class ReplicaApplierTest {
 
     /// No other replica has any records left, and unclean leader election is enabled.
     @Test
-    void aLogWhoseDirectoryIsGoneIsMadeAnewWhereRecordsMayBeLostAndNobodyElseHasOne() {
+    void recreatesLostLogForUncleanElectionIfNoReplicaHasData() {
         var withANewDisk =
                 new RegisterBrokerRecord()
                         .brokerId(2)
@@ -289,19 +289,19 @@ class ReplicaApplierTest {
     }
 
     @Test
-    void whoWaitsIsToldWhenTheTopicIsDeletedOrTheLeadershipIsGone() {
+    void failsWaitersOnTopicDeletionOrLeadershipLoss() {
         apply(
                 topic("a", FIRST),
                 partition(FIRST, 0, BROKER, 0),
                 topic("b", SECOND),
                 partition(SECOND, 0, BROKER, 0));
-        List<ErrorCode> told = new ArrayList<>();
-        hosted("a", 0).whenCommitted(5, told::add);
-        hosted("b", 0).whenCommitted(5, told::add);
+        List<ErrorCode> results = new ArrayList<>();
+        hosted("a", 0).whenCommitted(5, results::add);
+        hosted("b", 0).whenCommitted(5, results::add);
 
         apply(new RemoveTopicRecord().topicId(FIRST), partition(SECOND, 0, -1, 1));
 
-        assertThat(told)
+        assertThat(results)
                 .containsExactly(
                         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.NOT_LEADER_OR_FOLLOWER);
         assertThat(hosted("a", 0)).isNull();
@@ -310,7 +310,7 @@ class ReplicaApplierTest {
     }
 
     @Test
-    void aTopicMadeAnewDoesNotGetTheOldOnesRecords() throws IOException {
+    void recreatedTopicDoesNotReuseOldLog() throws IOException {
         logs.logs
                 .create(new TopicPartition("a", 0), FIRST, config)
                 .appendAsLeader(TestLogs.batch("old"), 0, AppendOrigin.CLIENT);
@@ -327,7 +327,7 @@ class ReplicaApplierTest {
     }
 
     @Test
-    void aPartitionWhoseLogCannotBeMadeIsNotHostedAndTheOthersAre() throws IOException {
+    void failedLogCreationAffectsOnlyItsPartition() throws IOException {
         Files.createFile(path.resolve("a-0"));
 
         apply(topic("a", FIRST), partition(FIRST, 0, BROKER, 0), partition(FIRST, 1, BROKER, 0));
@@ -337,7 +337,7 @@ class ReplicaApplierTest {
     }
 
     @Test
-    void aBugConcernsItsPartitionAlone() {
+    void unexpectedExceptionAffectsOnlyItsPartition() {
         topicWithABug = "a";
 
         apply(
@@ -351,7 +351,7 @@ class ReplicaApplierTest {
     }
 
     @Test
-    void logsOfNoTopicAreSetAsideAndThoseThatCouldNotBeServedAreNot() {
+    void marksUnknownLogsAsStrayButKeepsFailedReplicas() {
         logs.logs.create(new TopicPartition("gone", 0), SECOND, config);
         logs.logs.create(new TopicPartition("a", 0), FIRST, config);
         topicWithABug = "a";
@@ -365,7 +365,7 @@ class ReplicaApplierTest {
     }
 
     @Test
-    void settingsReachTheLogsOfTheTopicsThatWereNamed() {
+    void reconfiguresOnlyLogsOfGivenTopics() {
         apply(
                 topic("a", FIRST),
                 partition(FIRST, 0, BROKER, 0),
@@ -382,7 +382,7 @@ class ReplicaApplierTest {
     /// The topic's configs are deleted with it, but `file.delete.delay.ms` must still apply to its
     /// files.
     @Test
-    void theLogsOfADeletedTopicKeepTheirSettings() {
+    void logsOfDeletedTopicKeepTheirConfig() {
         config = config.with(RetentionConfig.DEFAULTS.withFileDeleteDelayMs(7));
         apply(topic("a", FIRST), partition(FIRST, 0, BROKER, 0));
         var deleted = hosted("a", 0).log();

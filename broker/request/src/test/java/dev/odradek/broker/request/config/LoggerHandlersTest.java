@@ -49,24 +49,24 @@ class LoggerHandlersTest {
                 @SuppressWarnings("unchecked") // only IncrementalAlterConfigs is sent
                 public <Q extends Message, R extends Message> void send(
                         Api<Q, R> api, ControllerContext context, Q request, Consumer<R> reply) {
-                    var answer = new IncrementalAlterConfigsResponse();
+                    var response = new IncrementalAlterConfigsResponse();
                     for (var each : ((IncrementalAlterConfigsRequest) request).resources()) {
-                        answer.responses()
+                        response.responses()
                                 .add(
                                         new AlterConfigsResourceResponse()
                                                 .resourceType(each.resourceType())
                                                 .resourceName(each.resourceName())
                                                 .errorMessage("by the controller"));
                     }
-                    reply.accept((R) answer);
+                    reply.accept((R) response);
                 }
             };
 
-    private <Q extends Message, R extends Message> R ask(
+    private <Q extends Message, R extends Message> R call(
             RequestHandler<Q, R> handler, Q request, ListenerRole role) {
         var tasks = new SimTasks(new SimClock(), new Random(1));
         return new TestConnection(tasks, role)
-                .ask(handler, handler.api().highestStableVersion(), request);
+                .call(handler, handler.api().highestStableVersion(), request);
     }
 
     private static AlterConfigsResource change(
@@ -88,7 +88,7 @@ class LoggerHandlersTest {
         var handler =
                 new IncrementalAlterConfigsHandler(
                         () -> config, () -> ClusterImage.EMPTY, loggers, controller);
-        return ask(handler, request, role).responses();
+        return call(handler, request, role).responses();
     }
 
     private DescribeConfigsResult describe(ListenerRole role, String node) {
@@ -100,23 +100,23 @@ class LoggerHandlersTest {
                                 .resourceName(node)
                                 .configurationKeys(null));
         var handler = new DescribeConfigsHandler(() -> config, () -> ClusterImage.EMPTY, loggers);
-        return ask(handler, request, role).results().getFirst();
+        return call(handler, request, role).results().getFirst();
     }
 
     @ParameterizedTest
     @EnumSource
-    void everyNodeShowsItsLoggersAndChangesThemItself(ListenerRole role) {
-        var answers =
+    void describesAndAltersLoggersLocally(ListenerRole role) {
+        var responses =
                 alter(
                         role,
                         false,
                         change(TOPIC, "t", "retention.ms", Operation.SET, "1"),
                         change(LOGGER, "1", "a", Operation.SET, "DEBUG"));
 
-        assertThat(answers)
+        assertThat(responses)
                 .extracting(each -> each.errorCode())
                 .containsExactly((short) 0, (short) 0);
-        assertThat(answers)
+        assertThat(responses)
                 .extracting(each -> each.errorMessage())
                 .containsExactly("by the controller", null);
         var described = describe(role, "1").configs();
@@ -127,11 +127,11 @@ class LoggerHandlersTest {
     }
 
     @Test
-    void aLoggerWithoutALevelOfItsOwnHasThatOfTheOneAbove() {
-        var answers =
+    void deletedLevelIsInheritedFromParent() {
+        var responses =
                 alter(ListenerRole.BROKER, false, change(LOGGER, "1", "b", Operation.DELETE, null));
 
-        assertThat(answers.getFirst().errorCode()).isZero();
+        assertThat(responses.getFirst().errorCode()).isZero();
         assertThat(loggers.all()).containsEntry("b", "INFO");
     }
 
@@ -147,7 +147,7 @@ class LoggerHandlersTest {
         "2, a,       SET,      WARN, 42, 'Expected 1, but received 2'",
         "x, a,       SET,      WARN, 42, must be an integer"
     })
-    void whatCannotBeIsRefusedAndChangesNothing(
+    void rejectsInvalidChangeAtomically(
             String node,
             String logger,
             Operation operation,
@@ -158,27 +158,27 @@ class LoggerHandlersTest {
         var wanted = change(LOGGER, node, "b", Operation.SET, "TRACE");
         wanted.configs().addAll(change(LOGGER, node, logger, operation, level).configs());
 
-        var refused = alter(ListenerRole.BROKER, false, wanted).getFirst();
+        var rejected = alter(ListenerRole.BROKER, false, wanted).getFirst();
 
-        assertThat(refused.errorCode()).isEqualTo(code);
-        assertThat(refused.errorMessage()).contains(line);
+        assertThat(rejected.errorCode()).isEqualTo(code);
+        assertThat(rejected.errorMessage()).contains(line);
         assertThat(loggers.all()).isEqualTo(before);
     }
 
     @Test
-    void whatIsOnlyToBeValidatedIsNotDone() {
-        var answers =
+    void validateOnlyChangesNothing() {
+        var responses =
                 alter(ListenerRole.BROKER, true, change(LOGGER, "1", "a", Operation.SET, "DEBUG"));
 
-        assertThat(answers.getFirst().errorCode()).isZero();
+        assertThat(responses.getFirst().errorCode()).isZero();
         assertThat(loggers.all()).containsEntry("a", "INFO");
     }
 
     @Test
-    void anotherNodesLoggersAreNotShown() {
-        var refused = describe(ListenerRole.BROKER, "2");
+    void rejectsDescribeOfAnotherNodesLoggers() {
+        var rejected = describe(ListenerRole.BROKER, "2");
 
-        assertThat(refused.errorCode()).isEqualTo((short) 42);
-        assertThat(refused.errorMessage()).contains("expected 1 but received 2");
+        assertThat(rejected.errorCode()).isEqualTo((short) 42);
+        assertThat(rejected.errorMessage()).contains("expected 1 but received 2");
     }
 }

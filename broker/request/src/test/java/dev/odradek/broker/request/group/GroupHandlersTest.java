@@ -95,9 +95,9 @@ class GroupHandlersTest {
                 }
             };
 
-    private <Q extends Message, R extends Message> R ask(
+    private <Q extends Message, R extends Message> R call(
             RequestHandler<Q, R> handler, int version, Q request) {
-        return connection.ask(handler, version, request);
+        return connection.call(handler, version, request);
     }
 
     private FindCoordinatorResponse find(int version, int keyType) {
@@ -107,11 +107,11 @@ class GroupHandlersTest {
         } else {
             request.coordinatorKeys(List.of("g"));
         }
-        return ask(new FindCoordinatorHandler(List.of(groups), directory), version, request);
+        return call(new FindCoordinatorHandler(List.of(groups), directory), version, request);
     }
 
     @Test
-    void aGroupIsFoundWhereItsPartitionIsLed() {
+    void findsCoordinatorAtPartitionLeader() {
         located =
                 new CoordinatorDirectory.LookupResult.Found(
                         new CoordinatorDirectory.Endpoint(7, "host", 9092));
@@ -125,7 +125,7 @@ class GroupHandlersTest {
     }
 
     @Test
-    void theFirstWhoAsksHasTheTopicMade() {
+    void firstFindCoordinatorCreatesOffsetsTopic() {
         assertThat(ErrorCode.of(find(6, 0).coordinators().getFirst().errorCode()))
                 .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
 
@@ -133,18 +133,18 @@ class GroupHandlersTest {
     }
 
     @Test
-    void offsetsAreAddedToATransactionOnceTheirTopicIsThere() {
+    void addOffsetsToTxnWaitsForOffsetsTopic() {
         var handler = new AddOffsetsToTxnHandler(groups, topics, directory);
         var request = new AddOffsetsToTxnRequest().transactionalId("x").groupId("g");
 
-        assertThat(ErrorCode.of(ask(handler, 3, request).errorCode()))
+        assertThat(ErrorCode.of(call(handler, 3, request).errorCode()))
                 .isEqualTo(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
 
         assertThat(created).containsExactly(CoordinatorType.GROUP);
     }
 
     @Test
-    void unknownKindsOfKeysAreInvalid() {
+    void rejectsUnknownKeyType() {
         assertThat(ErrorCode.of(find(6, 9).coordinators().getFirst().errorCode()))
                 .isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(ErrorCode.of(find(5, 2).coordinators().getFirst().errorCode()))
@@ -152,7 +152,7 @@ class GroupHandlersTest {
     }
 
     @Test
-    void offsetsOfTopicsThatAreNotThereAreNotCommitted() {
+    void rejectsCommitForUnknownTopic() {
         var byName = commit(9, topic("ghost", Uuid.ZERO, 0));
         var byId = commit(10, topic("", new Uuid(9, 9), 0));
 
@@ -163,7 +163,7 @@ class GroupHandlersTest {
     }
 
     @Test
-    void eachTopicIsAnsweredOnceWithAllOfItsPartitions() {
+    void responseListsEachTopicOnceWithAllPartitions() {
         var response = commit(10, topic("", TOPIC_ID, 0, 5));
 
         assertThat(response.topics()).hasSize(1);
@@ -174,7 +174,7 @@ class GroupHandlersTest {
     }
 
     @Test
-    void offsetsAreFetchedInTheShapeOfTheVersion() {
+    void offsetFetchResponseLayoutFollowsVersion() {
         var handler = new OffsetFetchHandler(groups, topics);
         var old = new OffsetFetchRequest().groupId("g");
         old.topics(
@@ -195,9 +195,9 @@ class GroupHandlersTest {
             many.groups().add(group);
         }
 
-        var v1 = ask(handler, 1, old);
-        var v5 = ask(handler, 5, old);
-        var v10 = ask(handler, 10, many);
+        var v1 = call(handler, 1, old);
+        var v5 = call(handler, 5, old);
+        var v10 = call(handler, 10, many);
 
         assertThat(v1.topics().getFirst().partitions().getFirst().errorCode())
                 .isEqualTo(ErrorCode.NOT_COORDINATOR.code());
@@ -207,38 +207,38 @@ class GroupHandlersTest {
     }
 
     @Test
-    void anOldLeaveIsAboutOneMember() {
+    void handlesSingleMemberLeaveGroupOfOldVersions() {
         var handler = new LeaveGroupHandler(groups);
 
-        var response = ask(handler, 1, new LeaveGroupRequest().groupId("").memberId("m"));
+        var response = call(handler, 1, new LeaveGroupRequest().groupId("").memberId("m"));
 
         assertThat(ErrorCode.of(response.errorCode())).isEqualTo(ErrorCode.INVALID_GROUP_ID);
     }
 
     @Test
-    void aSyncWithoutProtocolIsRefusedSinceVersionFive() {
+    void rejectsSyncWithoutProtocolFromVersion5() {
         var handler = new CoordinatorHandler<>(Apis.SYNC_GROUP, groups);
         var request = new SyncGroupRequest().groupId("g").memberId("m");
 
-        assertThat(ErrorCode.of(ask(handler, 5, request).errorCode()))
+        assertThat(ErrorCode.of(call(handler, 5, request).errorCode()))
                 .isEqualTo(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
-        assertThat(ErrorCode.of(ask(handler, 4, request).errorCode()))
+        assertThat(ErrorCode.of(call(handler, 4, request).errorCode()))
                 .isEqualTo(ErrorCode.NOT_COORDINATOR);
     }
 
     @Test
-    void noProtocolIsNullOrEmptyAsTheVersionHasIt() {
+    void missingProtocolNameIsNullOrEmptyDependingOnVersion() {
         var handler = new JoinGroupHandler(groups);
         var request = new JoinGroupRequest().groupId("");
 
-        assertThat(ask(handler, 7, request).protocolName()).isNull();
-        assertThat(ask(handler, 6, request).protocolName()).isEmpty();
+        assertThat(call(handler, 7, request).protocolName()).isNull();
+        assertThat(call(handler, 6, request).protocolName()).isEmpty();
     }
 
     private OffsetCommitResponse commit(int version, OffsetCommitRequestTopic topic) {
         var request = new OffsetCommitRequest().groupId("g");
         request.topics().add(topic);
-        return ask(new OffsetCommitHandler(groups, topics), version, request);
+        return call(new OffsetCommitHandler(groups, topics), version, request);
     }
 
     private static OffsetCommitRequestTopic topic(String name, Uuid id, int... partitions) {

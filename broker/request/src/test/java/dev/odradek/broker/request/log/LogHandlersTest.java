@@ -82,9 +82,9 @@ class LogHandlersTest {
         logs.close();
     }
 
-    private <Q extends Message, R extends Message> R ask(
+    private <Q extends Message, R extends Message> R call(
             RequestHandler<Q, R> handler, int version, Q request) {
-        return connection.ask(handler, version, request);
+        return connection.call(handler, version, request);
     }
 
     private DeleteRecordsPartitionResult delete(String topic, int index, long offset) {
@@ -96,7 +96,7 @@ class LogHandlersTest {
                                 .offset(offset));
         var request = new DeleteRecordsRequest();
         request.topics().add(wanted);
-        return ask(new DeleteRecordsHandler(directory, workers), 2, request)
+        return call(new DeleteRecordsHandler(directory, workers), 2, request)
                 .topics()
                 .getFirst()
                 .partitions()
@@ -110,7 +110,7 @@ class LogHandlersTest {
     }
 
     @Test
-    void recordsAreDeletedUpToTheHighWatermarkAndNoFurther() {
+    void deletesRecordsOnlyUpToHighWatermark() {
         led.append(batch("a", "b", "c"), AppendOrigin.CLIENT, true);
 
         assertThat(delete(TOPIC, 0, 2).lowWatermark()).isEqualTo(2);
@@ -123,7 +123,7 @@ class LogHandlersTest {
     }
 
     @Test
-    void recordsAreNotDeletedWhereThisBrokerDoesNotLeadOrMayNot() {
+    void rejectsDeleteRecordsOnNonLeaderOrProtectedTopic() {
         cluster.topic("compacted", COMPACTED_ID).partition(COMPACTED_ID, 0, 1, List.of(1));
         var compacts =
                 LogConfig.defaults()
@@ -158,7 +158,7 @@ class LogHandlersTest {
                                 .leaderEpoch(epoch));
         var request = new OffsetForLeaderEpochRequest().replicaId(-1);
         request.topics().add(wanted);
-        return ask(new OffsetForLeaderEpochHandler(directory), 4, request)
+        return call(new OffsetForLeaderEpochHandler(directory), 4, request)
                 .topics()
                 .getFirst()
                 .partitions()
@@ -166,7 +166,7 @@ class LogHandlersTest {
     }
 
     @Test
-    void anEpochEndsWhereTheNextBeginsAndTheLatestAtTheEnd() {
+    void returnsEndOffsetOfLeaderEpoch() {
         led.append(batch("a", "b"), AppendOrigin.CLIENT, true);
         led.apply(registration(BROKER, 4, List.of(1), List.of(1)));
         led.append(batch("c"), AppendOrigin.CLIENT, true);
@@ -183,7 +183,7 @@ class LogHandlersTest {
     }
 
     @Test
-    void whoBelievesInAnotherEpochOrLeaderIsTold() {
+    void rejectsWrongLeaderEpochOrNonLeader() {
         led.apply(registration(BROKER, 4, List.of(1), List.of(1)));
 
         assertThat(ErrorCode.of(endOf(0, 3, 0).errorCode()))
@@ -199,11 +199,11 @@ class LogHandlersTest {
     private DescribeLogDirsResponse.DescribeLogDirsResult directories(
             @Nullable List<DescribeLogDirsRequest.DescribableLogDirTopic> topics) {
         var handler = new DescribeLogDirsHandler(logs.logs, workers.ofAnyDirectory());
-        return ask(handler, 4, new DescribeLogDirsRequest().topics(topics)).results().getFirst();
+        return call(handler, 4, new DescribeLogDirsRequest().topics(topics)).results().getFirst();
     }
 
     @Test
-    void directoriesTellTheSizesOfThePartitionsAskedFor() {
+    void describeLogDirsReturnsSizesOfRequestedPartitions() {
         led.append(batch("a"), AppendOrigin.CLIENT, true);
 
         var all = directories(null);
@@ -216,9 +216,9 @@ class LogHandlersTest {
                     assertThat(topic.name()).isEqualTo(TOPIC);
                     assertThat(topic.partitions()).hasSize(2);
                 });
-        var asked = new DescribeLogDirsRequest.DescribableLogDirTopic().topic(TOPIC);
-        asked.partitions().addAll(List.of(0, 7));
-        assertThat(directories(List.of(asked)).topics().getFirst().partitions())
+        var requested = new DescribeLogDirsRequest.DescribableLogDirTopic().topic(TOPIC);
+        requested.partitions().addAll(List.of(0, 7));
+        assertThat(directories(List.of(requested)).topics().getFirst().partitions())
                 .singleElement()
                 .satisfies(partition -> {
                     assertThat(partition.partitionIndex()).isZero();
@@ -234,7 +234,7 @@ class LogHandlersTest {
         topic.partitionIndexes().add(index);
         var request = new DescribeProducersRequest();
         request.topics().add(topic);
-        return ask(new DescribeProducersHandler(directory, workers), 0, request)
+        return call(new DescribeProducersHandler(directory, workers), 0, request)
                 .topics()
                 .getFirst()
                 .partitions()
@@ -242,7 +242,7 @@ class LogHandlersTest {
     }
 
     @Test
-    void producersAreToldWithTheirLastSequence() {
+    void describesProducersWithLastSequence() {
         led.append(batch("a"), AppendOrigin.CLIENT, true);
         led.append(batch(9, 0, "b", "c"), AppendOrigin.CLIENT, true);
 
@@ -263,7 +263,7 @@ class LogHandlersTest {
     }
 
     @Test
-    void aReplicaThatDoesNotLeadTellsItsProducersToo() {
+    void followerDescribesProducers() {
         Partition replica = requireNonNull(partitions.get(new TopicPartition(TOPIC, 1)));
         replica.apply(registration(BROKER, 4, List.of(1, 2), List.of(1)));
         replica.append(batch(9, 0, "a"), AppendOrigin.CLIENT, true);

@@ -28,7 +28,7 @@ class PartitionAppendTest {
 
     private final SimTasks tasks = new SimTasks(new SimClock(), new Random(1));
     private final TaskQueue loop = tasks.queue("loop", 100);
-    private final List<ErrorCode> endings = new ArrayList<>();
+    private final List<ErrorCode> results = new ArrayList<>();
     private int writes;
     private boolean isBuggy;
     private TestLogs logs;
@@ -62,9 +62,9 @@ class PartitionAppendTest {
 
                     @Override
                     void onEnded(Partition target, BatchAppender.Result outcome, long nanos) {
-                        endings.add(
-                                outcome instanceof BatchAppender.Rejected refused
-                                        ? refused.error()
+                        results.add(
+                                outcome instanceof BatchAppender.Rejected rejected
+                                        ? rejected.error()
                                         : ErrorCode.NONE);
                     }
                 };
@@ -73,30 +73,30 @@ class PartitionAppendTest {
     }
 
     @Test
-    void anAppendThatHasTimedOutIsNotWrittenLater() {
+    void timedOutAppendIsNotWrittenLater() {
         PartitionAppend append = delayedAppend(TIMEOUT_MS);
         tasks.runForMs(TIMEOUT_MS);
 
         append.run();
         append.complete();
 
-        assertThat(endings).containsExactly(ErrorCode.REQUEST_TIMED_OUT);
+        assertThat(results).containsExactly(ErrorCode.REQUEST_TIMED_OUT);
         assertThat(writes).isZero();
     }
 
     @Test
-    void anAppendWithoutATimeOutWaitsForTheDisk() {
+    void appendWithoutTimeoutWaitsForDisk() {
         PartitionAppend append = delayedAppend(PartitionAppend.NO_TIMEOUT);
         tasks.runForMs(3_600_000);
 
         append.run();
         append.complete();
 
-        assertThat(endings).containsExactly(ErrorCode.NONE);
+        assertThat(results).containsExactly(ErrorCode.NONE);
     }
 
     @Test
-    void aBlockedWriteIsNotAcknowledgedAfterTheLeadershipHasEnded() {
+    void doesNotAcknowledgeBlockedWriteAfterLeadershipLoss() {
         PartitionAppend append = delayedAppend(TIMEOUT_MS);
         append.run();
 
@@ -105,18 +105,18 @@ class PartitionAppendTest {
         append.complete();
         tasks.runForMs(TIMEOUT_MS);
 
-        assertThat(endings).containsExactly(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        assertThat(results).containsExactly(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
 
     @Test
-    void aRejectedOrFailedAppendEndsWithARetriableError() {
+    void rejectedOrFailedAppendReturnsRetriableError() {
         delayedAppend(TIMEOUT_MS).reject();
         isBuggy = true;
         PartitionAppend failing = delayedAppend(TIMEOUT_MS);
         failing.run();
         failing.complete();
 
-        assertThat(endings)
+        assertThat(results)
                 .containsExactly(ErrorCode.KAFKA_STORAGE_ERROR, ErrorCode.REQUEST_TIMED_OUT);
     }
 }

@@ -5,7 +5,7 @@ import static dev.odradek.broker.partition.TestLogs.TOPIC;
 import static dev.odradek.broker.partition.TestLogs.TOPIC_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.broker.dispatch.CaughtReply;
+import dev.odradek.broker.dispatch.CapturingResponder;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.TestConnection;
 import dev.odradek.broker.metadata.TestCluster;
@@ -115,35 +115,35 @@ class TransactionalProduceTest {
         return request;
     }
 
-    private CaughtReply<ProduceResponse> send(int version, int epoch, int sequence) {
+    private CapturingResponder<ProduceResponse> send(int version, int epoch, int sequence) {
         return connection.start(produce, version, request(batch(PRODUCER, epoch, sequence)));
     }
 
-    private void answer(ErrorCode error) {
-        coordinator.answer(error);
+    private void respond(ErrorCode error) {
+        coordinator.respond(error);
         tasks.runDue();
     }
 
-    private static PartitionProduceResponse only(CaughtReply<ProduceResponse> reply) {
+    private static PartitionProduceResponse only(CapturingResponder<ProduceResponse> reply) {
         return reply.get().responses().getFirst().partitionResponses().getFirst();
     }
 
-    private static ErrorCode error(CaughtReply<ProduceResponse> reply) {
+    private static ErrorCode error(CapturingResponder<ProduceResponse> reply) {
         return ErrorCode.of(only(reply).errorCode());
     }
 
     @Test
-    void theFirstWriteOfATransactionIsVerifiedAndLaterOnesAreNot() {
+    void verifiesOnlyFirstWriteOfTransaction() {
         var first = send(V1, 0, 0);
         assertThat(first.end()).isEqualTo("waits");
         assertThat(led.log().logEndOffset()).isZero();
 
-        var question = coordinator.answer(ErrorCode.NONE);
+        var verification = coordinator.respond(ErrorCode.NONE);
         tasks.runDue();
 
-        assertThat(question.verifyOnly()).isTrue();
-        assertThat(question.transactionalId()).isEqualTo("payments");
-        assertThat(question.topics().getFirst().partitions()).containsExactly(0);
+        assertThat(verification.verifyOnly()).isTrue();
+        assertThat(verification.transactionalId()).isEqualTo("payments");
+        assertThat(verification.topics().getFirst().partitions()).containsExactly(0);
         assertThat(error(first)).isEqualTo(ErrorCode.NONE);
         assertThat(error(send(V1, 0, 1))).isEqualTo(ErrorCode.NONE);
         assertThat(coordinator.count()).isEqualTo(1);
@@ -164,52 +164,52 @@ class TransactionalProduceTest {
         "12, UNKNOWN_SERVER_ERROR, NOT_ENOUGH_REPLICAS",
         "9, CONCURRENT_TRANSACTIONS, NOT_ENOUGH_REPLICAS"
     })
-    void whatTheCoordinatorRefusesIsNotWritten(int version, ErrorCode said, ErrorCode told) {
+    void doesNotAppendWhenCoordinatorRejects(int version, ErrorCode coordinatorError, ErrorCode clientError) {
         var reply = send(version, 0, 0);
 
-        answer(said);
+        respond(coordinatorError);
 
-        assertThat(error(reply)).isEqualTo(told);
+        assertThat(error(reply)).isEqualTo(clientError);
         assertThat(led.log().logEndOffset()).isZero();
     }
 
     @Test
-    void withTheNewerProtocolThePartitionIsAdded() {
+    void transactionV2AddsPartition() {
         var reply = send(V2, 0, 0);
 
-        assertThat(coordinator.answer(ErrorCode.NONE).verifyOnly()).isFalse();
+        assertThat(coordinator.respond(ErrorCode.NONE).verifyOnly()).isFalse();
         tasks.runDue();
 
         assertThat(error(reply)).isEqualTo(ErrorCode.NONE);
     }
 
     @Test
-    void aTransactionBehindOneThatIsAboutToEndWaitsHereForAWhile() {
-        var patient = send(V2, 0, 0);
-        answer(ErrorCode.CONCURRENT_TRANSACTIONS);
-        assertThat(patient.end()).isEqualTo("waits");
+    void retriesConcurrentTransactionsUntilTimeout() {
+        var retried = send(V2, 0, 0);
+        respond(ErrorCode.CONCURRENT_TRANSACTIONS);
+        assertThat(retried.end()).isEqualTo("waits");
         tasks.runForMs(1);
-        answer(ErrorCode.CONCURRENT_TRANSACTIONS);
+        respond(ErrorCode.CONCURRENT_TRANSACTIONS);
         tasks.runForMs(2);
-        answer(ErrorCode.NONE);
-        assertThat(error(patient)).isEqualTo(ErrorCode.NONE);
+        respond(ErrorCode.NONE);
+        assertThat(error(retried)).isEqualTo(ErrorCode.NONE);
 
         var late = send(V2, 1, 0);
         for (int i = 0; i < 5; i++) {
-            answer(ErrorCode.CONCURRENT_TRANSACTIONS);
+            respond(ErrorCode.CONCURRENT_TRANSACTIONS);
             tasks.runForMs(20);
         }
-        answer(ErrorCode.CONCURRENT_TRANSACTIONS);
+        respond(ErrorCode.CONCURRENT_TRANSACTIONS);
         assertThat(error(late)).isEqualTo(ErrorCode.CONCURRENT_TRANSACTIONS);
     }
 
     /// KAFKA-14920: otherwise the first batch would be out of sequence permanently.
     @Test
-    void whatComesBehindAVerificationKeepsItsPlace() {
+    void preservesRequestOrderDuringVerification() {
         var first = send(V1, 0, 0);
         assertThat(first.isFrameReleased()).as("the next request may start").isFalse();
 
-        answer(ErrorCode.NONE);
+        respond(ErrorCode.NONE);
         assertThat(first.isFrameReleased()).isTrue();
         var second = send(V1, 0, 1);
         var third = send(V1, 0, 2);
@@ -221,16 +221,16 @@ class TransactionalProduceTest {
 
     /// KAFKA-14920
     @Test
-    void whatComesBehindARefusedBatchIsNotTakenForTheFirst() {
+    void rejectsBatchThatFollowsRejectedFirstBatch() {
         var first = send(V1, 0, 0);
         var second = send(V1, 0, 1);
-        answer(ErrorCode.NOT_COORDINATOR);
+        respond(ErrorCode.NOT_COORDINATOR);
         assertThat(error(first)).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
-        answer(ErrorCode.NONE);
+        respond(ErrorCode.NONE);
         assertThat(error(second)).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
 
         var again = send(V1, 0, 0);
-        answer(ErrorCode.NONE);
+        respond(ErrorCode.NONE);
 
         assertThat(error(again)).isEqualTo(ErrorCode.NONE);
         assertThat(error(send(V1, 0, 1))).isEqualTo(ErrorCode.NONE);
@@ -238,7 +238,7 @@ class TransactionalProduceTest {
 
     /// KAFKA-14402: the batch would start a hanging transaction.
     @Test
-    void aTransactionThatEndsDuringTheQuestionTakesNothingMore() {
+    void rejectsAppendIfTransactionEndsDuringVerification() {
         var late = send(V1, 0, 0);
         var abort = new EndTxnMarker(false, 1);
         led.append(
@@ -246,37 +246,37 @@ class TransactionalProduceTest {
                 AppendOrigin.COORDINATOR,
                 true);
 
-        answer(ErrorCode.NONE);
+        respond(ErrorCode.NONE);
 
         assertThat(error(late)).isEqualTo(ErrorCode.INVALID_TXN_STATE);
         assertThat(led.log().lastStableOffset()).isEqualTo(led.log().logEndOffset());
     }
 
     @Test
-    void aProducerThatWasReplacedIsRefusedWithoutAQuestion() {
+    void rejectsFencedProducerWithoutVerification() {
         send(V1, 3, 0);
-        answer(ErrorCode.NONE);
+        respond(ErrorCode.NONE);
 
         assertThat(error(send(V1, 2, 0))).isEqualTo(ErrorCode.INVALID_PRODUCER_EPOCH);
         assertThat(coordinator.count()).isEqualTo(1);
     }
 
     @Test
-    void allPartitionsOfARequestAreOneQuestion() {
+    void verifiesAllPartitionsInOneRequest() {
         var reply =
                 connection.start(
                         produce, V2, request(batch(PRODUCER, 0, 0), batch(PRODUCER, 0, 0)));
 
-        var question = coordinator.answer(ErrorCode.NONE);
+        var verification = coordinator.respond(ErrorCode.NONE);
         tasks.runDue();
 
-        assertThat(question.topics().getFirst().partitions()).containsExactly(0, 1);
+        assertThat(verification.topics().getFirst().partitions()).containsExactly(0, 1);
         assertThat(reply.get().responses().getFirst().partitionResponses())
                 .allMatch(partition -> partition.errorCode() == 0);
     }
 
     @Test
-    void verificationCanBeSwitchedOffForClientsThatAddPartitionsThemselves() {
+    void verificationCanBeDisabledForTransactionV1() {
         logs.producers.change(86_400_000, false);
         produce = handler(Map.of("transaction.partition.verification.enable", "false"));
 
@@ -284,12 +284,12 @@ class TransactionalProduceTest {
         assertThat(coordinator.count()).isZero();
 
         var added = send(V2, 1, 0);
-        answer(ErrorCode.NONE);
+        respond(ErrorCode.NONE);
         assertThat(error(added)).isEqualTo(ErrorCode.NONE);
     }
 
     @Test
-    void recordsOfATransactionNeedItsIdAndOneProducer() {
+    void requiresTransactionalIdAndSingleProducer() {
         ProduceRequest nameless = request(batch(PRODUCER, 0, 0)).transactionalId(null);
         ProduceRequest mixed = request(batch(PRODUCER, 0, 0), batch(8, 0, 0));
 

@@ -77,15 +77,15 @@ class DelegationTokenHandlersTest {
                 0);
     }
 
-    private <Q extends Message, R extends Message> R ask(
-            Principal who, RequestHandler<Q, R> handler, int version, Q request) {
+    private <Q extends Message, R extends Message> R call(
+            Principal principal, RequestHandler<Q, R> handler, int version, Q request) {
         var connection = new TestConnection(tasks, ListenerRole.BROKER);
-        connection.state().saslAuthenticated(who);
-        return connection.ask(handler, version, request);
+        connection.state().saslAuthenticated(principal);
+        return connection.call(handler, version, request);
     }
 
     private DescribeDelegationTokenResponse describe(
-            Principal who, int version, @Nullable TokenSecret secret, String @Nullable ... owners) {
+            Principal principal, int version, @Nullable TokenSecret secret, String @Nullable ... owners) {
         var request = new DescribeDelegationTokenRequest().owners(null);
         if (owners != null) {
             request.owners(new ArrayList<>());
@@ -97,8 +97,8 @@ class DelegationTokenHandlersTest {
                                         .principalName(owner));
             }
         }
-        return ask(
-                who,
+        return call(
+                principal,
                 new DescribeDelegationTokenHandler(
                         DelegationTokenHandlersTest::image, secret, tasks.pool("worker", 1)),
                 version,
@@ -110,7 +110,7 @@ class DelegationTokenHandlersTest {
     }
 
     @Test
-    void tokensAreDescribedByThoseWhomTheyConcern() {
+    void filtersTokensByOwnerRequesterOrRenewer() {
         assertThat(ids(describe(ANN, 3, SECRET, (String[]) null))).containsExactly("1", "2", "3");
         assertThat(ids(describe(ANN, 3, SECRET, "ann"))).containsExactly("1", "2");
         assertThat(ids(describe(ANN, 3, SECRET, "cat", "dan"))).containsExactly("1");
@@ -123,7 +123,7 @@ class DelegationTokenHandlersTest {
     }
 
     @Test
-    void everyVersionOfTheAnswerCanBeWritten() {
+    void serializesResponseInEveryVersion() {
         for (short version = 1; version <= 3; version++) {
             var writer = new MessageWriter(Unpooled.buffer());
             describe(ANN, version, SECRET, "ann").write(writer, version);
@@ -132,13 +132,13 @@ class DelegationTokenHandlersTest {
     }
 
     @Test
-    void tokensAreForThoseWhoLoggedInThemselves() {
+    void rejectsTokenRequestsFromTokenAuthenticatedClients() {
         var byToken = new Principal("User", "ann", true);
         assertThat(describe(byToken, 3, SECRET, "ann"))
                 .returns(NOT_ALLOWED, DescribeDelegationTokenResponse::errorCode)
-                .satisfies(answer -> assertThat(answer.tokens()).isEmpty());
+                .satisfies(response -> assertThat(response.tokens()).isEmpty());
         for (RequestHandler<?, ?> handler : DelegationTokenHandler.all(channel)) {
-            assertThat(refused(byToken, handler)).as(handler.api().toString()).isTrue();
+            assertThat(isRejected(byToken, handler)).as(handler.api().toString()).isTrue();
         }
         assertThat(forwarded).isEmpty();
         assertThat(describe(ANN, 3, null, "ann").errorCode())
@@ -148,7 +148,7 @@ class DelegationTokenHandlersTest {
     /// A custom principal builder can name PLAINTEXT clients, and the mapping rules can name TLS
     /// clients.
     @Test
-    void aNameAloneIsNoLogin() throws NoSuchAlgorithmException {
+    void principalAloneDoesNotCountAsAuthentication() throws NoSuchAlgorithmException {
         ConnectionState plaintext = new TestConnection(tasks, ListenerRole.BROKER).state();
         plaintext.principal(ANN);
         assertThat(isAllowed(plaintext)).isFalse();
@@ -166,8 +166,8 @@ class DelegationTokenHandlersTest {
                 new RequestContext((short) 3, 1, "client", 0, connection));
     }
 
-    private <Q extends Message, R extends Message> boolean refused(
-            Principal who, RequestHandler<Q, R> handler) {
+    private <Q extends Message, R extends Message> boolean isRejected(
+            Principal principal, RequestHandler<Q, R> handler) {
         short version = handler.api().lowestVersion();
         Q empty =
                 handler.api()
@@ -175,19 +175,19 @@ class DelegationTokenHandlersTest {
                                 new dev.odradek.wire.codec.MessageReader(
                                         Unpooled.wrappedBuffer(new byte[64])),
                                 version);
-        R answer = ask(who, handler, version, empty);
-        answer.write(new MessageWriter(Unpooled.buffer()), version);
-        return answer.hasErrorCode(NOT_ALLOWED);
+        R response = call(principal, handler, version, empty);
+        response.write(new MessageWriter(Unpooled.buffer()), version);
+        return response.hasErrorCode(NOT_ALLOWED);
     }
 
     @Test
-    void theControllerIsAskedForTheOthers() {
+    void forwardsOtherTokenRequestsToController() {
         @SuppressWarnings("unchecked") // the first handler serves CreateDelegationToken
         var handler =
                 (RequestHandler<CreateDelegationTokenRequest, CreateDelegationTokenResponse>)
                         DelegationTokenHandler.all(channel).getFirst();
 
-        assertThat(ask(ANN, handler, 3, new CreateDelegationTokenRequest()).errorCode()).isZero();
+        assertThat(call(ANN, handler, 3, new CreateDelegationTokenRequest()).errorCode()).isZero();
 
         assertThat(forwarded).hasSize(1);
     }

@@ -123,10 +123,10 @@ class DescribeShareGroupOffsetsHandlerTest {
                 }
             };
     private final List<Integer> summarized = new ArrayList<>();
-    private boolean isServed = true;
+    private boolean isEnabled = true;
 
-    private DescribeShareGroupOffsetsResponseGroup ask(
-            @Nullable List<DescribeShareGroupOffsetsRequestTopic> asked) {
+    private DescribeShareGroupOffsetsResponseGroup describe(
+            @Nullable List<DescribeShareGroupOffsetsRequestTopic> requested) {
         var handler =
                 new DescribeShareGroupOffsetsHandler(
                         TestGroups.open(ScriptedCoordinator.config(Map.of()), clock, tasks, 3),
@@ -144,11 +144,11 @@ class DescribeShareGroupOffsetsHandlerTest {
                             }
                             then.accept(ends);
                         },
-                        () -> isServed);
+                        () -> isEnabled);
         var request = new DescribeShareGroupOffsetsRequest();
         request.groups()
-                .add(new DescribeShareGroupOffsetsRequestGroup().groupId("g").topics(asked));
-        return connection.ask(handler, 1, request).groups().getFirst();
+                .add(new DescribeShareGroupOffsetsRequestGroup().groupId("g").topics(requested));
+        return connection.call(handler, 1, request).groups().getFirst();
     }
 
     private static DescribeShareGroupOffsetsRequestTopic topic(String name, Integer... partitions) {
@@ -158,8 +158,8 @@ class DescribeShareGroupOffsetsHandlerTest {
     }
 
     @Test
-    void theLagIsWhatIsNotReadBeforeTheEnd() {
-        var group = ask(List.of(topic("t", 0, 1, 2, 3), topic("ghost", 0)));
+    void lagCountsUncompletedRecordsUpToEndOffset() {
+        var group = describe(List.of(topic("t", 0, 1, 2, 3), topic("ghost", 0)));
 
         assertThat(group.topics().getFirst().partitions())
                 .extracting(
@@ -172,8 +172,8 @@ class DescribeShareGroupOffsetsHandlerTest {
     }
 
     @Test
-    void shareCoordinatorsAreAskedOnceAndOnlyForWhatThereIs() {
-        var group = ask(List.of(topic("t", 0, 0, 4, -1), topic("t", 0)));
+    void queriesShareCoordinatorOncePerExistingPartition() {
+        var group = describe(List.of(topic("t", 0, 0, 4, -1), topic("t", 0)));
 
         assertThat(summarized).containsExactly(0);
         assertThat(group.topics())
@@ -182,14 +182,14 @@ class DescribeShareGroupOffsetsHandlerTest {
     }
 
     @Test
-    void allPartitionsAreKnownByTheCoordinatorOnly() {
-        assertThat(ErrorCode.of(ask(null).errorCode())).isEqualTo(ErrorCode.NOT_COORDINATOR);
+    void describingAllPartitionsRequiresGroupCoordinator() {
+        assertThat(ErrorCode.of(describe(null).errorCode())).isEqualTo(ErrorCode.NOT_COORDINATOR);
     }
 
     @Test
-    void aClusterWithoutShareGroupsSaysSo() {
-        isServed = false;
+    void returnsUnsupportedVersionIfShareGroupsAreDisabled() {
+        isEnabled = false;
 
-        assertThat(ErrorCode.of(ask(null).errorCode())).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+        assertThat(ErrorCode.of(describe(null).errorCode())).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
     }
 }

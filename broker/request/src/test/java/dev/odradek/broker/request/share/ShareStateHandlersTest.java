@@ -36,14 +36,14 @@ class ShareStateHandlersTest {
     private final TestConnection connection = new TestConnection(tasks, ListenerRole.BROKER);
     private final ShareCoordinator shares = TestShares.open(clock, tasks, TOPIC_ID);
 
-    private <Q extends Message, R extends Message, P, A> List<ErrorCode> ask(
+    private <Q extends Message, R extends Message, P, A> List<ErrorCode> call(
             ShareStateApi<Q, R, P, A> api, String groupId, List<P> partitions) {
         Q request =
                 api.request(
                         groupId,
                         partitions.stream().map(each -> new Part<>(TOPIC_ID, each)).toList());
         R response =
-                connection.ask(
+                connection.call(
                         new ShareStateHandler<>(api, shares), api.api().highestVersion(), request);
         return api.results(response).stream().map(part -> api.error(part.content())).toList();
     }
@@ -61,32 +61,32 @@ class ShareStateHandlersTest {
     }
 
     @Test
-    void eachPartitionHasAnAnswer() {
+    void returnsResultForEachPartition() {
         TestShares.leadAll(shares);
         tasks.runDue();
 
-        assertThat(ask(ShareStateApis.INITIALIZE, "g", List.of(begin(1), begin(0), begin(2))))
+        assertThat(call(ShareStateApis.INITIALIZE, "g", List.of(begin(1), begin(0), begin(2))))
                 .containsExactly(
                         ErrorCode.NONE, ErrorCode.NONE, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     }
 
     @Test
-    void elsewhereItSaysSo() {
-        assertThat(ask(ShareStateApis.INITIALIZE, "g", List.of(begin(0))))
+    void returnsNotCoordinatorIfNotLeader() {
+        assertThat(call(ShareStateApis.INITIALIZE, "g", List.of(begin(0))))
                 .containsExactly(ErrorCode.NOT_COORDINATOR);
     }
 
     /// Kafka's brokers send such requests when several writes were queued.
     @Test
-    void severalWritesToOnePartitionHaveOneAnswer() {
+    void returnsOneResultForSeveralWritesToPartition() {
         TestShares.leadAll(shares);
         tasks.runDue();
-        ask(ShareStateApis.INITIALIZE, "g", List.of(begin(0)));
+        call(ShareStateApis.INITIALIZE, "g", List.of(begin(0)));
 
-        assertThat(ask(ShareStateApis.WRITE, "g", List.of(write(0, 3), write(0, 5), write(1, 0))))
+        assertThat(call(ShareStateApis.WRITE, "g", List.of(write(0, 3), write(0, 5), write(1, 0))))
                 .containsExactly(ErrorCode.NONE, ErrorCode.INVALID_REQUEST);
         assertThat(
-                        ask(
+                        call(
                                 ShareStateApis.WRITE,
                                 "g",
                                 List.of(write(0, 3), write(0, 5).stateEpoch(-2), write(0, 7))))
@@ -95,14 +95,14 @@ class ShareStateHandlersTest {
     }
 
     @Test
-    void withoutAGroupThereIsNothingToAnswer() {
+    void returnsEmptyResponseWithoutGroupOrPartitions() {
         assertThat(
-                        ask(
+                        call(
                                 ShareStateApis.READ,
                                 "",
                                 List.of(new ReadShareGroupStateRequest.PartitionData())))
                 .isEmpty();
-        assertThat(ask(ShareStateApis.READ, "g", List.of())).isEmpty();
+        assertThat(call(ShareStateApis.READ, "g", List.of())).isEmpty();
     }
 
     private ErrorCode find(int version, String key) {
@@ -122,18 +122,18 @@ class ShareStateHandlersTest {
         var handler = new FindCoordinatorHandler(List.of(shares.runtime()), directory);
         var request = new FindCoordinatorRequest().keyType((byte) 2).coordinatorKeys(List.of(key));
         return ErrorCode.of(
-                connection.ask(handler, version, request).coordinators().getFirst().errorCode());
+                connection.call(handler, version, request).coordinators().getFirst().errorCode());
     }
 
     @Test
-    void brokersFindTheCoordinatorOfASharePartition() {
+    void findsCoordinatorOfSharePartition() {
         assertThat(find(6, "a:b:" + TOPIC_ID + ":3")).isEqualTo(ErrorCode.NONE);
         assertThat(find(5, "g:" + TOPIC_ID + ":3")).isEqualTo(ErrorCode.INVALID_REQUEST);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "g", "g:t:0", "AAAAAAAAAAEAAAAAAAAAAg:0", "g:::"})
-    void whatIsNoSharePartitionHasNoCoordinator(String key) {
+    void rejectsMalformedSharePartitionKey(String key) {
         assertThat(find(6, key)).isEqualTo(ErrorCode.INVALID_REQUEST);
     }
 }

@@ -11,7 +11,7 @@ import dev.odradek.broker.coordinator.MarkerAppender;
 import dev.odradek.broker.coordinator.TestGroups;
 import dev.odradek.broker.coordinator.cluster.CoordinatorElections;
 import dev.odradek.broker.coordinator.cluster.ImageTopics;
-import dev.odradek.broker.dispatch.CaughtReply;
+import dev.odradek.broker.dispatch.CapturingResponder;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.dispatch.TestConnection;
 import dev.odradek.broker.metadata.TestCluster;
@@ -168,13 +168,13 @@ class TransactionMarkersTest {
         return marker;
     }
 
-    private CaughtReply<WriteTxnMarkersResponse> write(WritableTxnMarker... ends) {
+    private CapturingResponder<WriteTxnMarkersResponse> write(WritableTxnMarker... ends) {
         return connection.start(
                 markers, 2, new WriteTxnMarkersRequest().markers(new ArrayList<>(List.of(ends))));
     }
 
     /// Returns the errors of all partitions in response order.
-    private static List<ErrorCode> errors(CaughtReply<WriteTxnMarkersResponse> reply) {
+    private static List<ErrorCode> errors(CapturingResponder<WriteTxnMarkersResponse> reply) {
         return reply.get().markers().stream()
                 .flatMap(marker -> marker.topics().stream())
                 .flatMap(topic -> topic.partitions().stream())
@@ -182,20 +182,20 @@ class TransactionMarkersTest {
                 .toList();
     }
 
-    private static TopicPartition of(int index) {
+    private static TopicPartition partition(int index) {
         return new TopicPartition(TOPIC, index);
     }
 
     @Test
-    void severalTransactionsEndInOneRequest() {
+    void writesMarkersOfSeveralTransactionsInOneRequest() {
         begin(PRODUCER, 0);
         begin(8, 0);
         assertThat(led.log().lastStableOffset()).isZero();
 
         var reply =
                 write(
-                        marker(PRODUCER, 0, true, of(0), of(1)),
-                        marker(8, 0, false, of(0), new TopicPartition("gone", 3)));
+                        marker(PRODUCER, 0, true, partition(0), partition(1)),
+                        marker(8, 0, false, partition(0), new TopicPartition("gone", 3)));
 
         assertThat(errors(reply))
                 .containsExactly(
@@ -211,39 +211,39 @@ class TransactionMarkersTest {
     }
 
     @Test
-    void coordinatorsAndProducersThatWereReplacedAreFenced() {
+    void fencesStaleCoordinatorAndProducerEpochs() {
         begin(PRODUCER, 3);
-        write(marker(PRODUCER, 3, true, of(0)));
+        write(marker(PRODUCER, 3, true, partition(0)));
 
-        assertThat(errors(write(marker(PRODUCER, 3, true, of(0)).coordinatorEpoch(4))))
+        assertThat(errors(write(marker(PRODUCER, 3, true, partition(0)).coordinatorEpoch(4))))
                 .containsExactly(ErrorCode.TRANSACTION_COORDINATOR_FENCED);
-        assertThat(errors(write(marker(PRODUCER, 2, true, of(0)))))
+        assertThat(errors(write(marker(PRODUCER, 2, true, partition(0)))))
                 .containsExactly(ErrorCode.INVALID_PRODUCER_EPOCH);
         // With transaction version 2, a marker carries the next producer epoch.
         begin(PRODUCER, 3);
-        assertThat(errors(write(marker(PRODUCER, 3, true, of(0)).transactionVersion((byte) 2))))
+        assertThat(errors(write(marker(PRODUCER, 3, true, partition(0)).transactionVersion((byte) 2))))
                 .containsExactly(ErrorCode.INVALID_PRODUCER_EPOCH);
-        assertThat(errors(write(marker(PRODUCER, 4, true, of(0)).transactionVersion((byte) 2))))
+        assertThat(errors(write(marker(PRODUCER, 4, true, partition(0)).transactionVersion((byte) 2))))
                 .containsExactly(ErrorCode.NONE);
     }
 
     @Test
-    void aMarkerIsAnsweredWhenItIsReplicatedOrItsTimeIsUp() {
+    void respondsWhenMarkerIsReplicatedOrTimesOut() {
         begin(PRODUCER, 0);
         led.apply(registration(BROKER, 1, List.of(BROKER, 2), List.of(BROKER, 2)));
 
-        var first = write(marker(PRODUCER, 0, true, of(0)));
+        var first = write(marker(PRODUCER, 0, true, partition(0)));
         assertThat(first.end()).isEqualTo("waits");
         tasks.runForMs(TIMEOUT_MS);
         assertThat(errors(first)).containsExactly(ErrorCode.REQUEST_TIMED_OUT);
 
-        var again = write(marker(PRODUCER, 0, true, of(0)));
+        var again = write(marker(PRODUCER, 0, true, partition(0)));
         led.apply(registration(BROKER, 1, List.of(BROKER), List.of(BROKER)));
         tasks.runDue();
         assertThat(errors(again)).containsExactly(ErrorCode.NONE);
     }
 
-    private CaughtReply<TxnOffsetCommitResponse> commit(int version, int epoch, long offset) {
+    private CapturingResponder<TxnOffsetCommitResponse> commit(int version, int epoch, long offset) {
         var request =
                 new TxnOffsetCommitRequest()
                         .transactionalId("payments")
@@ -262,12 +262,12 @@ class TransactionMarkersTest {
         return connection.start(commits, version, request);
     }
 
-    private void answer(ErrorCode error) {
-        coordinator.answer(error);
+    private void respond(ErrorCode error) {
+        coordinator.respond(error);
         tasks.runDue();
     }
 
-    private static ErrorCode error(CaughtReply<TxnOffsetCommitResponse> reply, String topic) {
+    private static ErrorCode error(CapturingResponder<TxnOffsetCommitResponse> reply, String topic) {
         return reply.get().topics().stream()
                 .filter(each -> each.name().equals(topic))
                 .map(each -> ErrorCode.of(each.partitions().getFirst().errorCode()))
@@ -283,7 +283,7 @@ class TransactionMarkersTest {
         var request = new OffsetFetchRequest().requireStable(true).groups(List.of(group));
         var partition =
                 connection
-                        .ask(fetches, 9, request)
+                        .call(fetches, 9, request)
                         .groups()
                         .getFirst()
                         .topics()
@@ -294,9 +294,9 @@ class TransactionMarkersTest {
     }
 
     @Test
-    void offsetsCountOnceTheMarkerIsInTheLogOfTheirGroup() {
+    void offsetsBecomeStableOnceMarkerIsWritten() {
         var committed = commit(3, 0, 17);
-        assertThat(coordinator.answer(ErrorCode.NONE).topics().getFirst().name())
+        assertThat(coordinator.respond(ErrorCode.NONE).topics().getFirst().name())
                 .isEqualTo(InternalTopics.GROUP_OFFSETS);
         tasks.runDue();
         assertThat(error(committed, TOPIC)).isEqualTo(ErrorCode.NONE);
@@ -315,25 +315,25 @@ class TransactionMarkersTest {
     }
 
     @Test
-    void theCoordinatorOfTheTransactionIsAskedBeforeOffsetsAreCommitted() {
+    void verifiesTransactionBeforeCommittingOffsets() {
         var old = commit(1, 0, 17);
-        answer(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+        respond(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
         assertThat(error(old, TOPIC)).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
 
         var verified = commit(3, 0, 17);
-        answer(ErrorCode.TRANSACTION_ABORTABLE);
+        respond(ErrorCode.TRANSACTION_ABORTABLE);
         assertThat(error(verified, TOPIC)).isEqualTo(ErrorCode.INVALID_TXN_STATE);
 
         var added = commit(5, 0, 17);
-        assertThat(coordinator.answer(ErrorCode.NONE).verifyOnly()).isFalse();
+        assertThat(coordinator.respond(ErrorCode.NONE).verifyOnly()).isFalse();
         tasks.runDue();
         assertThat(error(added, TOPIC)).isEqualTo(ErrorCode.NONE);
     }
 
     @Test
-    void aProducerThatWasReplacedCommitsNoOffsets() {
+    void fencedProducerCannotCommitOffsets() {
         commit(3, 2, 17);
-        answer(ErrorCode.NONE);
+        respond(ErrorCode.NONE);
         write(marker(PRODUCER, 3, false, GROUPS));
 
         assertThat(error(commit(3, 2, 18), TOPIC)).isEqualTo(ErrorCode.INVALID_PRODUCER_EPOCH);
@@ -342,9 +342,9 @@ class TransactionMarkersTest {
 
     /// Apache Kafka's coordinator never completes the transaction after an unknown error.
     @Test
-    void aRequestThatFailsIsToComeAgain() {
+    void failedRequestReturnsRetriableError() {
         var request =
-                new WriteTxnMarkersRequest().markers(List.of(marker(PRODUCER, 0, true, of(0))));
+                new WriteTxnMarkersRequest().markers(List.of(marker(PRODUCER, 0, true, partition(0))));
 
         var failure = markers.failure(request, (short) 2);
 
@@ -354,7 +354,7 @@ class TransactionMarkersTest {
     }
 
     @Test
-    void markersForGroupsThatAreNotLedHereAreSentElsewhere() {
+    void returnsNotLeaderForResignedOffsetsPartition() {
         groups.onResignation(0);
         tasks.runDue();
 

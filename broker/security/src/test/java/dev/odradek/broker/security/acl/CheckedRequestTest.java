@@ -36,7 +36,7 @@ class CheckedRequestTest {
     private static final Principal ANN = new Principal("User", "ann");
 
     /// Denies every action.
-    private static final Authorizer REFUSING =
+    private static final Authorizer DENY_ALL =
             new Authorizer() {
                 @Override
                 public boolean allows(Client client, Action action) {
@@ -59,7 +59,7 @@ class CheckedRequestTest {
     /// minutes.
     @Test
     @Timeout(30)
-    void manyRefusalsInOneRequestCostNoMoreThanTheirNumber() {
+    void manyDenialsInOneRequestTakeLinearTime() {
         var request = new DescribeGroupsRequest();
         request.groups(
                 new ArrayList<>(IntStream.range(0, GROUPS).mapToObj(id -> "group-" + id).toList()));
@@ -68,7 +68,7 @@ class CheckedRequestTest {
                         Apis.DESCRIBE_GROUPS,
                         Apis.DESCRIBE_GROUPS.highestStableVersion(),
                         request,
-                        REFUSING,
+                        DENY_ALL,
                         new Client(
                                 Principal.ANONYMOUS,
                                 InetAddress.getLoopbackAddress(),
@@ -91,7 +91,7 @@ class CheckedRequestTest {
                         api,
                         (short) version,
                         request,
-                        REFUSING,
+                        DENY_ALL,
                         new Client(ANN, InetAddress.getLoopbackAddress(), api.key()),
                         new CheckedRequest.Cluster(image, false));
         checked.check(Rules.of(role, api));
@@ -99,7 +99,7 @@ class CheckedRequestTest {
     }
 
     @Test
-    void delegationTokensAreSeenByThoseWhomTheyConcern() {
+    void delegationTokensAreVisibleToOwnerAndRequester() {
         var delta = new ImageDelta(ClusterImage.EMPTY);
         var response = new DescribeDelegationTokenResponse();
         for (String owner : List.of("User:ann", "User:ben")) {
@@ -130,7 +130,7 @@ class CheckedRequestTest {
     }
 
     @Test
-    void aTokenForSomebodyElseTakesARight() {
+    void creatingTokenForAnotherUserRequiresPermission() {
         var own = new CreateDelegationTokenRequest();
         var others =
                 new CreateDelegationTokenRequest()

@@ -2,6 +2,8 @@ package dev.odradek.broker.security.acl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.odradek.metadata.ResourceType;
+import dev.odradek.metadata.AclOperation;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.wire.ApiKey;
 import java.io.IOException;

@@ -80,7 +80,7 @@ class ShareGroupRulesTest {
     }
 
     @Test
-    void aMemberThatNamesATopicItMayNotSeeIsRefused() {
+    void deniesHeartbeatThatSubscribesToUnauthorizedTopic() {
         var request = new ShareGroupHeartbeatRequest().groupId("g");
 
         assertThat(checked(Apis.SHARE_GROUP_HEARTBEAT, request).errorResponse()).isNull();
@@ -91,21 +91,21 @@ class ShareGroupRulesTest {
     }
 
     @Test
-    void ofAllOffsetsThoseOfOtherTopicsAreLeftOut() {
+    void describeAllOffsetsOmitsUnauthorizedTopics() {
         var request = new DescribeShareGroupOffsetsRequest();
         request.groups().add(new DescribeShareGroupOffsetsRequestGroup().groupId("g").topics(null));
 
-        var answer =
+        var result =
                 checked(Apis.DESCRIBE_SHARE_GROUP_OFFSETS, request)
                         .complete(offsets("g", "t", "secret"));
 
-        assertThat(answer.groups().getFirst().topics())
+        assertThat(result.groups().getFirst().topics())
                 .extracting(DescribeShareGroupOffsetsResponseTopic::topicName)
                 .containsExactly("t");
     }
 
     @Test
-    void offsetsThatAreAskedForAreRefusedOneByOne() {
+    void describeOffsetsDeniesEachUnauthorizedTopic() {
         var topics = new ArrayList<DescribeShareGroupOffsetsRequestTopic>();
         for (String name : List.of("secret", "t")) {
             topics.add(
@@ -119,17 +119,17 @@ class ShareGroupRulesTest {
 
         var checked = checked(Apis.DESCRIBE_SHARE_GROUP_OFFSETS, request);
         assertThat(topics).singleElement().matches(topic -> topic.topicName().equals("t"));
-        var answer = checked.complete(offsets("g", "t"));
+        var result = checked.complete(offsets("g", "t"));
 
-        var refused = answer.groups().getFirst().topics().getLast();
-        assertThat(refused.topicName()).isEqualTo("secret");
-        assertThat(refused.partitions().getFirst().partitionIndex()).isEqualTo(3);
-        assertThat(ErrorCode.of(refused.partitions().getFirst().errorCode()))
+        var denied = result.groups().getFirst().topics().getLast();
+        assertThat(denied.topicName()).isEqualTo("secret");
+        assertThat(denied.partitions().getFirst().partitionIndex()).isEqualTo(3);
+        assertThat(ErrorCode.of(denied.partitions().getFirst().errorCode()))
                 .isEqualTo(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     }
 
     @Test
-    void offsetsOfOtherTopicsAreNotAltered() {
+    void alterOffsetsDeniesUnauthorizedTopics() {
         var request = new AlterShareGroupOffsetsRequest().groupId("g");
         for (String name : List.of("secret", "t")) {
             var topic = new AlterShareGroupOffsetsRequestTopic().topicName(name);
@@ -137,18 +137,18 @@ class ShareGroupRulesTest {
             request.topics().add(topic);
         }
 
-        var answer =
+        var result =
                 checked(Apis.ALTER_SHARE_GROUP_OFFSETS, request)
                         .complete(new AlterShareGroupOffsetsResponse());
 
         assertThat(request.topics()).hasSize(1);
-        assertThat(answer.errorCode()).isZero();
-        assertThat(ErrorCode.of(answer.responses().getFirst().partitions().getFirst().errorCode()))
+        assertThat(result.errorCode()).isZero();
+        assertThat(ErrorCode.of(result.responses().getFirst().partitions().getFirst().errorCode()))
                 .isEqualTo(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     }
 
     @Test
-    void aGroupThatReadsAnotherTopicIsHidden() {
+    void describeDeniesGroupAssignedToUnauthorizedTopic() {
         var request = new ShareGroupDescribeRequest().groupIds(new ArrayList<>(List.of("g", "h")));
         var response = new ShareGroupDescribeResponse();
         for (String topic : List.of("t", "secret")) {
@@ -159,9 +159,9 @@ class ShareGroupRulesTest {
             response.groups().add(group);
         }
 
-        var answer = checked(Apis.SHARE_GROUP_DESCRIBE, request).complete(response);
+        var result = checked(Apis.SHARE_GROUP_DESCRIBE, request).complete(response);
 
-        assertThat(answer.groups())
+        assertThat(result.groups())
                 .extracting(group -> group.groupId() + " " + ErrorCode.of(group.errorCode()))
                 .containsExactly("reads t NONE", "reads secret TOPIC_AUTHORIZATION_FAILED");
     }

@@ -43,9 +43,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// No name starts with `*` or with a character that sorts before it. In Kafka's authorizer, a
 /// wildcard does not match the former, and with some ACLs a query for the latter never returns.
 class StandardAuthorizerAgreesWithKafkaTest {
-    private static final int QUESTIONS = Integer.getInteger("odradek.acl.questions", 20_000);
-    private static final int QUESTIONS_BETWEEN_CHANGES = 100;
-    private static final int CHANGES_OF_A_LIST = 10;
+    private static final int QUERIES = Integer.getInteger("odradek.acl.questions", 20_000);
+    private static final int QUERIES_BETWEEN_CHANGES = 100;
+    private static final int CHANGES_PER_ROUND = 10;
     private static final Principal SUPER_USER = new Principal("User", "root");
     private static final List<String> PRINCIPALS =
             List.of("User:alice", "User:bob:1", "Group:alice", "User:root");
@@ -55,24 +55,24 @@ class StandardAuthorizerAgreesWithKafkaTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void everyQuestionGetsTheSameAnswer(boolean allowsWithoutAcl) throws IOException {
+    void everyDecisionMatchesKafka(boolean allowsWithoutAcl) throws IOException {
         long seed = Long.getLong("seed", 1);
         var random = new Random(seed);
         int allowed = 0;
-        int asked = 0;
-        while (asked < QUESTIONS / 2) {
-            try (var lists = new Lists(allowsWithoutAcl)) {
-                for (int change = 0; change < CHANGES_OF_A_LIST; change++) {
-                    lists.change(random);
-                    for (int i = 0; i < QUESTIONS_BETWEEN_CHANGES; i++) {
-                        allowed += lists.ask(random, seed) ? 1 : 0;
-                        asked++;
+        int queries = 0;
+        while (queries < QUERIES / 2) {
+            try (var authorizers = new AuthorizerPair(allowsWithoutAcl)) {
+                for (int change = 0; change < CHANGES_PER_ROUND; change++) {
+                    authorizers.change(random);
+                    for (int i = 0; i < QUERIES_BETWEEN_CHANGES; i++) {
+                        allowed += authorizers.compareRandomQuery(random, seed) ? 1 : 0;
+                        queries++;
                     }
                 }
             }
         }
 
-        assertThat(allowed).as("both allowed and denied decisions").isBetween(asked / 10, asked * 9 / 10);
+        assertThat(allowed).as("both allowed and denied decisions").isBetween(queries / 10, queries * 9 / 10);
     }
 
     private static <T> T oneOf(List<T> all, Random random) {
@@ -94,7 +94,7 @@ class StandardAuthorizerAgreesWithKafkaTest {
     }
 
     /// Both authorizers, loaded with the same ACLs.
-    private static final class Lists implements AutoCloseable {
+    private static final class AuthorizerPair implements AutoCloseable {
         private final StandardAuthorizer ours;
         private final org.apache.kafka.metadata.authorizer.StandardAuthorizer theirs =
                 new org.apache.kafka.metadata.authorizer.StandardAuthorizer();
@@ -103,7 +103,7 @@ class StandardAuthorizerAgreesWithKafkaTest {
         private ClusterImage image = ClusterImage.EMPTY;
         private long offset;
 
-        Lists(boolean allowsWithoutAcl) {
+        AuthorizerPair(boolean allowsWithoutAcl) {
             ours =
                     new StandardAuthorizer(
                             new AuthorizerSettings(Set.of(SUPER_USER), allowsWithoutAcl));
@@ -127,7 +127,7 @@ class StandardAuthorizerAgreesWithKafkaTest {
                     entries.remove(id);
                     delta.replay(
                             VersionedRecord.of(new RemoveAccessControlEntryRecord().id(id), 0));
-                    theirs.removeAcl(kafkas(id));
+                    theirs.removeAcl(toKafka(id));
                 }
             }
             for (int count = random.nextInt(12); count > 0; count--) {
@@ -136,7 +136,7 @@ class StandardAuthorizerAgreesWithKafkaTest {
                     var id = new Uuid(random.nextLong(), random.nextLong());
                     entries.put(id, entry);
                     delta.replay(VersionedRecord.of(entry.toRecord(id), 0));
-                    theirs.addAcl(kafkas(id), kafkas(entry));
+                    theirs.addAcl(toKafka(id), toKafka(entry));
                 }
             }
             image = delta.apply(new Provenance(++offset, 1, 0));
@@ -156,12 +156,12 @@ class StandardAuthorizerAgreesWithKafkaTest {
                     (random.nextInt(4) == 0 ? PermissionType.DENY : PermissionType.ALLOW).code());
         }
 
-        private static org.apache.kafka.common.Uuid kafkas(Uuid id) {
+        private static org.apache.kafka.common.Uuid toKafka(Uuid id) {
             return new org.apache.kafka.common.Uuid(
                     id.mostSignificantBits(), id.leastSignificantBits());
         }
 
-        private static StandardAcl kafkas(AclEntry entry) {
+        private static StandardAcl toKafka(AclEntry entry) {
             return new StandardAcl(
                     org.apache.kafka.common.resource.ResourceType.fromCode(entry.resourceType()),
                     entry.resourceName(),
@@ -172,7 +172,7 @@ class StandardAuthorizerAgreesWithKafkaTest {
                     AclPermissionType.fromCode(entry.permissionType()));
         }
 
-        boolean ask(Random random, long seed) {
+        boolean compareRandomQuery(Random random, long seed) {
             var principal = Principal.parse(oneOf(PRINCIPALS, random));
             var client =
                     new Client(
@@ -196,7 +196,7 @@ class StandardAuthorizerAgreesWithKafkaTest {
                             type,
                             action.name(),
                             org.apache.kafka.common.resource.PatternType.LITERAL);
-            var kafkas =
+            var toKafka =
                     new org.apache.kafka.server.authorizer.Action(
                             operation, pattern, 1, true, false);
 
@@ -204,7 +204,7 @@ class StandardAuthorizerAgreesWithKafkaTest {
             assertThat(isAllowed)
                     .as("seed %d: %s %s with ACLs %s", seed, client, action, entries.values())
                     .isEqualTo(
-                            theirs.authorize(context, List.of(kafkas)).getFirst()
+                            theirs.authorize(context, List.of(toKafka)).getFirst()
                                     == AuthorizationResult.ALLOWED);
             assertThat(ours.allowsAny(client, action.operation(), action.resource()))
                     .as("seed %d: %s any resource for %s with ACLs %s", seed, client, action, entries.values())

@@ -1,6 +1,6 @@
 package dev.odradek.broker.security.quota;
 
-import static dev.odradek.broker.security.quota.SetQuotas.ANY;
+import static dev.odradek.broker.security.quota.TestQuotas.ANY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -53,7 +53,7 @@ class ClientQuotasTest {
     private final ClientQuotas quotas =
             new ClientQuotas(
                     clock, BrokerConfig.of(QuickStart.properties(Path.of("data"), List.of())));
-    private final SetQuotas set = new SetQuotas(quotas::onImage);
+    private final TestQuotas set = new TestQuotas(quotas::onImage);
     private final TestConnection broker = new TestConnection(tasks, ListenerRole.BROKER);
     private long bytes;
 
@@ -70,22 +70,22 @@ class ClientQuotasTest {
     }
 
     /// Produces indefinitely, honoring the throttle time of each response.
-    private void produceOn(String clientId) {
+    private void produceContinuously(String clientId) {
         bytes += BATCH_BYTES;
-        clients.schedule(ROUND_TRIP_MS + produce(clientId, BATCH_BYTES), () -> produceOn(clientId));
+        clients.schedule(ROUND_TRIP_MS + produce(clientId, BATCH_BYTES), () -> produceContinuously(clientId));
     }
 
-    private void fetchOn(String clientId, int batchBytes) {
+    private void fetchContinuously(String clientId, int batchBytes) {
         var request = new FetchRequest().maxBytes(50_000_000);
         Charge charge = begin(clientId, request, 100);
         int found = Math.max(1, request.maxBytes() / batchBytes) * batchBytes;
         bytes += found;
         clients.schedule(
                 ROUND_TRIP_MS + charge.completed(fetched(found)),
-                () -> fetchOn(clientId, batchBytes));
+                () -> fetchContinuously(clientId, batchBytes));
     }
 
-    private void shareFetchOn(String clientId) {
+    private void shareFetchContinuously(String clientId) {
         var request = new ShareFetchRequest().maxBytes(50_000_000);
         Charge charge = begin(clientId, request, 100);
         int found = Math.max(1, request.maxBytes() / BATCH_BYTES) * BATCH_BYTES;
@@ -94,16 +94,16 @@ class ClientQuotasTest {
         var topic = new ShareFetchResponse.ShareFetchableTopicResponse();
         topic.partitions().add(new ShareFetchResponse.PartitionData().records(records));
         var response = new ShareFetchResponse().responses(List.of(topic));
-        clients.schedule(ROUND_TRIP_MS + charge.completed(response), () -> shareFetchOn(clientId));
+        clients.schedule(ROUND_TRIP_MS + charge.completed(response), () -> shareFetchContinuously(clientId));
     }
 
     @Test
-    void membersOfShareGroupsKeepToTheQuotaOfConsumers() {
+    void shareFetchIsLimitedByFetchQuota() {
         set.set(ANY, "app", QuotaKind.FETCH, QUOTA);
 
-        shareFetchOn("app");
+        shareFetchContinuously("app");
 
-        isWithinFivePercent();
+        assertRateWithinFivePercentOfQuota();
     }
 
     private static FetchResponse fetched(int sizeBytes) {
@@ -113,7 +113,7 @@ class ClientQuotasTest {
         return new FetchResponse().responses(List.of(topic));
     }
 
-    private void isWithinFivePercent() {
+    private void assertRateWithinFivePercentOfQuota() {
         tasks.runForMs(TEST_MS);
         double perSecond = bytes * 1000.0 / TEST_MS;
         assertThat(perSecond).isCloseTo(QUOTA, within(0.05 * QUOTA));
@@ -121,37 +121,37 @@ class ClientQuotasTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 10})
-    void producersTogetherKeepToTheirQuotaFromTheStart(int connections) {
+    void producersStayWithinSharedQuotaFromStart(int connections) {
         set.set(ANY, "app", QuotaKind.PRODUCE, QUOTA);
         for (int i = 0; i < connections; i++) {
-            clients.execute(() -> produceOn("app"));
+            clients.execute(() -> produceContinuously("app"));
         }
-        isWithinFivePercent();
+        assertRateWithinFivePercentOfQuota();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 10})
-    void consumersTogetherKeepToTheirQuotaFromTheStart(int connections) {
+    void consumersStayWithinSharedQuotaFromStart(int connections) {
         set.set(ANY, "app", QuotaKind.FETCH, QUOTA);
         for (int i = 0; i < connections; i++) {
-            clients.execute(() -> fetchOn("app", BATCH_BYTES));
+            clients.execute(() -> fetchContinuously("app", BATCH_BYTES));
         }
-        isWithinFivePercent();
+        assertRateWithinFivePercentOfQuota();
     }
 
     @Test
-    void aBatchLargerThanTheQuotaStillArrives() {
+    void deliversBatchLargerThanQuota() {
         set.set(ANY, "app", QuotaKind.FETCH, QUOTA);
-        clients.execute(() -> fetchOn("app", QUOTA));
+        clients.execute(() -> fetchContinuously("app", QUOTA));
         tasks.runForMs(TEST_MS);
 
         assertThat(bytes).isBetween(30L * QUOTA, 32L * QUOTA);
     }
 
     @Test
-    void theFlowIsEven() {
+    void throttledThroughputIsSteady() {
         set.set(ANY, "app", QuotaKind.PRODUCE, QUOTA);
-        clients.execute(() -> produceOn("app"));
+        clients.execute(() -> produceContinuously("app"));
         tasks.runForMs(2_000);
         for (int second = 0; second < 30; second++) {
             long before = bytes;
@@ -161,9 +161,9 @@ class ClientQuotasTest {
     }
 
     @Test
-    void itIsToldWhatIsUsedAndHowLongClientsWait() {
+    void reportsUsageAndThrottleTime() {
         set.set(ANY, "app", QuotaKind.PRODUCE, QUOTA);
-        clients.execute(() -> produceOn("app"));
+        clients.execute(() -> produceContinuously("app"));
         tasks.runForMs(TEST_MS);
         produce("app", 5 * QUOTA);
 
@@ -179,7 +179,7 @@ class ClientQuotasTest {
     }
 
     @Test
-    void clientsOfADefaultDoNotShareIt() {
+    void defaultQuotaAppliesToEachClientSeparately() {
         set.set(ANY, null, QuotaKind.PRODUCE, QUOTA);
         assertThat(produce("one", 11 * QUOTA)).isEqualTo(10_000);
         assertThat(produce("two", 2 * QUOTA)).isEqualTo(1_000);
@@ -187,7 +187,7 @@ class ClientQuotasTest {
     }
 
     @Test
-    void aChangedQuotaCountsAtOnceAndARemovedOneNoLonger() {
+    void quotaChangeAndRemovalApplyImmediately() {
         set.set(ANY, "app", QuotaKind.PRODUCE, QUOTA);
         assertThat(produce("app", 101 * QUOTA)).isEqualTo(100_000);
 
@@ -200,7 +200,7 @@ class ClientQuotasTest {
     }
 
     @Test
-    void whoWantsNoAnswerWaitsForBytesButNotForTime() {
+    void requestWithoutResponseIsThrottledForBytesButNotRequestTime() {
         set.set(ANY, "app", QuotaKind.REQUEST, 1);
         assertThat(work("app", 10_000, null)).isZero();
 
@@ -219,7 +219,7 @@ class ClientQuotasTest {
     /// As in Kafka, usage is measured over eleven one-second windows, and the throttle time is at
     /// most one window.
     @Test
-    void timeInHandlersCountsAndTheWaitForItIsShort() {
+    void requestQuotaCountsHandlerTimeAndCapsThrottleTime() {
         set.set("ANONYMOUS", ANY, QuotaKind.REQUEST, 10);
         assertThat(work("app", 1_100, new MetadataResponse())).isZero();
         assertThat(work("another", 300, new MetadataResponse())).isEqualTo(1_000);
@@ -228,7 +228,7 @@ class ClientQuotasTest {
     }
 
     @Test
-    void nodesAreExempt() {
+    void interNodeRequestsAreExempt() {
         set.set(ANY, null, QuotaKind.FETCH, 1);
         set.set(ANY, null, QuotaKind.REQUEST, 1);
         var controller = new TestConnection(tasks, ListenerRole.CONTROLLER);
@@ -243,7 +243,7 @@ class ClientQuotasTest {
     }
 
     @Test
-    void anyNumberOfClientIdsIsForgottenAgain() {
+    void evictsLimitersOfIdleClientIds() {
         set.set(ANY, null, QuotaKind.PRODUCE, QUOTA);
         for (int i = 0; i < 30_000; i++) {
             produce("client-" + i, 1_000);
@@ -277,7 +277,7 @@ class ClientQuotasTest {
 
     /// The quota allows a burst of 11 seconds' worth of mutations, like Kafka's token bucket.
     @Test
-    void newClientsAreRefusedOnceTheirQuotaIsUsedUp() {
+    void rejectsNewClientsThatExceedMutationQuota() {
         set.set("admin", ANY, QuotaKind.MUTATION, 2);
         MutationQuota first = mutations(6, false);
         assertThat(first.take(22).isFailure()).isFalse();
@@ -292,7 +292,7 @@ class ClientQuotasTest {
     }
 
     @Test
-    void oldClientsAreNotRefusedButWait() {
+    void throttlesOldClientsInsteadOfRejectingThem() {
         set.set("admin", ANY, QuotaKind.MUTATION, 2);
         MutationQuota quota = mutations(5, false);
         assertThat(quota.take(22).isFailure()).isFalse();
@@ -306,7 +306,7 @@ class ClientQuotasTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"alice", "CN=app,O=Shop Inc", "a+b*c@EXAMPLE.COM", "m\u00fcller/host_1~%"})
-    void mbeansWriteUsersAndClientIdsAsKafkaDoes(String user) {
+    void mbeanNamesSanitizeUsersAndClientIdsLikeKafka(String user) {
         String clientId = "app:1*";
         broker.state().principal(new Principal("User", user));
         set.set(user, clientId, QuotaKind.PRODUCE, QUOTA);

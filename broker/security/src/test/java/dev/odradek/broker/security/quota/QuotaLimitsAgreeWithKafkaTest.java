@@ -29,15 +29,15 @@ class QuotaLimitsAgreeWithKafkaTest {
     private static final int CHANGES = 25;
 
     private static final List<@Nullable String> USERS =
-            Arrays.asList(SetQuotas.ANY, null, "alice", "bob");
+            Arrays.asList(TestQuotas.ANY, null, "alice", "bob");
     private static final List<@Nullable String> CLIENT_IDS =
-            Arrays.asList(SetQuotas.ANY, null, "one", "two");
+            Arrays.asList(TestQuotas.ANY, null, "one", "two");
 
     private final Random random = new Random(SEED);
-    private final SetQuotas quotas = new SetQuotas((_, _) -> {});
+    private final TestQuotas quotas = new TestQuotas((_, _) -> {});
 
     @Test
-    void theSameQuotaHoldsForTheSameClients() {
+    void quotaResolutionMatchesKafka() {
         for (int run = 0; run < RUNS; run++) {
             var kafka =
                     new ClientQuotaManager(
@@ -59,7 +59,7 @@ class QuotaLimitsAgreeWithKafkaTest {
     private void change(ClientQuotaManager kafka, List<Runnable> removals) {
         String user = USERS.get(random.nextInt(USERS.size()));
         String clientId = CLIENT_IDS.get(random.nextInt(CLIENT_IDS.size()));
-        if (SetQuotas.ANY.equals(user) && SetQuotas.ANY.equals(clientId)) {
+        if (TestQuotas.ANY.equals(user) && TestQuotas.ANY.equals(clientId)) {
             return;
         }
         if (random.nextInt(3) == 0) {
@@ -81,15 +81,15 @@ class QuotaLimitsAgreeWithKafkaTest {
                 SharedQuota quota = ours.of(user, clientId);
                 var principal = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user);
                 double limit = kafka.quota(principal, clientId).bound();
-                String whose = "seed %d, user %s, client id %s, quotas %s";
+                String description = "seed %d, user %s, client id %s, quotas %s";
                 Object[] details = {SEED, user, clientId, quotas.image().clientQuotas()};
                 assertThat(quota == null ? Long.MAX_VALUE : quota.perSecond())
-                        .as(whose, details)
+                        .as(description, details)
                         .isEqualTo(limit);
                 if (quota != null) {
                     var session = new Session(principal, InetAddress.getLoopbackAddress());
                     assertThat(Map.of("user", quota.user(), "client-id", quota.clientId()))
-                            .as(whose, details)
+                            .as(description, details)
                             .isEqualTo(
                                     kafka.getOrCreateQuotaSensors(session, clientId).metricTags());
                 }
@@ -98,7 +98,7 @@ class QuotaLimitsAgreeWithKafkaTest {
     }
 
     private static Optional<ConfigEntity> userEntity(@Nullable String user) {
-        if (SetQuotas.ANY.equals(user)) {
+        if (TestQuotas.ANY.equals(user)) {
             return Optional.empty();
         }
         return Optional.of(
@@ -108,7 +108,7 @@ class QuotaLimitsAgreeWithKafkaTest {
     }
 
     private static Optional<ConfigEntity> clientEntity(@Nullable String clientId) {
-        if (SetQuotas.ANY.equals(clientId)) {
+        if (TestQuotas.ANY.equals(clientId)) {
             return Optional.empty();
         }
         return Optional.of(

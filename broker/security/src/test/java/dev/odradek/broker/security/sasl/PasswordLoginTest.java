@@ -95,13 +95,13 @@ class PasswordLoginTest {
     }
 
     @Test
-    void otherMechanismsHaveNoPasswords() {
+    void otherMechanismsOfferNoPasswordLogin() {
         assertThat(logins("OAUTHBEARER", () -> _ -> new ServerExchange.Rejected(null, ""), 0))
                 .isEmpty();
     }
 
     @Test
-    void endsWhenThePasswordChangesOrTheUserIsDeleted() {
+    void isInvalidatedByPasswordChangeOrUserDeletion() {
         setPassword("alice", "old");
         VerifiedPassword old = verified(scram(0), "alice", "old");
         setPassword("bob", "other");
@@ -116,7 +116,7 @@ class PasswordLoginTest {
     }
 
     @Test
-    void endsAfterConnectionsMaxReauthMs() {
+    void expiresAfterConnectionsMaxReauthMs() {
         setPassword("alice", "secret");
         VerifiedPassword password = verified(scram(5_000), "alice", "secret");
         tasks.runForMs(5_000);
@@ -128,7 +128,7 @@ class PasswordLoginTest {
     }
 
     @Test
-    void endsWhenATokenInPlaceOfThePasswordExpires() {
+    void expiresWithTokenUsedAsPassword() {
         VerifiedPassword token = verified(plugin(clock.wallMs() + 300), "alice", "token");
         assertThat(token.isInvalid()).isFalse();
 
@@ -138,7 +138,7 @@ class PasswordLoginTest {
     }
 
     @Test
-    void endsWhenAPluginNoLongerAcceptsThePassword() {
+    void isInvalidatedWhenPluginRejectsPassword() {
         VerifiedPassword password =
                 verified(plugin(ServerExchange.Accepted.NEVER), "alice", "secret");
         tasks.runForMs(VerifiedPassword.RECHECK_MS);

@@ -57,20 +57,20 @@ class PlainServerTest {
                 "|alice|alice-secret|",
                 "|a|b|c|d",
             })
-    void kafkasAnswersAreGiven(String text) {
+    void outcomeMatchesKafka(String text) {
         byte[] token = text.replace('|', '\0').getBytes(UTF_8);
 
         String ours =
                 switch (SERVER.next(token)) {
                     case Accepted accepted -> accepted.principal().name();
-                    case Rejected refused -> "rejected: " + refused.errorMessage();
+                    case Rejected rejected -> "rejected: " + rejected.errorMessage();
                     case ServerExchange.Challenge _ -> "a challenge";
                 };
 
-        assertThat(ours).isEqualTo(kafkas(token));
+        assertThat(ours).isEqualTo(kafkaOutcome(token));
     }
 
-    private static String kafkas(byte[] token) {
+    private static String kafkaOutcome(byte[] token) {
         var users = new PlainServerCallbackHandler();
         users.configure(
                 Map.of(),

@@ -56,7 +56,7 @@ class SaslAuthenticatorTest {
     private static final int SESSION_MS = 10_000;
     private static final String ALICE = "\0alice\0alice-secret";
     private static final String BOB = "\0bob\0bob-secret";
-    private static final String BREAKING = "breaks the mechanism";
+    private static final String THROWING_TOKEN = "breaks the mechanism";
 
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
@@ -65,7 +65,7 @@ class SaslAuthenticatorTest {
     private final List<String> events = new ArrayList<>();
     private final List<String> reported = new ArrayList<>();
     private final Workers workers = new Workers();
-    private int judged;
+    private int verifiedTokens;
     private Authenticator authenticator = listener(0);
 
     /// A worker pool that can simulate being busy with other tasks.
@@ -88,7 +88,7 @@ class SaslAuthenticatorTest {
             }
         }
 
-        void takeTurns() {
+        void runQueuedTasks() {
             isBusy = false;
             waiting.forEach(pool::execute);
             waiting.clear();
@@ -119,8 +119,8 @@ class SaslAuthenticatorTest {
                         return new ServerExchange() {
                             @Override
                             public Outcome next(byte[] token) {
-                                judged++;
-                                if (new String(token, UTF_8).equals(BREAKING)) {
+                                verifiedTokens++;
+                                if (new String(token, UTF_8).equals(THROWING_TOKEN)) {
                                     throw new IllegalStateException("broken");
                                 }
                                 return plain.next(token);
@@ -166,23 +166,23 @@ class SaslAuthenticatorTest {
     }
 
     /// Records how a request is completed. The outcome fields are unset until then.
-    private static final class Slot implements ResponseSlot {
-        boolean isTaken;
-        @Nullable OutgoingResponse answer;
+    private static final class RecordingSlot implements ResponseSlot {
+        boolean isIntercepted;
+        @Nullable OutgoingResponse response;
         @Nullable CloseReason closed;
-        boolean hasNoAnswer;
+        boolean hasNoResponse;
 
         @Override
         public void releaseFrame() {}
 
         @Override
         public void respond(OutgoingResponse given) {
-            answer = given;
+            response = given;
         }
 
         @Override
         public void completeWithoutResponse() {
-            hasNoAnswer = true;
+            hasNoResponse = true;
         }
 
         @Override
@@ -191,18 +191,18 @@ class SaslAuthenticatorTest {
         }
 
         <R extends Message> R body(Class<R> type) {
-            return type.cast(requireNonNull(answer).body());
+            return type.cast(requireNonNull(response).body());
         }
     }
 
-    private Slot send(ByteBuf frame) {
-        var slot = new Slot();
-        connection.loop().execute(() -> slot.isTaken = authenticator.intercept(frame, slot));
+    private RecordingSlot send(ByteBuf frame) {
+        var slot = new RecordingSlot();
+        connection.loop().execute(() -> slot.isIntercepted = authenticator.intercept(frame, slot));
         tasks.runDue();
         return slot;
     }
 
-    private Slot send(Api<?, ?> api, int version, Message request) {
+    private RecordingSlot send(Api<?, ?> api, int version, Message request) {
         return send(frame(api, version, request));
     }
 
@@ -218,25 +218,25 @@ class SaslAuthenticatorTest {
         return frame;
     }
 
-    private Slot handshake(int version, String mechanism) {
+    private RecordingSlot handshake(int version, String mechanism) {
         return send(Apis.SASL_HANDSHAKE, version, new SaslHandshakeRequest().mechanism(mechanism));
     }
 
-    private Slot authenticate(String token) {
+    private RecordingSlot authenticate(String token) {
         return send(
                 Apis.SASL_AUTHENTICATE,
                 2,
                 new SaslAuthenticateRequest().authBytes(token.getBytes(UTF_8)));
     }
 
-    private Slot ordinary() {
+    private RecordingSlot sendMetadata() {
         return send(Apis.METADATA, 9, new MetadataRequest());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"PLAIN", "SLOW"})
-    void aClientLogsInAndIsServed(String mechanism) {
-        assertThat(send(Apis.API_VERSIONS, 3, new ApiVersionsRequest()).isTaken).isFalse();
+    void servesClientAfterAuthentication(String mechanism) {
+        assertThat(send(Apis.API_VERSIONS, 3, new ApiVersionsRequest()).isIntercepted).isFalse();
         var offered = handshake(1, mechanism).body(SaslHandshakeResponse.class);
         assertThat(offered.errorCode()).isZero();
         assertThat(offered.mechanisms()).containsExactlyInAnyOrder("PLAIN", "SLOW");
@@ -248,45 +248,45 @@ class SaslAuthenticatorTest {
         assertThat(accepted.sessionLifetimeMs()).isZero();
         assertThat(connection.principal()).isEqualTo(new Principal("User", "alice"));
         assertThat(events).containsExactly("open");
-        assertThat(ordinary().isTaken).isFalse();
-        assertThat(handshake(1, "PLAIN").isTaken).as("a second handshake").isFalse();
+        assertThat(sendMetadata().isIntercepted).isFalse();
+        assertThat(handshake(1, "PLAIN").isIntercepted).as("a second handshake").isFalse();
         tasks.runForMs(100_000);
         assertThat(events).containsExactly("open");
     }
 
     @Test
-    void tokensAreBareAfterTheOldHandshake() {
+    void acceptsRawTokensAfterHandshakeV0() {
         handshake(0, "PLAIN");
 
-        Slot slot = send(Unpooled.copiedBuffer(ALICE, UTF_8));
+        RecordingSlot slot = send(Unpooled.copiedBuffer(ALICE, UTF_8));
 
         assertThat(slot.body(RawSaslToken.class).token()).isEmpty();
         assertThat(connection.principal()).isEqualTo(new Principal("User", "alice"));
     }
 
     @Test
-    void aBareTokenThatIsWrongHasNoAnswer() {
+    void sendsNoResponseToInvalidRawToken() {
         handshake(0, "PLAIN");
-        Slot slot = send(Unpooled.copiedBuffer("\0alice\0wrong", UTF_8));
+        RecordingSlot slot = send(Unpooled.copiedBuffer("\0alice\0wrong", UTF_8));
         tasks.runForMs(DELAY_MS);
 
-        assertThat(slot.hasNoAnswer).isTrue();
+        assertThat(slot.hasNoResponse).isTrue();
         assertThat(events).singleElement().asString().startsWith("rejected: PLAIN authentication failed");
     }
 
     @Test
-    void aWrongPasswordIsAnsweredAfterAPause() {
+    void delaysResponseToInvalidPassword() {
         handshake(1, "PLAIN");
-        Slot slot = authenticate("\0alice\0wrong");
+        RecordingSlot slot = authenticate("\0alice\0wrong");
         tasks.runForMs(DELAY_MS - 1);
-        assertThat(slot.answer).isNull();
+        assertThat(slot.response).isNull();
         assertThat(events).isEmpty();
 
         tasks.runForMs(1);
 
-        var refused = slot.body(SaslAuthenticateResponse.class);
-        assertThat(refused.errorCode()).isEqualTo(ErrorCode.SASL_AUTHENTICATION_FAILED.code());
-        assertThat(refused.errorMessage())
+        var rejected = slot.body(SaslAuthenticateResponse.class);
+        assertThat(rejected.errorCode()).isEqualTo(ErrorCode.SASL_AUTHENTICATION_FAILED.code());
+        assertThat(rejected.errorMessage())
                 .isEqualTo("Authentication failed: Invalid username or password");
         assertThat(events)
                 .containsExactly("rejected: PLAIN authentication failed: invalid password for user" + " \"alice\"");
@@ -294,27 +294,27 @@ class SaslAuthenticatorTest {
     }
 
     @Test
-    void anUnknownMechanismIsAnsweredWithThoseThatAreThere() {
-        Slot slot = handshake(1, "GSSAPI");
+    void unsupportedMechanismResponseListsEnabledMechanisms() {
+        RecordingSlot slot = handshake(1, "GSSAPI");
         tasks.runForMs(DELAY_MS);
 
-        var refused = slot.body(SaslHandshakeResponse.class);
-        assertThat(refused.errorCode()).isEqualTo(ErrorCode.UNSUPPORTED_SASL_MECHANISM.code());
-        assertThat(refused.mechanisms()).containsExactlyInAnyOrder("PLAIN", "SLOW");
+        var rejected = slot.body(SaslHandshakeResponse.class);
+        assertThat(rejected.errorCode()).isEqualTo(ErrorCode.UNSUPPORTED_SASL_MECHANISM.code());
+        assertThat(rejected.mechanisms()).containsExactlyInAnyOrder("PLAIN", "SLOW");
         assertThat(events).hasSize(1);
     }
 
     @Test
-    void nothingElseIsServedBeforeTheLogin() {
-        Slot slot = ordinary();
+    void closesOnOtherRequestBeforeAuthentication() {
+        RecordingSlot slot = sendMetadata();
 
-        assertThat(slot.isTaken).isTrue();
+        assertThat(slot.isIntercepted).isTrue();
         assertThat(slot.closed).isEqualTo(CloseReason.AUTHENTICATION);
     }
 
     @Test
-    void versionsAreToldOnce() {
-        assertThat(send(Apis.API_VERSIONS, 0, new ApiVersionsRequest()).isTaken).isFalse();
+    void acceptsApiVersionsOnlyOnce() {
+        assertThat(send(Apis.API_VERSIONS, 0, new ApiVersionsRequest()).isIntercepted).isFalse();
 
         assertThat(send(Apis.API_VERSIONS, 0, new ApiVersionsRequest()).closed)
                 .isEqualTo(CloseReason.AUTHENTICATION);
@@ -331,10 +331,10 @@ class SaslAuthenticatorTest {
         }
         handshake(1, "PLAIN");
 
-        Slot slot = send(Apis.HEARTBEAT, 0, new HeartbeatRequest().groupId("g"));
+        RecordingSlot slot = send(Apis.HEARTBEAT, 0, new HeartbeatRequest().groupId("g"));
         tasks.runForMs(DELAY_MS);
 
-        assertThat(slot.isTaken).isTrue();
+        assertThat(slot.isIntercepted).isTrue();
         assertThat(slot.body(HeartbeatResponse.class).errorCode()).isEqualTo((short) 34);
         assertThat(events)
                 .containsExactly(
@@ -344,8 +344,8 @@ class SaslAuthenticatorTest {
 
     @Test
     void acceptsApiVersionsAgainUntilTheSoftwareNameIsValid() {
-        assertThat(send(Apis.API_VERSIONS, 3, new ApiVersionsRequest()).isTaken).isFalse();
-        assertThat(send(Apis.API_VERSIONS, 3, new ApiVersionsRequest()).isTaken).isFalse();
+        assertThat(send(Apis.API_VERSIONS, 3, new ApiVersionsRequest()).isIntercepted).isFalse();
+        assertThat(send(Apis.API_VERSIONS, 3, new ApiVersionsRequest()).isIntercepted).isFalse();
 
         connection.software(new ClientSoftware("client", "1.0"));
 
@@ -357,7 +357,7 @@ class SaslAuthenticatorTest {
     void rejectsASecondHandshake() {
         handshake(1, "PLAIN");
 
-        Slot slot = handshake(1, "PLAIN");
+        RecordingSlot slot = handshake(1, "PLAIN");
         tasks.runForMs(DELAY_MS);
 
         assertThat(slot.body(SaslHandshakeResponse.class).errorCode()).isEqualTo((short) 34);
@@ -370,21 +370,21 @@ class SaslAuthenticatorTest {
         handshake(1, "PLAIN");
         ByteBuf frame = frame(Apis.API_VERSIONS, Math.min(version, 3), new ApiVersionsRequest());
 
-        Slot slot = send(frame.setShort(Short.BYTES, version));
+        RecordingSlot slot = send(frame.setShort(Short.BYTES, version));
         tasks.runForMs(DELAY_MS);
 
         assertThat(slot.body(ApiVersionsResponse.class).errorCode()).isEqualTo((short) 34);
-        assertThat(requireNonNull(slot.answer).bodyVersion()).isEqualTo(responseVersion);
+        assertThat(requireNonNull(slot.response).bodyVersion()).isEqualTo(responseVersion);
     }
 
     @Test
     void sendsNoResponseToAProduceWithoutAcks() {
         handshake(1, "PLAIN");
 
-        Slot slot = send(Apis.PRODUCE, 9, new ProduceRequest().acks((short) 0));
+        RecordingSlot slot = send(Apis.PRODUCE, 9, new ProduceRequest().acks((short) 0));
         tasks.runForMs(DELAY_MS);
 
-        assertThat(slot.hasNoAnswer).isTrue();
+        assertThat(slot.hasNoResponse).isTrue();
         assertThat(events).singleElement().asString().startsWith("rejected");
     }
 
@@ -393,7 +393,7 @@ class SaslAuthenticatorTest {
     void closesOnAMalformedRequestAfterTheHandshake(String hex) {
         handshake(1, "PLAIN");
 
-        Slot slot = send(Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex)));
+        RecordingSlot slot = send(Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex)));
 
         assertThat(slot.closed).isEqualTo(CloseReason.MALFORMED);
     }
@@ -412,15 +412,15 @@ class SaslAuthenticatorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "11", "001100", "00110001", "0011000900000001FFFF0000"})
-    void whatIsNoLoginClosesTheConnection(String hex) {
-        Slot slot = send(Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex)));
+    void closesOnMalformedRequestBeforeHandshake(String hex) {
+        RecordingSlot slot = send(Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex)));
 
-        assertThat(slot.isTaken).isTrue();
+        assertThat(slot.isIntercepted).isTrue();
         assertThat(slot.closed).isNotNull();
     }
 
     @Test
-    void whoDoesNotLogInIsSentAway() {
+    void rejectsClientAfterAuthenticationTimeout() {
         tasks.runForMs(29_999);
         assertThat(events).isEmpty();
 
@@ -430,29 +430,29 @@ class SaslAuthenticatorTest {
     }
 
     @Test
-    void aTokenMayWaitForItsTurnLongerThanAClientMayTake() {
+    void waitingForWorkerDoesNotCountTowardTimeout() {
         handshake(1, "SLOW");
         workers.isBusy = true;
-        Slot slot = authenticate(ALICE);
+        RecordingSlot slot = authenticate(ALICE);
         tasks.runForMs(100_000);
         assertThat(events).isEmpty();
 
-        workers.takeTurns();
+        workers.runQueuedTasks();
 
         assertThat(slot.body(SaslAuthenticateResponse.class).errorCode()).isZero();
         assertThat(events).containsExactly("open");
     }
 
     @Test
-    void nothingIsDoneForAClientThatIsGone() {
+    void skipsVerificationForDisconnectedClient() {
         handshake(1, "SLOW");
         workers.isBusy = true;
-        Slot slot = authenticate(ALICE);
+        RecordingSlot slot = authenticate(ALICE);
         close();
 
-        workers.takeTurns();
+        workers.runQueuedTasks();
 
-        assertThat(judged).isZero();
+        assertThat(verifiedTokens).isZero();
         assertThat(slot.closed).isEqualTo(CloseReason.LOST);
         assertThat(events).containsExactly("disposed");
         tasks.runForMs(100_000);
@@ -460,19 +460,19 @@ class SaslAuthenticatorTest {
     }
 
     @Test
-    void aMechanismThatBreaksKeepsNoClientWaiting() {
+    void closesConnectionWhenMechanismThrows() {
         handshake(1, "SLOW");
         workers.isBusy = true;
-        Slot slot = authenticate(BREAKING);
+        RecordingSlot slot = authenticate(THROWING_TOKEN);
 
-        assertThatThrownBy(workers::takeTurns).hasMessage("broken");
+        assertThatThrownBy(workers::runQueuedTasks).hasMessage("broken");
         tasks.runDue();
 
         assertThat(slot.closed).isEqualTo(CloseReason.BUG);
     }
 
     @Test
-    void aLoginIsDisposedOfWhenNobodyNeedsItAnyMore() {
+    void disposesExchangeOnReauthenticationAndClose() {
         authenticator = listener(SESSION_MS);
         handshake(1, "SLOW");
         authenticate(ALICE);
@@ -492,41 +492,41 @@ class SaslAuthenticatorTest {
     }
 
     @Test
-    void aSessionEndsWithoutANewLogin() {
+    void sessionExpiresWithoutReauthentication() {
         authenticator = listener(SESSION_MS);
         handshake(1, "PLAIN");
         assertThat(authenticate(ALICE).body(SaslAuthenticateResponse.class).sessionLifetimeMs())
                 .isEqualTo(SESSION_MS);
         tasks.runForMs(SESSION_MS);
-        assertThat(ordinary().isTaken).isFalse();
+        assertThat(sendMetadata().isIntercepted).isFalse();
 
         tasks.runForMs(1);
 
-        assertThat(ordinary().closed).isEqualTo(CloseReason.SESSION_OVER);
+        assertThat(sendMetadata().closed).isEqualTo(CloseReason.SESSION_OVER);
     }
 
     @Test
-    void aNewLoginProlongsTheSession() {
+    void reauthenticationExtendsSession() {
         authenticator = listener(SESSION_MS);
         handshake(1, "PLAIN");
         authenticate(ALICE);
         for (int i = 0; i < 3; i++) {
             tasks.runForMs(SESSION_MS + 5);
-            assertThat(handshake(1, "PLAIN").isTaken).isTrue();
+            assertThat(handshake(1, "PLAIN").isIntercepted).isTrue();
             authenticate(ALICE);
-            assertThat(ordinary().isTaken).isFalse();
+            assertThat(sendMetadata().isIntercepted).isFalse();
         }
-        assertThat(handshake(1, "PLAIN").isTaken).as("a handshake within a second of the last one").isFalse();
+        assertThat(handshake(1, "PLAIN").isIntercepted).as("a handshake within a second of the last one").isFalse();
     }
 
     @Test
-    void aNewLoginIsThatOfTheSameUserByTheSameMechanism() {
+    void reauthenticationRequiresSamePrincipalAndMechanism() {
         authenticator = listener(SESSION_MS);
         handshake(1, "PLAIN");
         authenticate(ALICE);
         handshake(1, "PLAIN");
 
-        Slot other = authenticate(BOB);
+        RecordingSlot other = authenticate(BOB);
         tasks.runForMs(DELAY_MS);
 
         assertThat(other.body(SaslAuthenticateResponse.class).errorMessage())
@@ -540,9 +540,9 @@ class SaslAuthenticatorTest {
         handshake(1, "PLAIN");
         authenticate(ALICE);
         handshake(1, "SLOW");
-        Slot slow = authenticate(ALICE);
+        RecordingSlot slow = authenticate(ALICE);
         tasks.runForMs(DELAY_MS);
-        assertThat(slow.hasNoAnswer).isTrue();
+        assertThat(slow.hasNoResponse).isTrue();
         assertThat(events)
                 .endsWith(
                         "rejected: SASL mechanism 'SLOW' requested by client is not supported for"

@@ -37,12 +37,12 @@ import org.junit.jupiter.api.io.TempDir;
 class SaslTest {
     private static final String CONF = "java.security.krb5.conf";
     private static final String JAAS = "java.security.auth.login.config";
-    private static final String OF_LISTENER = "listener.name.clients.";
+    private static final String LISTENER_PREFIX = "listener.name.clients.";
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule";
 
     private static final String KERBEROS = "com.sun.security.auth.module.Krb5LoginModule";
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final Map<String, String> settings = new HashMap<>();
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
@@ -50,21 +50,21 @@ class SaslTest {
     private @Nullable PrincipalBuilder builder;
 
     @BeforeEach
-    void knowARealm() throws IOException {
-        Path conf = folder.resolve("krb5.conf");
+    void configureRealm() throws IOException {
+        Path conf = directory.resolve("krb5.conf");
         Files.writeString(conf, "[libdefaults]\ndefault_realm = HOME\ndns_lookup_kdc = false\n");
         System.setProperty(CONF, conf.toString());
     }
 
     @AfterEach
-    void forget() {
+    void clearSystemProperties() {
         System.clearProperty(CONF);
         System.clearProperty(JAAS);
         Configuration.setConfiguration(null);
     }
 
     /// A plug-in that accepts every client as the user named in its token.
-    private final class Plugged implements CustomSasl {
+    private final class AcceptingCustomSasl implements CustomSasl {
         @Override
         public ServerMechanism server(String listener, String mechanism) {
             return () ->
@@ -87,7 +87,7 @@ class SaslTest {
         }
     }
 
-    private SaslListener.EnabledMechanism offer(String mechanism) {
+    private SaslListener.EnabledMechanism enabledMechanism(String mechanism) {
         Map<String, String> all = new HashMap<>(settings);
         all.put("sasl.enabled.mechanisms", mechanism);
         var sasl =
@@ -99,51 +99,51 @@ class SaslTest {
                         new Random(1),
                         "cluster",
                         () -> ClusterImage.EMPTY,
-                        new Plugged(),
+                        new AcceptingCustomSasl(),
                         _ -> builder);
         return requireNonNull(
                 ((SaslListener) sasl.listener("CLIENTS")).enabledMechanisms().get(mechanism));
     }
 
-    private ServerExchange.Outcome saslServer(String mechanism, String word) {
+    private ServerExchange.Outcome saslServer(String mechanism, String token) {
         ConnectionState connection = new TestConnection(tasks, ListenerRole.BROKER).state();
-        return offer(mechanism)
+        return enabledMechanism(mechanism)
                 .mechanism()
                 .begin(connection)
-                .next(word.getBytes(StandardCharsets.UTF_8));
+                .next(token.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static Principal user(ServerExchange.Outcome verdict) {
-        return ((ServerExchange.Accepted) verdict).principal();
+    private static Principal user(ServerExchange.Outcome outcome) {
+        return ((ServerExchange.Accepted) outcome).principal();
     }
 
     @Test
-    void rulesNameThoseWhomAClassOfTheUsersLetsInByKerberos() {
-        settings.put(OF_LISTENER + "gssapi.sasl.login.class", "com.example.Login");
-        settings.put(OF_LISTENER + "gssapi.sasl.jaas.config", KERBEROS + " required;");
+    void appliesKerberosRulesToPrincipalsFromCustomClass() {
+        settings.put(LISTENER_PREFIX + "gssapi.sasl.login.class", "com.example.Login");
+        settings.put(LISTENER_PREFIX + "gssapi.sasl.jaas.config", KERBEROS + " required;");
 
         assertThat(user(saslServer("GSSAPI", "alice@HOME")))
                 .isEqualTo(new Principal("User", "alice"));
         assertThat(saslServer("GSSAPI", "alice@ELSEWHERE"))
                 .isInstanceOfSatisfying(
                         ServerExchange.Rejected.class,
-                        refused ->
-                                assertThat(refused.reason())
+                        rejected ->
+                                assertThat(rejected.reason())
                                         .contains("principal.to.local.rules")
                                         .contains("alice@ELSEWHERE"));
     }
 
     @Test
-    void aPrincipalBuilderGetsTheWholeNameWhateverTheRulesSay() {
-        settings.put(OF_LISTENER + "gssapi.sasl.login.class", "com.example.Login");
-        settings.put(OF_LISTENER + "gssapi.sasl.jaas.config", KERBEROS + " required;");
-        builder = new Shouting();
+    void principalBuilderReceivesFullNameRegardlessOfRules() {
+        settings.put(LISTENER_PREFIX + "gssapi.sasl.login.class", "com.example.Login");
+        settings.put(LISTENER_PREFIX + "gssapi.sasl.jaas.config", KERBEROS + " required;");
+        builder = new UpperCasePrincipalBuilder();
 
         assertThat(user(saslServer("GSSAPI", "alice@ELSEWHERE")))
                 .isEqualTo(new Principal("User", "ALICE@ELSEWHERE"));
     }
 
-    private static final class Shouting implements PrincipalBuilder {
+    private static final class UpperCasePrincipalBuilder implements PrincipalBuilder {
         @Override
         public CustomPrincipal build(ConnectionState connection) {
             throw new IllegalStateException("Only SASL clients are expected in this test");
@@ -166,7 +166,7 @@ class SaslTest {
     }
 
     @Test
-    void aLoginModuleOfTheUsersMayStandInTheFile() throws IOException {
+    void supportsCustomLoginModuleInJaasFile() throws IOException {
         jaasFile("com.example.Module required;");
         assertThat(user(saslServer("PLAIN", "somebody")))
                 .isEqualTo(new Principal("User", "somebody"));
@@ -180,31 +180,31 @@ class SaslTest {
     /// The custom login module only supplies the password with which this node authenticates to
     /// other nodes.
     @Test
-    void aLoginModuleOfTheUsersLeavesScramToTheCluster() throws IOException {
+    void customLoginModuleDoesNotReplaceScramServer() throws IOException {
         jaasFile("com.example.Module required;");
 
-        assertThat(offer("SCRAM-SHA-256").mechanism()).isInstanceOf(ScramServer.class);
+        assertThat(enabledMechanism("SCRAM-SHA-256").mechanism()).isInstanceOf(ScramServer.class);
         assertThat(logins).containsExactly("SCRAM-SHA-256");
     }
 
     private void jaasFile(String modules) throws IOException {
-        Path file = folder.resolve("jaas.conf");
+        Path file = directory.resolve("jaas.conf");
         Files.writeString(file, "KafkaServer { " + modules + " };");
         System.setProperty(JAAS, file.toString());
         Configuration.setConfiguration(null);
     }
 
     @Test
-    void classesOfTheUsersCannotKeepOthersWaiting() throws IOException {
+    void customClassesRunOnSeparateWorkerPool() throws IOException {
         jaasFile(PLAIN + " required user_ann=\"secret\";");
-        String own = offer("PLAIN").workers().name();
+        String own = enabledMechanism("PLAIN").workers().name();
 
         settings.put(
-                OF_LISTENER + "plain.sasl.server.callback.handler.class", "com.example.Handler");
-        assertThat(offer("PLAIN").workers().name()).isNotEqualTo(own);
+                LISTENER_PREFIX + "plain.sasl.server.callback.handler.class", "com.example.Handler");
+        assertThat(enabledMechanism("PLAIN").workers().name()).isNotEqualTo(own);
 
         settings.clear();
-        builder = new Shouting();
-        assertThat(offer("PLAIN").workers().name()).isNotEqualTo(own);
+        builder = new UpperCasePrincipalBuilder();
+        assertThat(enabledMechanism("PLAIN").workers().name()).isNotEqualTo(own);
     }
 }

@@ -22,7 +22,7 @@ class PrincipalMappingTest {
                     "OU=JavaSoft,O=Sun Microsystems",
                     "");
 
-    private static final List<String> PIECES =
+    private static final List<String> RULE_FRAGMENTS =
             List.of(
                     "DEFAULT",
                     "RULE:",
@@ -49,7 +49,7 @@ class PrincipalMappingTest {
                     "\\,");
 
     /// Returns Kafka's principal name, or null if Kafka produces none and closes the connection.
-    private static @Nullable String kafkas(String rules, String subject) {
+    private static @Nullable String kafkaPrincipalName(String rules, String subject) {
         try {
             return SslPrincipalMapper.fromRules(rules).getName(subject);
         } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException _) {
@@ -68,28 +68,28 @@ class PrincipalMappingTest {
                 "RULE:.*/x/",
                 ",,DEFAULT,",
             })
-    void theNamesAreKafkas(String rules) {
+    void principalNamesMatchKafka(String rules) {
         var mapping = new PrincipalMapping(rules);
         for (String subject : SUBJECTS) {
-            assertThat(mapping.name(subject)).as(subject).isEqualTo(kafkas(rules, subject));
+            assertThat(mapping.name(subject)).as(subject).isEqualTo(kafkaPrincipalName(rules, subject));
         }
     }
 
     @Test
-    void randomRulesNameAndRefuseAsKafkaDoes() {
+    void randomRulesAreAppliedAndRejectedLikeKafka() {
         long seed = Long.getLong("seed", 42);
         var random = new Random(seed);
         int named = 0;
         for (int i = 0; i < 20_000; i++) {
             var text = new StringBuilder(random.nextBoolean() ? "RULE:" : "");
             for (int n = random.nextInt(9); n >= 0; n--) {
-                text.append(PIECES.get(random.nextInt(PIECES.size())));
+                text.append(RULE_FRAGMENTS.get(random.nextInt(RULE_FRAGMENTS.size())));
             }
             String rules = text.toString();
             PrincipalMapping mapping = accepted(rules);
-            assertThat(mapping != null).as("seed %d: %s", seed, rules).isEqualTo(isKafkas(rules));
+            assertThat(mapping != null).as("seed %d: %s", seed, rules).isEqualTo(kafkaAccepts(rules));
             for (String subject : SUBJECTS) {
-                String name = mapping == null ? null : kafkas(rules, subject);
+                String name = mapping == null ? null : kafkaPrincipalName(rules, subject);
                 // Kafka throws for some references to nonexistent groups.
                 if (mapping != null && name != null) {
                     named++;
@@ -110,7 +110,7 @@ class PrincipalMappingTest {
         }
     }
 
-    private static boolean isKafkas(String rules) {
+    private static boolean kafkaAccepts(String rules) {
         try {
             SslPrincipalMapper.fromRules(rules);
             return true;
@@ -120,7 +120,7 @@ class PrincipalMappingTest {
     }
 
     @Test
-    void aWrongRuleIsNamed() {
+    void errorNamesInvalidRule() {
         assertThatThrownBy(() -> new PrincipalMapping("DEFAULT,RULE:^CN=(.*)$/$1"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("invalid rule at \"RULE:^CN=(.*)$/$1\"");

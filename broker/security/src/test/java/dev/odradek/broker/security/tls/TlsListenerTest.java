@@ -8,7 +8,7 @@ import dev.odradek.base.disk.RealDisk;
 import dev.odradek.base.time.Clock;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.broker.config.setting.InvalidSettingException;
-import dev.odradek.broker.fixture.CaughtLog;
+import dev.odradek.broker.fixture.CapturedLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,8 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests the loading of each store type, the errors for invalid stores, and reloading at run time.
 class TlsListenerTest {
     private static final String SECRET = "open sesame";
-    private static final TlsCredentials.Use SERVES = new TlsCredentials.Use(true, false, false);
-    private static final TlsCredentials.Use AMONG_BROKERS =
+    private static final TlsCredentials.Use SERVER_ONLY = new TlsCredentials.Use(true, false, false);
+    private static final TlsCredentials.Use INTER_BROKER =
             new TlsCredentials.Use(true, true, true);
 
     private final TestAuthority authority = new TestAuthority("CN=Authority");
@@ -79,33 +79,33 @@ class TlsListenerTest {
         return directory.resolve(name);
     }
 
-    private Map<String, String> written(String type) {
+    private Map<String, String> writeStores(String type) {
         node.write(file("node"), type, SECRET);
         authority.writeTrust(file("trust"), type, SECRET);
         return stores(type);
     }
 
-    private Map<String, String> written(TestAuthority.Issued issued) {
+    private Map<String, String> writeStores(TestAuthority.Issued issued) {
         issued.write(file("node"), "PKCS12", SECRET);
         authority.writeTrust(file("trust"), "PKCS12", SECRET);
         return stores("PKCS12");
     }
 
-    private static void assertShows(TlsListener listener, TestAuthority.Issued issued) {
-        assertThat(shown(listener)).containsExactly(issued.certificate());
+    private static void assertPresents(TlsListener listener, TestAuthority.Issued issued) {
+        assertThat(presented(listener)).containsExactly(issued.certificate());
     }
 
-    private static List<Object> shown(TlsListener listener) {
-        List<Object> shown = new ArrayList<>();
+    private static List<Object> presented(TlsListener listener) {
+        List<Object> presented = new ArrayList<>();
         listener.subscribe(credentials ->
-                credentials.certificates().forEach(each -> shown.add(each.certificate())));
-        return shown;
+                credentials.certificates().forEach(each -> presented.add(each.certificate())));
+        return presented;
     }
 
-    private static void assertRefused(Map<String, String> ssl, String... says) {
-        assertThatThrownBy(() -> open(AMONG_BROKERS, ssl))
+    private static void assertRejected(Map<String, String> ssl, String... fragments) {
+        assertThatThrownBy(() -> open(INTER_BROKER, ssl))
                 .isInstanceOf(InvalidSettingException.class)
-                .hasMessageContainingAll(says)
+                .hasMessageContainingAll(fragments)
                 .hasMessageContaining("listener SSL")
                 .hasMessageNotContaining(SECRET)
                 .message()
@@ -114,21 +114,21 @@ class TlsListenerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"JKS", "PKCS12"})
-    void storesAreRead(String type) {
-        assertShows(open(AMONG_BROKERS, written(type)), node);
+    void loadsKeystoreAndTruststore(String type) {
+        assertPresents(open(INTER_BROKER, writeStores(type)), node);
     }
 
     @Test
-    void aWarningDoesNotRevealTheValueOfAVariable() throws IOException {
-        Map<String, String> ssl = written("JKS");
+    void warningDoesNotRevealVariableValue() throws IOException {
+        Map<String, String> ssl = writeStores("JKS");
         ssl.put("config.providers", "file");
         ssl.put(
                 "config.providers.file.class",
                 "org.apache.kafka.common.config.provider.FileConfigProvider");
         String variable = "${file:" + Files.writeString(file("values"), "key=Hunter2") + ":key}";
-        TlsListener listener = open(SERVES, ssl);
+        TlsListener listener = open(SERVER_ONLY, ssl);
 
-        try (var log = new CaughtLog(TlsListener.class.getName(), Level.WARNING)) {
+        try (var log = new CapturedLog(TlsListener.class.getName(), Level.WARNING)) {
             listener.settings(
                     config(ssl)
                             .withDynamic(
@@ -144,20 +144,20 @@ class TlsListenerTest {
     }
 
     @Test
-    void pemIsReadFromFiles() throws IOException {
+    void loadsPemFiles() throws IOException {
         Files.writeString(file("node"), "Bag Attributes\n" + node.certificatePem() + node.keyPem());
         Files.writeString(file("trust"), authority.pem());
         Map<String, String> ssl = stores("PEM");
         ssl.remove("ssl.keystore.password");
         ssl.remove("ssl.truststore.password");
 
-        assertShows(open(AMONG_BROKERS, ssl), node);
+        assertPresents(open(INTER_BROKER, ssl), node);
 
         ssl.put("ssl.keystore.password", SECRET);
-        assertRefused(ssl, "ssl.keystore.password", "remove it", "ssl.key.password");
+        assertRejected(ssl, "ssl.keystore.password", "remove it", "ssl.key.password");
     }
 
-    private static Map<String, String> inProperties(String key, String chain, String trusted) {
+    private static Map<String, String> inlinePem(String key, String chain, String trusted) {
         Map<String, String> ssl = new HashMap<>();
         ssl.put("ssl.keystore.type", "PEM");
         ssl.put("ssl.keystore.key", key);
@@ -213,74 +213,74 @@ class TlsListenerTest {
     }
 
     @Test
-    void pemIsReadFromPropertiesAndItsKeyMayBeEncrypted() throws Exception {
+    void loadsInlinePemWithEncryptedKey() throws Exception {
         for (byte[] key : List.of(encrypted(node.key()), encryptedByDes(node.key()))) {
             Map<String, String> ssl =
-                    inProperties(
+                    inlinePem(
                             TestAuthority.pem("ENCRYPTED PRIVATE KEY", key),
                             node.certificatePem().replace('\n', ' '),
                             authority.pem());
 
-            assertRefused(ssl, "ssl.keystore.key", "set ssl.key.password");
+            assertRejected(ssl, "ssl.keystore.key", "set ssl.key.password");
             ssl.put("ssl.key.password", "wrong");
-            assertRefused(ssl, "ssl.keystore.key", "check ssl.key.password");
+            assertRejected(ssl, "ssl.keystore.key", "check ssl.key.password");
             ssl.put("ssl.key.password", SECRET);
-            assertShows(open(AMONG_BROKERS, ssl), node);
+            assertPresents(open(INTER_BROKER, ssl), node);
         }
     }
 
     @Test
-    void whatIsWrongIsSaidInOneLine() throws IOException {
-        assertRefused(Map.of(), "ssl.keystore.location", "it is not set");
-        assertRefused(stores("JKS"), "ssl.keystore.location=" + file("node"), "the file does not exist");
-        Map<String, String> ssl = written("PKCS12");
+    void reportsStoreErrorsInOneLine() throws IOException {
+        assertRejected(Map.of(), "ssl.keystore.location", "it is not set");
+        assertRejected(stores("JKS"), "ssl.keystore.location=" + file("node"), "the file does not exist");
+        Map<String, String> ssl = writeStores("PKCS12");
         ssl.put("ssl.keystore.password", "wrong");
-        assertRefused(ssl, "ssl.keystore.location", "ssl.keystore.password is incorrect");
+        assertRejected(ssl, "ssl.keystore.location", "ssl.keystore.password is incorrect");
         ssl.remove("ssl.keystore.password");
-        assertRefused(ssl, "ssl.keystore.location", "ssl.keystore.password must also be set");
-        ssl = written("PKCS12");
+        assertRejected(ssl, "ssl.keystore.location", "ssl.keystore.password must also be set");
+        ssl = writeStores("PKCS12");
         ssl.put("ssl.keystore.type", "XYZ");
-        assertRefused(ssl, "ssl.keystore.type=XYZ", "JKS, PKCS12 or PEM");
-        ssl = written("JKS");
+        assertRejected(ssl, "ssl.keystore.type=XYZ", "JKS, PKCS12 or PEM");
+        ssl = writeStores("JKS");
         ssl.put("ssl.key.password", "wrong");
-        assertRefused(ssl, "ssl.key.password is incorrect");
+        assertRejected(ssl, "ssl.key.password is incorrect");
         Files.writeString(file("node"), node.keyPem() + node.certificatePem());
-        assertRefused(stores("JKS"), "corrupt or not of type JKS");
+        assertRejected(stores("JKS"), "corrupt or not of type JKS");
         authority.writeTrust(file("node"), "JKS", SECRET);
-        assertRefused(stores("JKS"), "no private key with a certificate");
-        ssl = written("JKS");
+        assertRejected(stores("JKS"), "no private key with a certificate");
+        ssl = writeStores("JKS");
         ssl.put("ssl.protocol", "TLSv9");
-        assertRefused(ssl, "ssl.protocol=TLSv9");
+        assertRejected(ssl, "ssl.protocol=TLSv9");
     }
 
     @Test
-    void pemIsTold() {
-        assertRefused(
-                inProperties("", node.certificatePem(), authority.pem()), "no BEGIN PRIVATE KEY");
-        assertRefused(
-                inProperties(
+    void reportsPemErrors() {
+        assertRejected(
+                inlinePem("", node.certificatePem(), authority.pem()), "no BEGIN PRIVATE KEY");
+        assertRejected(
+                inlinePem(
                         TestAuthority.pem("RSA PRIVATE KEY", new byte[] {1}),
                         node.certificatePem(),
                         authority.pem()),
                 "openssl pkcs8 -topk8");
-        assertRefused(inProperties(node.keyPem(), "", authority.pem()), "no BEGIN CERTIFICATE");
-        assertRefused(
-                inProperties(
+        assertRejected(inlinePem(node.keyPem(), "", authority.pem()), "no BEGIN CERTIFICATE");
+        assertRejected(
+                inlinePem(
                         authority.issue("CN=other").keyPem(),
                         node.certificatePem(),
                         authority.pem()),
                 "does not match the private key");
         Map<String, String> without =
-                inProperties(node.keyPem(), node.certificatePem(), authority.pem());
+                inlinePem(node.keyPem(), node.certificatePem(), authority.pem());
         without.remove("ssl.keystore.certificate.chain");
-        assertRefused(without, "ssl.keystore.key", "ssl.keystore.certificate.chain must also be set");
+        assertRejected(without, "ssl.keystore.key", "ssl.keystore.certificate.chain must also be set");
     }
 
     @Test
-    void certificatesThatNobodyWillTakeAreRefused() {
+    void rejectsExpiredNotYetValidAndUntrustedCertificates() {
         Instant now = Instant.now();
-        assertRefused(
-                written(
+        assertRejected(
+                writeStores(
                         authority.issue(
                                 "CN=old",
                                 now.minus(9, ChronoUnit.DAYS),
@@ -289,16 +289,16 @@ class TlsListenerTest {
                 "ssl.keystore.location=" + file("node"),
                 "CN=old expired at",
                 "replace it");
-        assertRefused(
-                written(
+        assertRejected(
+                writeStores(
                         authority.issue(
                                 "CN=new",
                                 now.plus(1, ChronoUnit.DAYS),
                                 now.plus(9, ChronoUnit.DAYS),
                                 "localhost")),
                 "CN=new is not valid before");
-        assertRefused(
-                written(new TestAuthority("CN=Somebody").issue("CN=node1")),
+        assertRejected(
+                writeStores(new TestAuthority("CN=Somebody").issue("CN=node1")),
                 "ssl.truststore.location",
                 "does not trust the broker's own certificate");
     }
@@ -309,20 +309,20 @@ class TlsListenerTest {
     void readsPkcs8UnderAnyLabel(String label) throws Exception {
         for (byte[] key : List.of(node.key().getEncoded(), encrypted(node.key()))) {
             Map<String, String> ssl =
-                    inProperties(
+                    inlinePem(
                             TestAuthority.pem(label, key), node.certificatePem(), authority.pem());
 
-            assertShows(open(AMONG_BROKERS, with(ssl, "ssl.key.password", SECRET)), node);
+            assertPresents(open(INTER_BROKER, with(ssl, "ssl.key.password", SECRET)), node);
         }
     }
 
     @ParameterizedTest
     @EnumSource(names = {"RSA", "RSA_PSS", "P_521", "ED25519"})
-    void rejectsAKeyOfAnotherCertificate(TestKey type) {
+    void rejectsKeyThatDoesNotMatchCertificate(TestKey type) {
         String key = authority.issue("CN=other", type).keyPem();
         for (TestAuthority.Issued certified : List.of(node, authority.issue("CN=node1", type))) {
-            assertRefused(
-                    inProperties(key, certified.certificatePem(), authority.pem()),
+            assertRejected(
+                    inlinePem(key, certified.certificatePem(), authority.pem()),
                     "does not match the private key");
         }
     }
@@ -330,31 +330,31 @@ class TlsListenerTest {
     @ParameterizedTest
     @ValueSource(strings = {"JKS", "PKCS12"})
     void acceptsAnEmptyTrustStoreUnlessItIsNeeded(String type) throws Exception {
-        Map<String, String> ssl = written(type);
+        Map<String, String> ssl = writeStores(type);
         KeyStore empty = KeyStore.getInstance(type);
         empty.load(null, null);
         try (var out = Files.newOutputStream(file("trust"))) {
             empty.store(out, SECRET.toCharArray());
         }
 
-        assertShows(open(SERVES, ssl), node);
-        assertShows(open(SERVES, with(ssl, "ssl.client.auth", "requested")), node);
-        assertThatThrownBy(() -> open(SERVES, with(ssl, "ssl.client.auth", "required")))
+        assertPresents(open(SERVER_ONLY, ssl), node);
+        assertPresents(open(SERVER_ONLY, with(ssl, "ssl.client.auth", "requested")), node);
+        assertThatThrownBy(() -> open(SERVER_ONLY, with(ssl, "ssl.client.auth", "required")))
                 .hasMessageContaining("it contains no certificate");
-        assertRefused(ssl, "ssl.truststore.location", "it contains no certificate");
+        assertRejected(ssl, "ssl.truststore.location", "it contains no certificate");
     }
 
     @Test
     void rejectsProtocolsAndSuitesThatCannotBeUsed() {
-        Map<String, String> ssl = written("JKS");
-        TlsListener listener = open(AMONG_BROKERS, ssl);
+        Map<String, String> ssl = writeStores("JKS");
+        TlsListener listener = open(INTER_BROKER, ssl);
         Map.of(
                         "ssl.enabled.protocols", List.of("TLSv9", "SSLv3"),
                         "ssl.cipher.suites", List.of("TLS_NONE", "TLS_RSA_WITH_NULL_SHA256"),
                         "ssl.engine.factory.class", List.of("org.example.Engines"))
                 .forEach((name, values) -> {
                     for (String value : values) {
-                        assertRefused(with(ssl, name, value), name);
+                        assertRejected(with(ssl, name, value), name);
                         assertThatThrownBy(() -> listener.check(config(with(ssl, name, value))))
                                 .hasMessageContaining(name);
                     }
@@ -362,16 +362,16 @@ class TlsListenerTest {
     }
 
     @Test
-    void aListenersOwnSettingsComeFirst() {
-        Map<String, String> ssl = written("PKCS12");
+    void listenerPrefixedSettingsTakePrecedence() {
+        Map<String, String> ssl = writeStores("PKCS12");
         ssl.put("listener.name.ssl.ssl.keystore.location", file("own").toString());
 
-        assertRefused(
+        assertRejected(
                 ssl, "listener.name.ssl.ssl.keystore.location=" + file("own"), "the file does not exist");
 
         TestAuthority.Issued own = authority.issue("CN=own");
         own.write(file("own"), "PKCS12", SECRET);
-        assertShows(open(AMONG_BROKERS, ssl), own);
+        assertPresents(open(INTER_BROKER, ssl), own);
     }
 
     private TestAuthority.Issued replace(TestAuthority.Issued next) {
@@ -380,32 +380,32 @@ class TlsListenerTest {
     }
 
     @Test
-    void aFileThatChangedIsTakenOverOnceItIsAtRest() {
-        TlsListener listener = open(SERVES, written("PKCS12"));
+    void reloadsChangedFileOnceItIsStable() {
+        TlsListener listener = open(SERVER_ONLY, writeStores("PKCS12"));
         TestAuthority.Issued next = replace(authority.issue("CN=node1,O=Odradek"));
 
         listener.pollFiles();
-        assertShows(listener, node);
+        assertPresents(listener, node);
         listener.pollFiles();
-        assertShows(listener, next);
+        assertPresents(listener, next);
     }
 
     @Test
-    void aFileThatCannotReplaceTheOldOneIsLeftAlone() throws IOException {
-        Map<String, String> ssl = written("PKCS12");
-        TlsListener listener = open(SERVES, ssl);
+    void keepsCertificateWhenReplacementIsInvalid() throws IOException {
+        Map<String, String> ssl = writeStores("PKCS12");
+        TlsListener listener = open(SERVER_ONLY, ssl);
         replace(authority.issue("CN=node2,O=Odradek"));
         assertThatThrownBy(() -> listener.check(config(with(ssl, "ssl.key.password", SECRET))))
                 .hasMessageContaining("subject changed from CN=node1,O=Odradek")
                 .hasMessageContaining("ssl.allow.dn.changes=true");
         listener.pollFiles();
         listener.pollFiles();
-        assertShows(listener, node);
+        assertPresents(listener, node);
 
         Files.writeString(file("node"), "half a file");
         listener.pollFiles();
         listener.pollFiles();
-        assertShows(listener, node);
+        assertPresents(listener, node);
 
         Instant now = Instant.now();
         replace(
@@ -423,27 +423,27 @@ class TlsListenerTest {
     }
 
     @Test
-    void settingsAreTakenOverAtOnce() {
-        Map<String, String> ssl = written("PKCS12");
-        TlsListener listener = open(SERVES, ssl);
+    void appliesChangedSettingsImmediately() {
+        Map<String, String> ssl = writeStores("PKCS12");
+        TlsListener listener = open(SERVER_ONLY, ssl);
         TestAuthority.Issued next = authority.issue("CN=node1,O=Odradek");
         next.write(file("next"), "PKCS12", SECRET);
 
         listener.settings(config(with(ssl, "ssl.keystore.location", file("next").toString())));
 
-        assertShows(listener, next);
+        assertPresents(listener, next);
     }
 
     @Test
-    void anotherNameIsTakenOverWhereThatIsAllowed() {
-        Map<String, String> ssl = written("PKCS12");
+    void reloadsChangedSubjectWhenAllowed() {
+        Map<String, String> ssl = writeStores("PKCS12");
         ssl.put("ssl.allow.dn.changes", "true");
-        TlsListener listener = open(SERVES, ssl);
+        TlsListener listener = open(SERVER_ONLY, ssl);
         TestAuthority.Issued next = replace(authority.issue("CN=node2"));
 
         listener.pollFiles();
         listener.pollFiles();
 
-        assertShows(listener, next);
+        assertPresents(listener, next);
     }
 }

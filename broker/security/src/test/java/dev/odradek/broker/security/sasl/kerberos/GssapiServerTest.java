@@ -30,7 +30,7 @@ class GssapiServerTest {
     }
 
     @Test
-    void classesOfTheUsersSeeTheLoginItself() throws IOException {
+    void exposesUnderlyingSaslServerToPlugins() throws IOException {
         var clock = new SimClock();
         var random = new Random(1);
         var login =
@@ -44,9 +44,9 @@ class GssapiServerTest {
         Security.insertProviderAt(tickets, 1);
         try {
             ServerExchange exchange = new GssapiServer(login::subject, "kafka/node1@HOME").begin();
-            var verdict = exchange.next("ann@HOME".getBytes(StandardCharsets.UTF_8));
+            var outcome = exchange.next("ann@HOME".getBytes(StandardCharsets.UTF_8));
 
-            assertThat(((ServerExchange.Accepted) verdict).principal())
+            assertThat(((ServerExchange.Accepted) outcome).principal())
                     .isEqualTo(new Principal("User", "ann@HOME"));
             assertThat(requireNonNull(exchange.saslServer()).getAuthorizationID())
                     .isEqualTo("ann@HOME");

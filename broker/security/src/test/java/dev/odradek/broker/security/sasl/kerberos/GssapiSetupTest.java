@@ -26,15 +26,15 @@ class GssapiSetupTest {
     private static final String CONF = "java.security.krb5.conf";
     private static final String SERVICE = "sasl.kerberos.service.name";
     private static final String RULES = "sasl.kerberos.principal.to.local.rules";
-    private static final String LISTENERS = "listener.name.clients.";
+    private static final String LISTENER_PREFIX = "listener.name.clients.";
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final Map<String, String> options = new HashMap<>();
     private final Map<String, String> settings = new HashMap<>(Map.of(SERVICE, "kafka"));
 
     @BeforeEach
-    void knowNoKdc() throws IOException {
-        Path conf = folder.resolve("krb5.conf");
+    void configureRealmWithoutKdc() throws IOException {
+        Path conf = directory.resolve("krb5.conf");
         Files.writeString(conf, "[libdefaults]\ndefault_realm = HOME\ndns_lookup_kdc = false\n");
         System.setProperty(CONF, conf.toString());
         options.putAll(
@@ -46,17 +46,17 @@ class GssapiSetupTest {
                         "isInitiator",
                         "false",
                         "keyTab",
-                        folder.resolve("node.keytab").toString(),
+                        directory.resolve("node.keytab").toString(),
                         "principal",
                         "kafka/node1@HOME"));
     }
 
     @AfterEach
-    void forget() {
+    void clearSystemProperty() {
         System.clearProperty(CONF);
     }
 
-    private AbstractThrowableAssert<?, ? extends Throwable> refusal() {
+    private AbstractThrowableAssert<?, ? extends Throwable> assertSetupFails() {
         Map<String, String> all = new HashMap<>(settings);
         all.put("process.roles", "broker,controller");
         all.put("node.id", "1");
@@ -84,71 +84,71 @@ class GssapiSetupTest {
     }
 
     @Test
-    void aServiceNeedsOneName() {
+    void rejectsMissingOrConflictingServiceName() {
         settings.remove(SERVICE);
-        refusal()
+        assertSetupFails()
                 .hasMessageContaining("Missing configuration " + SERVICE)
                 .hasMessageContaining("Listener CLIENTS")
                 .hasMessageContaining("kafka/host@REALM");
 
-        settings.put(LISTENERS + SERVICE, "kafka");
+        settings.put(LISTENER_PREFIX + SERVICE, "kafka");
         options.put("serviceName", "broker");
-        refusal()
+        assertSetupFails()
                 .hasMessageContaining(
-                        "Invalid value kafka for configuration " + LISTENERS + SERVICE)
+                        "Invalid value kafka for configuration " + LISTENER_PREFIX + SERVICE)
                 .hasMessageContaining("serviceName=broker; remove one of them");
     }
 
     @Test
-    void aWrongRuleIsNamed() {
+    void errorNamesInvalidRule() {
         settings.put(RULES, "DEFAULT,RULE:[1:$1");
-        refusal()
+        assertSetupFails()
                 .hasMessageContaining("Invalid value DEFAULT,RULE:[1:$1 for configuration " + RULES)
                 .hasMessageContaining("the rule RULE:[1:$1 is missing ]");
     }
 
     @Test
-    void aMissingKeyTabIsNamed() {
-        refusal()
+    void errorNamesMissingKeytab() {
+        assertSetupFails()
                 .hasMessageContaining("Listener CLIENTS with GSSAPI failed to log in to Kerberos")
                 .hasMessageContaining("as kafka/node1@HOME")
-                .hasMessageContaining("the keytab " + folder.resolve("node.keytab") + " does not exist")
+                .hasMessageContaining("the keytab " + directory.resolve("node.keytab") + " does not exist")
                 .hasMessageContaining("correct the keyTab option");
     }
 
     @Test
-    void aKeyTabNeedsTheKeyOfThePrincipal() throws IOException {
+    void rejectsKeytabWithoutKeyForPrincipal() throws IOException {
         // The keytab contains only the format version and no key.
-        Files.write(folder.resolve("node.keytab"), new byte[] {5, 2});
-        refusal().hasMessageContaining("a keyTab that contains its key");
+        Files.write(directory.resolve("node.keytab"), new byte[] {5, 2});
+        assertSetupFails().hasMessageContaining("a keyTab that contains its key");
 
         // As an initiator, the node would contact the KDC if the keytab had a key.
         options.remove("isInitiator");
-        refusal()
+        assertSetupFails()
                 .hasMessageContaining("node.keytab has no key for kafka/node1@HOME")
                 .hasMessageContaining("add the key with ktadd");
     }
 
     @Test
-    void aLoginModuleNeedsASource() {
+    void loginModuleRequiresKeytabOrTicketCache() {
         options.keySet().removeAll(List.of("useKeyTab", "storeKey", "keyTab", "isInitiator"));
-        refusal().hasMessageContaining("neither useKeyTab=true nor useTicketCache=true: add one");
+        assertSetupFails().hasMessageContaining("neither useKeyTab=true nor useTicketCache=true: add one");
 
         options.put("useTicketCache", "true");
-        options.put("ticketCache", folder.resolve("cache").toString());
-        refusal().hasMessageContaining("cache has no valid ticket: obtain one with kinit");
+        options.put("ticketCache", directory.resolve("cache").toString());
+        assertSetupFails().hasMessageContaining("cache has no valid ticket: obtain one with kinit");
     }
 
     @Test
-    void theConfigurationOfKerberosMustBeThere() throws IOException {
-        System.setProperty(CONF, folder.resolve("none.conf").toString());
-        refusal()
-                .hasMessageContaining("The Kerberos configuration file " + folder.resolve("none.conf") + " does not exist")
+    void rejectsMissingOrUnreadableKerberosConfig() throws IOException {
+        System.setProperty(CONF, directory.resolve("none.conf").toString());
+        assertSetupFails()
+                .hasMessageContaining("The Kerberos configuration file " + directory.resolve("none.conf") + " does not exist")
                 .hasMessageContaining("correct the system property " + CONF);
 
-        System.setProperty(CONF, Files.createDirectory(folder.resolve("folder")).toString());
-        refusal()
-                .hasMessageContaining("Failed to read the Kerberos configuration file " + folder.resolve("folder"))
+        System.setProperty(CONF, Files.createDirectory(directory.resolve("folder")).toString());
+        assertSetupFails()
+                .hasMessageContaining("Failed to read the Kerberos configuration file " + directory.resolve("folder"))
                 .hasMessageContaining("make it readable by the user that runs this node");
     }
 }

@@ -26,7 +26,7 @@ class KerberosLoginTest {
 
     /// Simulates a KDC, or a ticket cache that returns the same ticket until it is renewed.
     private final class Tickets implements KerberosLogin.Source {
-        private final List<Long> givenSeconds = new ArrayList<>();
+        private final List<Long> loginTimesSeconds = new ArrayList<>();
         private final long lifeMs;
         private boolean isDown;
         private boolean isCache;
@@ -38,7 +38,7 @@ class KerberosLoginTest {
 
         @Override
         public Subject login() throws IOException {
-            givenSeconds.add((clock.wallMs() - SimClock.WALL_START_MS) / 1000);
+            loginTimesSeconds.add((clock.wallMs() - SimClock.WALL_START_MS) / 1000);
             if (isDown) {
                 throw new IOException("no KDC is reachable");
             }
@@ -72,24 +72,24 @@ class KerberosLoginTest {
         }
     }
 
-    private KerberosLogin login(Tickets tickets, long pauseMsMin) throws IOException {
+    private KerberosLogin login(Tickets tickets, long minIntervalMs) throws IOException {
         return new KerberosLogin(
                 tickets,
-                new KerberosRenewal(0.8, 0, pauseMsMin),
+                new KerberosRenewal(0.8, 0, minIntervalMs),
                 tasks.queue("kerberos-ticket", 1),
                 clock,
                 new Random(1));
     }
 
     @Test
-    void aTicketIsRenewedBeforeItEnds() throws IOException {
+    void renewsTicketBeforeExpiry() throws IOException {
         var tickets = new Tickets(1_000_000);
         KerberosLogin login = login(tickets, 60_000);
         Subject first = login.subject();
 
         tasks.runForMs(1_700_000);
 
-        assertThat(tickets.givenSeconds).containsExactly(0L, 800L, 1600L);
+        assertThat(tickets.loginTimesSeconds).containsExactly(0L, 800L, 1600L);
         assertThat(login.subject()).isNotSameAs(first);
         assertThat(login.principal()).isEqualTo("kafka/node1@HOME");
         assertThat(login.hasTicket()).isTrue();
@@ -97,39 +97,39 @@ class KerberosLoginTest {
     }
 
     @Test
-    void theLeastPauseIsKeptUnlessTheTicketWouldEnd() throws IOException {
-        var patient = new Tickets(100_000);
-        login(patient, 90_000);
-        var hasty = new Tickets(100_000);
-        login(hasty, 120_000);
+    void honorsMinimumReloginIntervalUnlessTicketWouldExpire() throws IOException {
+        var shortInterval = new Tickets(100_000);
+        login(shortInterval, 90_000);
+        var longInterval = new Tickets(100_000);
+        login(longInterval, 120_000);
 
         tasks.runForMs(99_000);
 
-        assertThat(patient.givenSeconds).containsExactly(0L, 90L);
-        assertThat(hasty.givenSeconds).containsExactly(0L, 80L);
+        assertThat(shortInterval.loginTimesSeconds).containsExactly(0L, 90L);
+        assertThat(longInterval.loginTimesSeconds).containsExactly(0L, 80L);
     }
 
     /// Retries continue after the ticket expires, so the node needs no restart once the KDC is
     /// back.
     @Test
-    void aFailedRenewalIsTriedUntilItWorks() throws IOException {
+    void retriesFailedRenewalUntilSuccess() throws IOException {
         var tickets = new Tickets(100_000);
         KerberosLogin login = login(tickets, 1000);
         Subject first = login.subject();
         tickets.isDown = true;
 
         tasks.runForMs(120_000);
-        assertThat(tickets.givenSeconds).containsExactly(0L, 80L, 90L, 110L);
+        assertThat(tickets.loginTimesSeconds).containsExactly(0L, 80L, 90L, 110L);
         assertThat(login.subject()).isSameAs(first);
 
         tickets.isDown = false;
         tasks.runForMs(40_000);
-        assertThat(tickets.givenSeconds).containsExactly(0L, 80L, 90L, 110L, 150L);
+        assertThat(tickets.loginTimesSeconds).containsExactly(0L, 80L, 90L, 110L, 150L);
         assertThat(login.subject()).isNotSameAs(first);
     }
 
     @Test
-    void aCacheThatIsNotRenewedIsNoRenewal() throws IOException {
+    void unchangedTicketCacheDoesNotCountAsRenewal() throws IOException {
         var tickets = new Tickets(100_000);
         tickets.isCache = true;
         KerberosLogin login = login(tickets, 1000);

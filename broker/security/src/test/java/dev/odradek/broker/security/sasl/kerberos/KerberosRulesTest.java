@@ -47,22 +47,22 @@ class KerberosRulesTest {
                 "RULE:[1:plain]U",
                 "RULE:[1:$1@$0](alice@HOME)s/.*/root/L"
             })
-    void namesAreThoseOfKafka(String rules) {
+    void shortNamesMatchKafka(String rules) {
         List<String> texts = List.of(rules.split(";"));
         var ours = new KerberosRules(texts, REALM);
-        var kafkas = KerberosShortNamer.fromUnparsedRules(REALM, texts);
+        var kafkaNamer = KerberosShortNamer.fromUnparsedRules(REALM, texts);
 
         for (String principal : PRINCIPALS) {
-            assertThat(ours.name(principal)).as(principal).isEqualTo(name(kafkas, principal));
+            assertThat(ours.name(principal)).as(principal).isEqualTo(name(kafkaNamer, principal));
         }
         assertThat(PRINCIPALS.stream().filter(each -> ours.name(each) != null).count())
                 .as("principals that have a short name (one needs no rule)")
                 .isGreaterThan(1);
     }
 
-    private static @Nullable String name(KerberosShortNamer kafkas, String principal) {
+    private static @Nullable String name(KerberosShortNamer kafkaNamer, String principal) {
         try {
-            return kafkas.shortName(KerberosName.parse(principal));
+            return kafkaNamer.shortName(KerberosName.parse(principal));
         } catch (IOException | IllegalArgumentException _) {
             return null;
         }
@@ -83,7 +83,7 @@ class KerberosRulesTest {
                 "RULE:[1:$1]x",
                 "RULE:[1:$1](*)"
             })
-    void whatKafkaRefusesIsRefused(String rule) {
+    void rejectsRulesThatKafkaRejects(String rule) {
         assertThatThrownBy(() -> KerberosShortNamer.fromUnparsedRules(REALM, List.of(rule)))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new KerberosRules(List.of(rule), REALM))
@@ -102,13 +102,13 @@ class KerberosRulesTest {
                     RULE:[1:$x]            | contains a reference other than $0
                     RULE:[1:$1]s/(a)/$2/   | has an invalid replacement "$2": No group 2
                     """)
-    void aRuleThatCouldNeverWorkIsRefused(String rule, String reason) {
+    void rejectsRuleThatCanNeverApply(String rule, String reason) {
         assertThatThrownBy(() -> new KerberosRules(List.of(rule), REALM))
                 .hasMessageContaining(reason);
     }
 
     @Test
-    void withoutADefaultRealmOnlyOtherRulesMakeNames() {
+    void onlyExplicitRulesApplyWithoutDefaultRealm() {
         assertThat(new KerberosRules(List.of("DEFAULT"), "").name("alice@HOME")).isNull();
     }
 }

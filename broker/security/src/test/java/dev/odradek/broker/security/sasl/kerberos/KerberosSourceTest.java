@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the renewal of a ticket cache by `kinit`, which is replaced with a script.
 class KerberosSourceTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private KerberosSource source(String kinit) {
         return new KerberosSource(
@@ -23,15 +23,15 @@ class KerberosSourceTest {
     }
 
     private String kinit(String script) throws IOException {
-        Path file = folder.resolve("kinit");
+        Path file = directory.resolve("kinit");
         Files.writeString(file, "#!/bin/sh\n" + script + "\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
         return file.toString();
     }
 
     @Test
-    void kinitRenewsTheTicketOfTheCache() throws IOException {
-        Path called = folder.resolve("called");
+    void kinitRenewsCachedTicket() throws IOException {
+        Path called = directory.resolve("called");
 
         assertThat(source(kinit("echo \"$@ $KRB5CCNAME\" > " + called)).renewCache()).isNull();
 
@@ -39,7 +39,7 @@ class KerberosSourceTest {
     }
 
     @Test
-    void whatKinitComplainsAboutIsSaid() throws IOException {
+    void reportsKinitFailure() throws IOException {
         String kinit = kinit("echo 'kinit: Ticket expired while renewing credentials' >&2; exit 1");
 
         assertThat(source(kinit).renewCache())
@@ -49,7 +49,7 @@ class KerberosSourceTest {
     }
 
     @Test
-    void aKeyTabNeedsNoKinit() {
+    void keytabLoginDoesNotRunKinit() {
         var source =
                 new KerberosSource(Map.of("useKeyTab", "true"), "/not/there/kinit", new RealDisk());
 

@@ -15,7 +15,7 @@ class JaasConfigTest {
     private static final String MODULE = "org.apache.kafka.common.security.plain.PlainLoginModule";
 
     @Test
-    void anEntryHasAModuleAndOptions() {
+    void parsesLoginModuleAndOptions() {
         JaasEntry entry =
                 JaasConfig.parse(
                         MODULE
@@ -35,7 +35,7 @@ class JaasConfigTest {
 
     @ParameterizedTest
     @CsvSource({"allowed, com.example.Module", "disallowed, 'com.example.Module, " + MODULE + "'"})
-    void appliesTheListsOfLoginModules(String list, String modules) {
+    void enforcesAllowedAndDisallowedLoginModules(String list, String modules) {
         String property = "org.apache.kafka." + list + ".login.modules";
         System.setProperty(property, modules);
         try {
@@ -62,7 +62,7 @@ class JaasConfigTest {
                     MODULE required; MODULE required;   | more than one login module
                     com.sun.security.auth.module.JndiLoginModule required; | disallowed.login.modules
                     """)
-    void whatIsNoEntryIsRefusedWithoutItsText(String text, String reason) {
+    void rejectsInvalidEntryWithoutLeakingItsText(String text, String reason) {
         assertThatThrownBy(() -> JaasConfig.parse(text.replace("MODULE", MODULE), SETTING))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining(SETTING)

@@ -51,7 +51,7 @@ class OAuthHttpClientTest {
     private final List<HttpServer> servers = new ArrayList<>();
     private final Map<String, String> settings = new HashMap<>();
     private final Map<String, String> options = new HashMap<>();
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @AfterEach
     void stop() {
@@ -113,7 +113,7 @@ class OAuthHttpClientTest {
 
     private String https(TestAuthority.Issued certificate) throws Exception {
         char[] password = PASSWORD.toCharArray();
-        Path keys = certificate.write(folder.resolve("issuer"), "PKCS12", PASSWORD);
+        Path keys = certificate.write(directory.resolve("issuer"), "PKCS12", PASSWORD);
         var keyManagers = KeyManagerFactory.getInstance("PKIX");
         keyManagers.init(KeyStore.getInstance(keys.toFile(), password), password);
         var trustManagers = TrustManagerFactory.getInstance("PKIX");
@@ -134,7 +134,7 @@ class OAuthHttpClientTest {
     }
 
     private Path trustStore() {
-        return authority.writeTrust(folder.resolve("trust.jks"), "JKS", PASSWORD);
+        return authority.writeTrust(directory.resolve("trust.jks"), "JKS", PASSWORD);
     }
 
     private void trustInline(TestAuthority trusted) {
@@ -164,7 +164,7 @@ class OAuthHttpClientTest {
     }
 
     @Test
-    void keepsTheSecretFromAnotherServer() throws Exception {
+    void doesNotSendCredentialsToAnotherServer() throws Exception {
         assertThat(resource(http() + "/302?" + http() + "/echo").post(CREDENTIALS, "a=b"))
                 .isEqualTo("GET [] null");
 
@@ -180,14 +180,14 @@ class OAuthHttpClientTest {
         String plain = http();
 
         assertThatThrownBy(resource(plain + "/loop")::get).hasMessageContaining("more than 20");
-        assertThatThrownBy(resource(plain + "/302?" + folder.toUri())::get)
+        assertThatThrownBy(resource(plain + "/302?" + directory.toUri())::get)
                 .hasMessageContaining("same scheme");
         assertThatThrownBy(resource(https() + "/302?" + plain + "/echo")::get)
                 .hasMessageContaining("same scheme");
     }
 
     @Test
-    void trustsTheCaOfTheJaasEntry() throws Exception {
+    void trustsCaFromJaasOptions() throws Exception {
         String url = https() + "/302?echo";
         options.put("ssl.truststore.location", trustStore().toString());
         options.put("ssl.truststore.password", PASSWORD);
@@ -197,7 +197,7 @@ class OAuthHttpClientTest {
         options.put("ssl.truststore.type", "PEM");
         options.put(
                 "ssl.truststore.location",
-                Files.writeString(folder.resolve("ca.pem"), authority.pem()).toString());
+                Files.writeString(directory.resolve("ca.pem"), authority.pem()).toString());
         assertThat(resource(url).get()).startsWith("anonymous");
     }
 
@@ -218,7 +218,7 @@ class OAuthHttpClientTest {
     }
 
     @Test
-    void doesNotUseTheStoresOfTheListeners() throws Exception {
+    void doesNotUseListenerTruststore() throws Exception {
         settings.put("ssl.truststore.location", trustStore().toString());
         settings.put(SaslNode.PREFIX + "ssl.truststore.location", trustStore().toString());
         options.put("ssl.protocol", "TLSv1.3");
@@ -230,7 +230,7 @@ class OAuthHttpClientTest {
     void appliesClientCertificateProtocolAndCipherSuite() throws Exception {
         String suite = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256";
         trustInline(authority);
-        Path keys = authority.issue("CN=node").write(folder.resolve("node"), "JKS", PASSWORD);
+        Path keys = authority.issue("CN=node").write(directory.resolve("node"), "JKS", PASSWORD);
         options.put("ssl.keystore.location", keys.toString());
         options.put("ssl.keystore.password", PASSWORD);
         options.put("ssl.enabled.protocols", "TLSv1.2");
@@ -242,7 +242,7 @@ class OAuthHttpClientTest {
     @Test
     void refusesToStartWithUnreadableStore() throws Exception {
         String url = https();
-        options.put("ssl.truststore.location", folder.resolve("missing").toString());
+        options.put("ssl.truststore.location", directory.resolve("missing").toString());
 
         assertThatThrownBy(() -> resource(url))
                 .isInstanceOf(InvalidSettingException.class)

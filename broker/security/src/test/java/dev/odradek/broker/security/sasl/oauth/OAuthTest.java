@@ -55,14 +55,14 @@ class OAuthTest {
                     + ",\"exp\":"
                     + (NOW + 600)
                     + "}";
-    private static final String NO_TOKEN = "{\"status\":\"invalid_token\"}";
+    private static final String INVALID_TOKEN = "{\"status\":\"invalid_token\"}";
     private static KeyPair rsa;
     private static KeyPair curve;
 
     private final Disk disk = new RealDisk();
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private Path file;
 
     @BeforeAll
@@ -77,7 +77,7 @@ class OAuthTest {
 
     @BeforeEach
     void writeKeys() throws IOException {
-        file = folder.resolve("keys.json");
+        file = directory.resolve("keys.json");
         Files.writeString(file, keys("rsa", "curve"));
     }
 
@@ -143,7 +143,7 @@ class OAuthTest {
                 clock);
     }
 
-    private static Outcome show(ServerExchange exchange, String token) {
+    private static Outcome sendToken(ServerExchange exchange, String token) {
         return exchange.next(("n,,\1auth=Bearer " + token + "\1\1").getBytes(UTF_8));
     }
 
@@ -151,23 +151,23 @@ class OAuthTest {
     /// two-step failure exchange.
     private static String outcome(OAuthServer server, String token) {
         ServerExchange exchange = server.begin();
-        Outcome verdict = show(exchange, token);
-        if (verdict instanceof Challenge(byte[] failure)) {
-            assertThat(new String(failure, UTF_8)).isEqualTo(NO_TOKEN);
-            verdict = exchange.next(new byte[] {1});
+        Outcome result = sendToken(exchange, token);
+        if (result instanceof Challenge(byte[] failure)) {
+            assertThat(new String(failure, UTF_8)).isEqualTo(INVALID_TOKEN);
+            result = exchange.next(new byte[] {1});
         }
-        return switch (verdict) {
+        return switch (result) {
             case Accepted accepted -> accepted.principal().toString();
-            case Rejected refused -> refused.errorMessage() + ": " + refused.reason();
+            case Rejected rejected -> rejected.errorMessage() + ": " + rejected.reason();
             case Challenge _ -> "a second challenge";
         };
     }
 
     @Test
-    void aTokenOfTheIssuerIsAccepted() throws Exception {
-        Outcome verdict = show(server().begin(), signed("RS256", "rsa", CLAIMS));
+    void acceptsTokenSignedByIssuer() throws Exception {
+        Outcome result = sendToken(server().begin(), signed("RS256", "rsa", CLAIMS));
 
-        assertThat(verdict)
+        assertThat(result)
                 .isInstanceOfSatisfying(
                         Accepted.class,
                         accepted -> {
@@ -179,21 +179,21 @@ class OAuthTest {
     }
 
     @Test
-    void whatNoKeyHereHasSignedIsRefused() throws Exception {
+    void rejectsTokenNotSignedByKnownKey() throws Exception {
         String genuine = signed("RS256", "rsa", CLAIMS);
         String other = signed("RS256", "rsa", CLAIMS.replace("alice", "admin"));
         String forged =
                 other.substring(0, other.lastIndexOf('.'))
                         + genuine.substring(genuine.lastIndexOf('.'));
 
-        assertThat(outcome(server(), forged)).startsWith(NO_TOKEN).contains("signature is invalid");
+        assertThat(outcome(server(), forged)).startsWith(INVALID_TOKEN).contains("signature is invalid");
         for (String algorithm : new String[] {"none", "HS256", "ES256"}) {
             assertThat(outcome(server(), signed(algorithm, "rsa", CLAIMS)))
                     .as(algorithm)
-                    .startsWith(NO_TOKEN);
+                    .startsWith(INVALID_TOKEN);
         }
-        assertThat(outcome(server(), signed("RS256", "unknown", CLAIMS))).startsWith(NO_TOKEN);
-        assertThat(outcome(server(), "a.b")).startsWith(NO_TOKEN).contains("2 parts");
+        assertThat(outcome(server(), signed("RS256", "unknown", CLAIMS))).startsWith(INVALID_TOKEN);
+        assertThat(outcome(server(), "a.b")).startsWith(INVALID_TOKEN).contains("2 parts");
     }
 
     @ParameterizedTest
@@ -210,16 +210,16 @@ class OAuthTest {
                 "\"iss\" -> \"nbf\":9000000000,\"iss\"",
                 "\"iss\" -> \"scope\":[\"a\",\"a\"],\"iss\"",
             })
-    void claimsThatDoNotFitAreRefused(String change) throws Exception {
+    void rejectsInvalidClaims(String change) throws Exception {
         String[] parts = change.split(" -> ", 2);
         String claims = CLAIMS.replace(parts[0], parts[1]);
         assertThat(claims).isNotEqualTo(CLAIMS);
 
-        assertThat(outcome(server(), signed("RS256", "rsa", claims))).startsWith(NO_TOKEN);
+        assertThat(outcome(server(), signed("RS256", "rsa", claims))).startsWith(INVALID_TOKEN);
     }
 
     @Test
-    void aTokenEndsWithTheClocksDifferenceOnTop() throws Exception {
+    void tokenExpiresAfterClockSkewAllowance() throws Exception {
         String token = signed("RS256", "rsa", CLAIMS);
         OAuthServer server = server();
         tasks.runForMs(629_000);
@@ -227,14 +227,14 @@ class OAuthTest {
 
         tasks.runForMs(1_000);
 
-        assertThat(outcome(server, token)).startsWith(NO_TOKEN).contains("no longer valid");
+        assertThat(outcome(server, token)).startsWith(INVALID_TOKEN).contains("no longer valid");
     }
 
     @Test
-    void aChangedFileOfKeysIsRead() throws Exception {
+    void reloadsChangedJwksFile() throws Exception {
         OAuthServer server = server();
         String token = signed("RS256", "next", CLAIMS);
-        assertThat(outcome(server, token)).startsWith(NO_TOKEN);
+        assertThat(outcome(server, token)).startsWith(INVALID_TOKEN);
 
         Files.writeString(file, keys("next", "curve"));
         assertThat(outcome(server, token)).isEqualTo("User:alice");
@@ -244,41 +244,41 @@ class OAuthTest {
     }
 
     @Test
-    void aKeyThatCannotBeReadIsLeftOut() throws Exception {
-        String strange = "{\"keys\":[{\"kty\":\"EC\",\"crv\":\"secp256k1\"},{\"kty\":\"RSA\"},";
-        Files.writeString(file, keys("rsa", "curve").replace("{\"keys\":[", strange));
+    void skipsUnparsableJwk() throws Exception {
+        String unparsable = "{\"keys\":[{\"kty\":\"EC\",\"crv\":\"secp256k1\"},{\"kty\":\"RSA\"},";
+        Files.writeString(file, keys("rsa", "curve").replace("{\"keys\":[", unparsable));
 
         assertThat(outcome(server(), signed("RS256", "rsa", CLAIMS))).isEqualTo("User:alice");
     }
 
     @Test
-    void unsecuredTokensAreTakenByTheirOwnHandlerAlone() throws Exception {
+    void unsecuredValidatorAcceptsOnlyUnsecuredTokens() throws Exception {
         var server = new OAuthServer(UnsecuredTokenValidator.of(List.of(), "CLIENTS"), clock);
 
         assertThat(outcome(server, signed("none", "", CLAIMS))).isEqualTo("User:alice");
-        assertThat(outcome(server, signed("RS256", "rsa", CLAIMS))).startsWith(NO_TOKEN);
+        assertThat(outcome(server, signed("RS256", "rsa", CLAIMS))).startsWith(INVALID_TOKEN);
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"", "n,,", "n,,\1\1", "n,,\1auth=Basic x\1\1", "y,,\1auth=Bearer x\1\1"})
-    void whatShowsNoTokenIsRefused(String message) {
+    void rejectsMessageWithoutBearerToken(String message) {
         assertThat(server().begin().next(message.getBytes(UTF_8)))
                 .isInstanceOfSatisfying(
-                        Rejected.class, refused -> assertThat(refused.errorMessage()).isNull());
+                        Rejected.class, rejected -> assertThat(rejected.errorMessage()).isNull());
     }
 
     @Test
-    void aUrlMustBeAllowedByWhoeverStartsTheNode() {
+    void rejectsUrlNotAllowedBySystemProperty() {
         assertThatThrownBy(() -> OAuthResource.allowedUrl("setting", "http://issuer/keys"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("org.apache.kafka.sasl.oauthbearer.allowed.urls");
     }
 
     @Test
-    void thisNodeGetsATokenFromItsProvider() throws Exception {
+    void clientObtainsTokenFromTokenEndpoint() throws Exception {
         String token = signed("RS256", "rsa", CLAIMS);
-        try (var provider = new TokenProvider(_ -> TokenProvider.Answer.token(token))) {
+        try (var provider = new TokenProvider(_ -> TokenProvider.Response.token(token))) {
             var client =
                     client(
                             new TokenEndpoint(
@@ -287,10 +287,10 @@ class OAuthTest {
                                     "a b"));
             ClientMechanism.Exchange login = client.begin("localhost");
 
-            Step shown = login.next(new byte[0]);
+            Step firstStep = login.next(new byte[0]);
 
-            assertThat(shown).isInstanceOf(Step.Send.class);
-            assertThat(server().begin().next(((Step.Send) shown).token()))
+            assertThat(firstStep).isInstanceOf(Step.Send.class);
+            assertThat(server().begin().next(((Step.Send) firstStep).token()))
                     .isInstanceOf(Accepted.class);
             assertThat(provider.request())
                     .isEqualTo(

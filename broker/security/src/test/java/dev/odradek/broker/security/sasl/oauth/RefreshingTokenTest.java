@@ -10,7 +10,7 @@ import dev.odradek.broker.peer.PeerAuthenticator.Step;
 import dev.odradek.broker.security.sasl.SaslNode;
 import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
 import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
-import dev.odradek.broker.security.sasl.oauth.TokenProvider.Answer;
+import dev.odradek.broker.security.sasl.oauth.TokenProvider.Response;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import java.util.HashMap;
@@ -53,13 +53,13 @@ class RefreshingTokenTest {
         System.clearProperty(SaslNode.ALLOWED_URLS);
     }
 
-    private Answer respond() {
+    private Response respond() {
         requestsMs.add(clock.wallMs() - SimClock.WALL_START_MS);
         long now = clock.wallMs() / 1000;
         String claims = "{\"iat\":" + now + ",\"exp\":" + (now + lifetimeSeconds) + "}";
         return isDown
-                ? new Answer(503, "down")
-                : Answer.token("e30." + Base64Url.encode(claims.getBytes(UTF_8)) + ".");
+                ? new Response(503, "down")
+                : Response.token("e30." + Base64Url.encode(claims.getBytes(UTF_8)) + ".");
     }
 
     private ClientMechanism client() {

@@ -17,27 +17,27 @@ import java.util.function.Function;
 /// A token endpoint on the loopback interface that records its requests.
 final class TokenProvider implements AutoCloseable {
     private final HttpServer server;
-    private final LinkedBlockingQueue<Request> asked = new LinkedBlockingQueue<>();
+    private final LinkedBlockingQueue<Request> requests = new LinkedBlockingQueue<>();
 
     /// @param authorization the Authorization header, or the string `null` if there was none
     record Request(String authorization, String form) {
         Map<String, String> fields() {
             var fields = new TreeMap<String, String>();
             for (String field : form.split("&")) {
-                String[] both = field.split("=", 2);
-                fields.put(both[0], URLDecoder.decode(both[1], UTF_8));
+                String[] pair = field.split("=", 2);
+                fields.put(pair[0], URLDecoder.decode(pair[1], UTF_8));
             }
             return fields;
         }
     }
 
-    record Answer(int status, String body) {
-        static Answer token(String token) {
-            return new Answer(200, "{\"access_token\":\"" + token + "\"}");
+    record Response(int status, String body) {
+        static Response token(String token) {
+            return new Response(200, "{\"access_token\":\"" + token + "\"}");
         }
     }
 
-    TokenProvider(Function<Request, Answer> answers) {
+    TokenProvider(Function<Request, Response> responses) {
         try {
             server =
                     HttpServer.create(
@@ -45,20 +45,20 @@ final class TokenProvider implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        server.createContext("/token", exchange -> answer(exchange, answers));
+        server.createContext("/token", exchange -> respond(exchange, responses));
         server.start();
     }
 
-    private void answer(HttpExchange exchange, Function<Request, Answer> answers)
+    private void respond(HttpExchange exchange, Function<Request, Response> responses)
             throws IOException {
         var request =
                 new Request(
                         String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")),
                         new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-        asked.add(request);
-        Answer answer = answers.apply(request);
-        byte[] body = answer.body().getBytes(UTF_8);
-        exchange.sendResponseHeaders(answer.status(), body.length);
+        requests.add(request);
+        Response response = responses.apply(request);
+        byte[] body = response.body().getBytes(UTF_8);
+        exchange.sendResponseHeaders(response.status(), body.length);
         exchange.getResponseBody().write(body);
         exchange.close();
     }
@@ -69,7 +69,7 @@ final class TokenProvider implements AutoCloseable {
 
     /// Removes and returns the oldest recorded request.
     Request request() {
-        return asked.remove();
+        return requests.remove();
     }
 
     @Override

@@ -11,7 +11,7 @@ import dev.odradek.broker.peer.PeerAuthenticator.Step;
 import dev.odradek.broker.security.sasl.SaslNode;
 import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
 import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
-import dev.odradek.broker.security.sasl.oauth.TokenProvider.Answer;
+import dev.odradek.broker.security.sasl.oauth.TokenProvider.Response;
 import dev.odradek.broker.security.sasl.oauth.TokenProvider.Request;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
@@ -50,14 +50,14 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests how the settings determine the way this node obtains tokens, against a provider that
 /// verifies assertion signatures.
 class TokenSetupTest {
-    private static final String KAFKAS = "org.apache.kafka.common.security.oauthbearer.";
+    private static final String KAFKA_PACKAGE = "org.apache.kafka.common.security.oauthbearer.";
     private static final String OAUTH = "sasl.oauthbearer.";
     private static final String ASSERTION = OAUTH + "assertion.";
     private static final String KEY = ASSERTION + "private.key.file";
     private static final String RETRIEVER = OAUTH + "jwt.retriever.class";
     private static final String URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
     private static final String FILES = "org.apache.kafka.sasl.oauthbearer.allowed.files";
-    private static final String REFUSAL =
+    private static final String ERROR_RESPONSE =
             "{\"error\":\"invalid_client\",\"error_description\":\"who is that?\"}";
     private static KeyPair rsa;
     private static KeyPair curve;
@@ -67,7 +67,7 @@ class TokenSetupTest {
     private final SimClock clock = new SimClock();
     private final SimTasks tasks = new SimTasks(clock, new Random(1));
     private TokenProvider provider;
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @BeforeAll
     static void generateKeys() throws GeneralSecurityException {
@@ -86,10 +86,10 @@ class TokenSetupTest {
 
     @BeforeEach
     void start() {
-        provider = new TokenProvider(TokenSetupTest::answer);
+        provider = new TokenProvider(TokenSetupTest::respond);
         System.setProperty(URLS, provider.url());
         settings.put(OAUTH + "token.endpoint.url", provider.url());
-        settings.put(KEY, written("key.pem", pem(rsa)));
+        settings.put(KEY, writeAllowedFile("key.pem", pem(rsa)));
         settings.put(ASSERTION + "claim.iss", "node-1");
         settings.put(ASSERTION + "claim.sub", "node-1");
         settings.put(ASSERTION + "claim.aud", "https://issuer");
@@ -104,11 +104,11 @@ class TokenSetupTest {
 
     /// Returns the assertion itself as the token if it is signed with one of the test keys, and an
     /// error otherwise.
-    private static Answer answer(Request request) {
+    private static Response respond(Request request) {
         Map<String, String> fields = request.fields();
         String assertion =
                 fields.getOrDefault("client_assertion", fields.getOrDefault("assertion", ""));
-        return isSigned(assertion) ? Answer.token(assertion) : new Answer(401, REFUSAL);
+        return isSigned(assertion) ? Response.token(assertion) : new Response(401, ERROR_RESPONSE);
     }
 
     private static boolean isSigned(String assertion) {
@@ -150,8 +150,8 @@ class TokenSetupTest {
     }
 
     /// Writes a file and adds it to the files that the node is allowed to read.
-    private String written(String name, String text) {
-        Path file = folder.resolve(name);
+    private String writeAllowedFile(String name, String text) {
+        Path file = directory.resolve(name);
         try {
             Files.writeString(file, text);
         } catch (IOException e) {
@@ -176,37 +176,37 @@ class TokenSetupTest {
                 .client(new Random(1));
     }
 
-    private static Step login(ClientMechanism client) {
+    private static Step authenticate(ClientMechanism client) {
         return client.begin("localhost").next(new byte[0]);
     }
 
     /// Returns the token that the client sends when it authenticates.
-    private static Jwt shown(ClientMechanism client) {
-        Step step = login(client);
+    private static Jwt sentToken(ClientMechanism client) {
+        Step step = authenticate(client);
         assertThat(step).isInstanceOf(Step.Send.class);
         String text = new String(((Step.Send) step).token(), UTF_8);
         return Jwt.parse(text.replace("n,,\1auth=Bearer ", "").replace("\1", ""));
     }
 
-    private void assertRefused(String... says) {
+    private void assertSetupFails(String... fragments) {
         assertThatThrownBy(this::client)
                 .isInstanceOf(InvalidSettingException.class)
-                .hasMessageContainingAll(says)
+                .hasMessageContainingAll(fragments)
                 .message()
                 .doesNotContain("\n");
     }
 
-    private void assertNoToken(ClientMechanism client, String... says) {
-        assertThat(login(client))
+    private void assertNoToken(ClientMechanism client, String... fragments) {
+        assertThat(authenticate(client))
                 .isInstanceOfSatisfying(
-                        Step.Fail.class, refused -> assertThat(refused.reason()).contains(says));
+                        Step.Fail.class, failure -> assertThat(failure.reason()).contains(fragments));
     }
 
     @Test
-    void anAssertionTakesThePlaceOfTheSecret() {
+    void usesAssertionInsteadOfClientSecret() {
         settings.put(OAUTH + "client.credentials.client.id", "node-1");
 
-        Jwt assertion = shown(client());
+        Jwt assertion = sentToken(client());
 
         long now = SimClock.WALL_START_MS / 1000;
         assertThat(assertion.header()).isEqualTo(Map.of("alg", "RS256", "typ", "JWT"));
@@ -230,25 +230,25 @@ class TokenSetupTest {
 
     /// Kafka's own retrievers send their requests to the same provider, with the same settings.
     @Test
-    void theProviderIsAskedAsKafkaAsks() {
-        settings.put(ASSERTION + "template.file", written("template", template()));
+    void tokenRequestMatchesKafka() {
+        settings.put(ASSERTION + "template.file", writeAllowedFile("template", template()));
         settings.put(OAUTH + "client.credentials.client.id", "node 1");
         settings.put(OAUTH + "scope", "a b");
-        for (JwtRetriever kafkas :
+        for (JwtRetriever kafkaRetriever :
                 List.of(new ClientCredentialsJwtRetriever(), new JwtBearerJwtRetriever())) {
-            settings.put(RETRIEVER, kafkas.getClass().getName());
-            shown(client());
+            settings.put(RETRIEVER, kafkaRetriever.getClass().getName());
+            sentToken(client());
             Map<String, String> ours = provider.request().fields();
 
-            kafkas.configure(
+            kafkaRetriever.configure(
                     typed(),
                     "OAUTHBEARER",
                     List.of(
                             new AppConfigurationEntry(
-                                    KAFKAS + "OAuthBearerLoginModule",
+                                    KAFKA_PACKAGE + "OAuthBearerLoginModule",
                                     LoginModuleControlFlag.REQUIRED,
                                     Map.of())));
-            kafkas.retrieve();
+            kafkaRetriever.retrieve();
 
             assertThat(comparable(ours)).isEqualTo(comparable(provider.request().fields()));
         }
@@ -288,105 +288,105 @@ class TokenSetupTest {
     }
 
     @Test
-    void eachAssertionHasAnIdOfItsOwnWhereThatIsAskedFor() {
+    void eachAssertionHasUniqueJtiWhenEnabled() {
         settings.put(ASSERTION + "claim.jti.include", "true");
         ClientMechanism client = client();
-        Object first = shown(client).claims().get("jti");
+        Object first = sentToken(client).claims().get("jti");
 
         tasks.runForMs(300_000);
 
-        assertThat(shown(client).claims().get("jti"))
+        assertThat(sentToken(client).claims().get("jti"))
                 .isInstanceOf(String.class)
                 .isNotEqualTo(first);
     }
 
     @Test
-    void curvesSignToo() {
-        settings.put(KEY, written("curve.pem", pem(curve)));
+    void signsWithEllipticCurveKey() {
+        settings.put(KEY, writeAllowedFile("curve.pem", pem(curve)));
         settings.put(ASSERTION + "algorithm", "es256");
 
-        assertThat(shown(client()).header()).containsEntry("alg", "ES256");
+        assertThat(sentToken(client()).header()).containsEntry("alg", "ES256");
     }
 
     /// Kafka accepts this format too.
     @Test
-    void aKeyMayStandWithoutItsFrame() {
+    void acceptsKeyWithoutPemHeaders() {
         String bare = Base64.getEncoder().encodeToString(rsa.getPrivate().getEncoded());
-        settings.put(KEY, written("bare.key", bare + "\n"));
+        settings.put(KEY, writeAllowedFile("bare.key", bare + "\n"));
 
-        assertThat(shown(client()).header()).containsEntry("alg", "RS256");
+        assertThat(sentToken(client()).header()).containsEntry("alg", "RS256");
     }
 
     @Test
-    void aKeyThatDoesNotFitTheAlgorithmIsRefusedAtTheStart() throws Exception {
+    void refusesToStartIfKeyDoesNotMatchAlgorithm() throws Exception {
         settings.put(ASSERTION + "algorithm", "ES256");
-        assertRefused(KEY, "key.pem", "the key is of type RSA", "ES256 requires an EC key");
+        assertSetupFails(KEY, "key.pem", "the key is of type RSA", "ES256 requires an EC key");
 
-        settings.put(KEY, written("long.pem", pem(pair("EC", "secp384r1"))));
-        assertRefused("long.pem", "P-256");
+        settings.put(KEY, writeAllowedFile("long.pem", pem(pair("EC", "secp384r1"))));
+        assertSetupFails("long.pem", "P-256");
 
         settings.put(ASSERTION + "algorithm", "RS256");
-        assertRefused("long.pem", "the key is of type EC", "RS256 requires an RSA key");
+        assertSetupFails("long.pem", "the key is of type EC", "RS256 requires an RSA key");
     }
 
     @Test
-    void aKeyThatCannotBeReadIsRefusedAtTheStart() throws Exception {
+    void refusesToStartWithUnreadableKey() throws Exception {
         Path file = Path.of(requireNonNull(settings.get(KEY)));
         Files.writeString(file, "no key");
-        assertRefused(KEY, file.toString(), "the private key is corrupt");
+        assertSetupFails(KEY, file.toString(), "the private key is corrupt");
 
         Files.writeString(
                 file, "-----BEGIN RSA PRIVATE KEY-----\nAQ==\n-----END RSA PRIVATE KEY-----\n");
-        assertRefused("openssl pkcs8 -topk8");
+        assertSetupFails("openssl pkcs8 -topk8");
 
         Files.writeString(file, encryptedPem(rsa, "secret"));
-        assertRefused("is encrypted: set " + ASSERTION + "private.key.passphrase");
+        assertSetupFails("is encrypted: set " + ASSERTION + "private.key.passphrase");
         settings.put(ASSERTION + "private.key.passphrase", "open sesame");
-        assertRefused(ASSERTION + "private.key.passphrase");
+        assertSetupFails(ASSERTION + "private.key.passphrase");
 
         Files.delete(file);
-        assertRefused(KEY, file.toString(), "the file does not exist");
+        assertSetupFails(KEY, file.toString(), "the file does not exist");
 
         settings.remove(KEY);
-        assertRefused("Missing configuration " + KEY);
+        assertSetupFails("Missing configuration " + KEY);
     }
 
     @Test
-    void aFileMustBeAllowedByWhoeverStartsTheNode() {
+    void rejectsFileNotAllowedBySystemProperty() {
         System.clearProperty(FILES);
 
-        assertRefused(KEY, requireNonNull(settings.get(KEY)), FILES);
+        assertSetupFails(KEY, requireNonNull(settings.get(KEY)), FILES);
     }
 
     @Test
-    void aTemplateMustBeJson() throws Exception {
-        Path template = Path.of(written("template", "header: none"));
+    void rejectsInvalidTemplate() throws Exception {
+        Path template = Path.of(writeAllowedFile("template", "header: none"));
         settings.put(ASSERTION + "template.file", template.toString());
-        assertRefused("template.file", template.toString(), "unexpected JSON");
+        assertSetupFails("template.file", template.toString(), "unexpected JSON");
 
         Files.writeString(template, "{\"payload\":[]}");
-        assertRefused("its payload must be a JSON object");
+        assertSetupFails("its payload must be a JSON object");
     }
 
     @Test
-    void anAssertionThatSomebodyElseSignsIsReadAnewForEachToken() throws Exception {
-        Jwt first = shown(client());
+    void rereadsAssertionFileForEachToken() throws Exception {
+        Jwt first = sentToken(client());
         String text = provider.request().fields().get("client_assertion");
-        Path file = Path.of(written("assertion", text + "\n"));
+        Path file = Path.of(writeAllowedFile("assertion", text + "\n"));
         settings.put(ASSERTION + "file", file.toString());
         settings.remove(KEY);
         ClientMechanism client = client();
-        assertThat(shown(client).claims()).isEqualTo(first.claims());
+        assertThat(sentToken(client).claims()).isEqualTo(first.claims());
 
         Files.writeString(file, "no token");
         tasks.runForMs(300_000);
 
         assertNoToken(client, ASSERTION + "file", "it does not contain a valid JWT");
-        assertRefused(ASSERTION + "file", "it does not contain a valid JWT");
+        assertSetupFails(ASSERTION + "file", "it does not contain a valid JWT");
     }
 
     @Test
-    void aProviderThatRefusesTheAssertionIsQuoted() throws Exception {
+    void reportsProviderErrorForRejectedAssertion() throws Exception {
         Files.writeString(Path.of(requireNonNull(settings.get(KEY))), pem(pair("RSA", null)));
 
         ClientMechanism client = client();
@@ -395,7 +395,7 @@ class TokenSetupTest {
     }
 
     @Test
-    void aSettingGoesBeforeTheOptionThatItReplaces() {
+    void settingTakesPrecedenceOverJaasOption() {
         jaas.add(
                 new JaasEntry(
                         JaasEntry.Module.OAUTHBEARER,
@@ -405,21 +405,21 @@ class TokenSetupTest {
 
         assertNoToken(client(), "status 401");
 
-        Request asked = provider.request();
-        assertThat(asked.authorization())
+        Request request = provider.request();
+        assertThat(request.authorization())
                 .isEqualTo(
                         "Basic " + Base64.getEncoder().encodeToString("new:old".getBytes(UTF_8)));
-        assertThat(asked.fields()).containsEntry("scope", "old");
+        assertThat(request.fields()).containsEntry("scope", "old");
     }
 
     @Test
-    void theUrlMustFitTheRetriever() {
-        settings.put(RETRIEVER, KAFKAS + "FileJwtRetriever");
-        assertRefused(provider.url(), "file:");
+    void rejectsUrlSchemeThatDoesNotMatchRetriever() {
+        settings.put(RETRIEVER, KAFKA_PACKAGE + "FileJwtRetriever");
+        assertSetupFails(provider.url(), "file:");
 
         settings.put(OAUTH + "token.endpoint.url", "file:/token");
         System.setProperty(URLS, "file:/token");
-        settings.put(RETRIEVER, KAFKAS + "JwtBearerJwtRetriever");
-        assertRefused("file:/token", "https:");
+        settings.put(RETRIEVER, KAFKA_PACKAGE + "JwtBearerJwtRetriever");
+        assertSetupFails("file:/token", "https:");
     }
 }

@@ -61,7 +61,7 @@ class TokenValidatorsAgreeWithKafkaTest {
     private final Map<String, String> settings = new HashMap<>();
     private final Map<String, String> options = new HashMap<>();
     private final Map<String, JsonWebKey> keys = new HashMap<>();
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @AfterEach
     void clearProperty() {
@@ -155,7 +155,7 @@ class TokenValidatorsAgreeWithKafkaTest {
         keys.forEach((id, key) -> key.setKeyId(id));
         key("wraps").setKeyOps(List.of("wrapKey"));
         key("encrypts").setUse("enc");
-        Path file = folder.resolve("keys.json");
+        Path file = directory.resolve("keys.json");
         Files.writeString(file, new JsonWebKeySet(List.copyOf(keys.values())).toJson());
         System.setProperty(SaslNode.ALLOWED_URLS, file.toUri().toString());
         settings.put("sasl.oauthbearer.jwks.endpoint.url", file.toUri().toString());
@@ -240,18 +240,18 @@ class TokenValidatorsAgreeWithKafkaTest {
         return token.principalName() + new TreeSet<>(token.scope()) + token.lifetimeMs();
     }
 
-    private void assertAgree(AuthenticateCallbackHandler kafkas, Map<String, String> tokens)
+    private void assertAgree(AuthenticateCallbackHandler kafkaHandler, Map<String, String> tokens)
             throws Exception {
         TokenValidator ours = builtIn();
         var softly = new SoftAssertions();
         List<String> outcomes = new ArrayList<>();
         for (Map.Entry<String, String> token : tokens.entrySet()) {
-            outcomes.add(outcome(kafkas, token.getValue()));
+            outcomes.add(outcome(kafkaHandler, token.getValue()));
             softly.assertThat(outcome(ours, token.getValue()))
                     .as(token.getKey())
                     .isEqualTo(outcomes.getLast());
         }
-        kafkas.close();
+        kafkaHandler.close();
         softly.assertAll();
         assertThat(outcomes).contains(INVALID).anyMatch(each -> each.endsWith("000"));
     }
@@ -265,7 +265,7 @@ class TokenValidatorsAgreeWithKafkaTest {
         "expected.audience, ''",
         "expected.issuer, ''"
     })
-    void claimsOfSignedTokens(String setting, String value) throws Exception {
+    void signedTokenClaimValidationMatchesKafka(String setting, String value) throws Exception {
         publishKeys();
         settings.put("sasl.oauthbearer." + setting, value);
         Map<String, String> tokens = new HashMap<>();
@@ -276,7 +276,7 @@ class TokenValidatorsAgreeWithKafkaTest {
     }
 
     @Test
-    void keysAndHeadersOfSignedTokens() throws Exception {
+    void signedTokenKeyAndHeaderValidationMatchesKafka() throws Exception {
         publishKeys();
         String claims = claims("sub", "\"alice\"");
         Map<String, String> tokens = new HashMap<>();
@@ -326,7 +326,7 @@ class TokenValidatorsAgreeWithKafkaTest {
         "RequiredScope, kafka mail",
         "AllowableClockSkewMs, 1800000"
     })
-    void unsecuredTokens(String option, String value) throws Exception {
+    void unsecuredTokenValidationMatchesKafka(String option, String value) throws Exception {
         options.put("unsecuredValidator" + option, value);
         Map<String, String> tokens = new HashMap<>();
         claimVariations().forEach(claims -> tokens.put(claims, unsigned(claims)));
@@ -346,7 +346,7 @@ class TokenValidatorsAgreeWithKafkaTest {
     }
 
     @Test
-    void refusesToStartWithKeysAndSettingsForUnverifiedTokens() throws Exception {
+    void refusesToStartWithBothJwksAndUnverifiedTokenSettings() throws Exception {
         publishKeys();
         options.put("unsecuredValidatorRequiredScope", "kafka");
         settings.put("sasl.oauthbearer.jwt.validator.class", KafkaClasses.CLIENT_VALIDATOR);

@@ -34,8 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests the SCRAM client and server against the example in RFC 7677 and against Kafka's
 /// implementation.
 class ScramTest {
-    private static final String OURS = "%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0";
-    private static final String NONCE = "rOprNGfwEbeRWgbNEkqO" + OURS;
+    private static final String SERVER_NONCE = "%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0";
+    private static final String NONCE = "rOprNGfwEbeRWgbNEkqO" + SERVER_NONCE;
     private static final String FIRST = "n,,n=user,r=rOprNGfwEbeRWgbNEkqO";
     private static final String SERVER_FIRST = "r=" + NONCE + ",s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096";
     private static final String PROOF = "dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=";
@@ -57,27 +57,27 @@ class ScramTest {
                 user -> user.equals("user") ? pencil : null,
                 "cluster",
                 new Random(1))
-        .new Exchange(OURS);
+        .new Exchange(SERVER_NONCE);
     }
 
-    private static String text(Outcome verdict) {
-        return switch (verdict) {
+    private static String text(Outcome outcome) {
+        return switch (outcome) {
             case Challenge challenge -> new String(challenge.token(), UTF_8);
             case Accepted accepted -> new String(accepted.token(), UTF_8);
-            case Rejected refused -> "rejected: " + refused.errorMessage();
+            case Rejected rejected -> "rejected: " + rejected.errorMessage();
         };
     }
 
-    private static Outcome say(ServerExchange server, String message) {
+    private static Outcome send(ServerExchange server, String message) {
         return server.next(message.getBytes(UTF_8));
     }
 
     @Test
-    void theServerAnswersAsInTheRfc() {
+    void serverMatchesRfcExample() {
         ServerExchange server = server();
 
-        assertThat(text(say(server, FIRST))).isEqualTo(SERVER_FIRST);
-        Outcome last = say(server, FINAL);
+        assertThat(text(send(server, FIRST))).isEqualTo(SERVER_FIRST);
+        Outcome last = send(server, FINAL);
 
         assertThat(text(last)).isEqualTo(SERVER_FINAL);
         assertThat(last)
@@ -89,7 +89,7 @@ class ScramTest {
     }
 
     @Test
-    void theClientAnswersAsInTheRfc() {
+    void clientMatchesRfcExample() {
         ClientMechanism.Exchange client = rfcClient();
 
         assertThat(sent(client, "")).isEqualTo(FIRST);
@@ -124,8 +124,8 @@ class ScramTest {
                 "n,,m=extension,n=user,r=rOprNGfwEbeRWgbNEkqO",
                 FINAL
             })
-    void aFirstMessageThatIsNoneIsRefused(String message) {
-        assertThat(text(say(server(), message))).isEqualTo("rejected: null");
+    void rejectsInvalidClientFirstMessage(String message) {
+        assertThat(text(send(server(), message))).isEqualTo("rejected: null");
     }
 
     @ParameterizedTest
@@ -142,16 +142,16 @@ class ScramTest {
                 "c=biws,r=" + NONCE + "0,p=" + PROOF,
                 "c=eSws,r=" + NONCE + ",p=" + PROOF
             })
-    void aFinalMessageThatProvesNothingIsRefused(String message) {
+    void rejectsInvalidClientFinalMessage(String message) {
         ServerExchange server = server();
-        say(server, FIRST);
+        send(server, FIRST);
 
-        assertThat(text(say(server, message))).isEqualTo("rejected: null");
+        assertThat(text(send(server, message))).isEqualTo("rejected: null");
     }
 
     @Test
-    void nobodyLogsInForSomebodyElse() {
-        assertThat(text(say(server(), "n,a=admin,n=user,r=rOprNGfwEbeRWgbNEkqO")))
+    void rejectsAuthorizationIdOfAnotherUser() {
+        assertThat(text(send(server(), "n,a=admin,n=user,r=rOprNGfwEbeRWgbNEkqO")))
                 .isEqualTo(
                         "rejected: Authentication failed: Client requested an authorization id that"
                                 + " is different from username");
@@ -159,14 +159,14 @@ class ScramTest {
 
     /// Repeated attempts must not reveal whether a user exists.
     @Test
-    void aUserWhoDoesNotExistIsAskedForAPasswordLikeAnyOther() {
-        String first = text(say(server(), "n,,n=ghost,r=rOprNGfwEbeRWgbNEkqO"));
+    void unknownUserGetsStableFakeChallenge() {
+        String first = text(send(server(), "n,,n=ghost,r=rOprNGfwEbeRWgbNEkqO"));
         ServerExchange again = server();
 
-        assertThat(text(say(again, "n,,n=ghost,r=rOprNGfwEbeRWgbNEkqO"))).isEqualTo(first);
+        assertThat(text(send(again, "n,,n=ghost,r=rOprNGfwEbeRWgbNEkqO"))).isEqualTo(first);
         assertThat(first).startsWith("r=" + NONCE + ",s=").endsWith(",i=4096");
-        assertThat(text(say(again, FINAL))).isEqualTo("rejected: null");
-        assertThat(text(say(server(), "n,,n=other,r=rOprNGfwEbeRWgbNEkqO"))).isNotEqualTo(first);
+        assertThat(text(send(again, FINAL))).isEqualTo("rejected: null");
+        assertThat(text(send(server(), "n,,n=other,r=rOprNGfwEbeRWgbNEkqO"))).isNotEqualTo(first);
     }
 
     @ParameterizedTest
@@ -181,7 +181,7 @@ class ScramTest {
                 "r=" + NONCE + ",s=W22ZaJ0SNY7soEsUEjb6gQ==,i=2000000000",
                 "r=" + NONCE + ",s=W22ZaJ0SNY7soEsUEjb6gQ==,i=many"
             })
-    void theClientProvesNothingToWhoeverIsNoServer(String message) {
+    void clientRejectsInvalidServerFirstMessage(String message) {
         ClientMechanism.Exchange client = rfcClient();
         client.next(new byte[0]);
 
@@ -190,7 +190,7 @@ class ScramTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "e=invalid-proof", "v=AAAA", "v=?"})
-    void theClientWantsAProofFromTheServer(String message) {
+    void clientRequiresValidServerSignature(String message) {
         ClientMechanism.Exchange client = rfcClient();
         client.next(new byte[0]);
         client.next(SERVER_FIRST.getBytes(UTF_8));
@@ -200,7 +200,7 @@ class ScramTest {
 
     @ParameterizedTest
     @EnumSource(ScramMechanism.class)
-    void kafkasClientLogsInHere(ScramMechanism mechanism) throws Exception {
+    void authenticatesKafkaClient(ScramMechanism mechanism) throws Exception {
         for (String name : NAMES) {
             ScramCredential credential = credential(mechanism, "geheim");
             ServerExchange server =
@@ -210,31 +210,31 @@ class ScramTest {
                                     "cluster",
                                     new Random(1))
                             .begin();
-            var client = new ScramSaslClient(kafkas(mechanism), answers(name));
+            var client = new ScramSaslClient(toKafka(mechanism), credentialsHandler(name));
 
-            Outcome verdict = server.next(client.evaluateChallenge(new byte[0]));
-            while (verdict instanceof Challenge(byte[] token)) {
-                verdict = server.next(client.evaluateChallenge(token));
+            Outcome outcome = server.next(client.evaluateChallenge(new byte[0]));
+            while (outcome instanceof Challenge(byte[] token)) {
+                outcome = server.next(client.evaluateChallenge(token));
             }
 
-            assertThat(verdict).isInstanceOf(Accepted.class);
-            client.evaluateChallenge(((Accepted) verdict).token());
+            assertThat(outcome).isInstanceOf(Accepted.class);
+            client.evaluateChallenge(((Accepted) outcome).token());
             assertThat(client.isComplete()).isTrue();
         }
     }
 
     @ParameterizedTest
     @EnumSource(ScramMechanism.class)
-    void thisNodeLogsInAtKafka(ScramMechanism mechanism) throws Exception {
-        var kept = new ScramFormatter(kafkas(mechanism)).generateCredential("geheim", 8192);
+    void authenticatesToKafkaServer(ScramMechanism mechanism) throws Exception {
+        var credential = new ScramFormatter(toKafka(mechanism)).generateCredential("geheim", 8192);
         for (String name : NAMES) {
             var server =
                     new ScramSaslServer(
-                            kafkas(mechanism),
+                            toKafka(mechanism),
                             Map.of(),
                             callbacks -> {
                                 if (((NameCallback) callbacks[0]).getDefaultName().equals(name)) {
-                                    ((ScramCredentialCallback) callbacks[1]).scramCredential(kept);
+                                    ((ScramCredentialCallback) callbacks[1]).scramCredential(credential);
                                 }
                             });
             ClientMechanism.Exchange client =
@@ -251,18 +251,18 @@ class ScramTest {
         }
     }
 
-    private static org.apache.kafka.common.security.scram.internals.ScramMechanism kafkas(
+    private static org.apache.kafka.common.security.scram.internals.ScramMechanism toKafka(
             ScramMechanism mechanism) {
         return org.apache.kafka.common.security.scram.internals.ScramMechanism.forMechanismName(
                 mechanism.mechanismName());
     }
 
-    private static CallbackHandler answers(String name) {
+    private static CallbackHandler credentialsHandler(String name) {
         return callbacks -> {
             for (Callback callback : callbacks) {
                 switch (callback) {
-                    case NameCallback asked -> asked.setName(name);
-                    case PasswordCallback asked -> asked.setPassword("geheim".toCharArray());
+                    case NameCallback request -> request.setName(name);
+                    case PasswordCallback request -> request.setPassword("geheim".toCharArray());
                     default -> throw new UnsupportedCallbackException(callback);
                 }
             }

@@ -1,0 +1,151 @@
+package dev.odradek.broker.security.quota;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.odradek.broker.config.BrokerConfig;
+import dev.odradek.broker.config.file.QuickStart;
+import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.broker.dispatch.PrincipalBuilder;
+import dev.odradek.broker.dispatch.RequestContext;
+import dev.odradek.broker.dispatch.RequestQuotas.Charge;
+import dev.odradek.broker.dispatch.TestConnection;
+import dev.odradek.broker.forward.ForwardedHandler;
+import dev.odradek.controller.spi.MutationQuota;
+import dev.odradek.metadata.ClusterImage;
+import dev.odradek.metadata.ImageDelta;
+import dev.odradek.sim.SimClock;
+import dev.odradek.sim.SimTasks;
+import dev.odradek.wire.ErrorCode;
+import dev.odradek.wire.Principal;
+import dev.odradek.wire.message.ProduceRequest;
+import dev.odradek.wire.message.ProduceResponse;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/// Tests quotas from a custom quota callback, in virtual time.
+class QuotaCallbackCacheTest {
+    private static final int QUOTA = 1_000;
+
+    private final SimClock clock = new SimClock();
+    private final SimTasks tasks = new SimTasks(clock, new Random(1));
+    private final PerClient plugin = new PerClient();
+    private final QuotaCallbackCache cache =
+            new QuotaCallbackCache(plugin, clock, tasks.pool("quota", 2));
+    private final ClientQuotas quotas =
+            new ClientQuotas(
+                    clock,
+                    BrokerConfig.of(QuickStart.properties(Path.of("data"), List.of())),
+                    cache);
+    private final TestConnection broker = new TestConnection(tasks, ListenerRole.BROKER);
+
+    /// Gives each client ID its own quota.
+    private static final class PerClient implements QuotaCallbackPlugin {
+        private final List<PrincipalBuilder.@Nullable CustomPrincipal> seen = new ArrayList<>();
+        private boolean isBroken;
+
+        @Override
+        public @Nullable Map<QuotaKind, Limit> limits(
+                Principal principal,
+                PrincipalBuilder.@Nullable CustomPrincipal built,
+                String clientId) {
+            seen.add(built);
+            var limit = new Limit(Map.of("client-id", clientId), QUOTA);
+            return isBroken ? null : Map.of(QuotaKind.PRODUCE, limit, QuotaKind.MUTATION, limit);
+        }
+
+        @Override
+        public void onImage(ImageDelta delta, ClusterImage image) {}
+    }
+
+    private RequestContext from(String clientId) {
+        return new RequestContext((short) 7, 1, clientId, 0, broker.state());
+    }
+
+    /// Returns the throttle time in ms.
+    private int produce(String clientId, int sizeBytes) {
+        Charge charge = quotas.begin(from(clientId), new ProduceRequest(), sizeBytes);
+        tasks.runDue();
+        return charge.completed(new ProduceResponse());
+    }
+
+    @Test
+    void keepsLastLimitWhileCallbackFails() {
+        assertThat(produce("app", 11 * QUOTA)).isEqualTo(10_000);
+        plugin.isBroken = true;
+        tasks.runForMs(10_000);
+
+        assertThat(produce("app", QUOTA)).isEqualTo(1_000);
+        assertThat(plugin.seen).hasSize(2);
+    }
+
+    @Test
+    void boundsCacheOfClientIds() {
+        for (int i = 0; i < 30_000; i++) {
+            produce("client-" + i, 100);
+            if (i % 1_000 == 0) {
+                tasks.runForMs(1_000);
+            }
+        }
+        assertThat(cache.clientCount()).isLessThanOrEqualTo(10_000);
+        assertThat(quotas.limiterCount()).isLessThanOrEqualTo(20_000);
+    }
+
+    @Test
+    void activeClientKeepsItsQuotaDuringAFloodOfClientIds() {
+        assertThat(produce("app", 11 * QUOTA)).isEqualTo(10_000);
+        // If the entry were evicted, the failing callback would leave the client without a quota.
+        plugin.isBroken = true;
+
+        for (int i = 0; i < 30_000; i++) {
+            produce("client-" + i, 100);
+            if (i % 1_000 == 0) {
+                assertThat(produce("app", 1)).isGreaterThanOrEqualTo(10_000);
+            }
+        }
+    }
+
+    @Test
+    void enforcesQuotasForLongClientIds() {
+        String id = "x".repeat(32_000);
+        assertThat(produce(id + "1", 11 * QUOTA)).isEqualTo(10_000);
+        assertThat(produce(id + "1", QUOTA)).isEqualTo(11_000);
+        assertThat(produce(id + "2", QUOTA)).isZero();
+        assertThat(ShortName.of(id)).hasSizeLessThan(100);
+    }
+
+    @Test
+    void cachesNothingForUnauthenticatedClient() {
+        broker.state().awaitsAuthentication(true);
+        assertThat(quotas.begin(from("app"), new ProduceRequest(), 1)).isSameAs(Charge.NONE);
+        assertThat(cache.clientCount()).isZero();
+
+        broker.state().awaitsAuthentication(false);
+        assertThat(quotas.begin(from("app"), new ProduceRequest(), 1)).isNotSameAs(Charge.NONE);
+    }
+
+    /// Otherwise a client could evade the quota by using a new client ID for each request.
+    @Test
+    void topicMutationsWaitForFirstCallbackResult() {
+        var alice = new Principal("User", "alice");
+        var built = new PrincipalBuilder.CustomPrincipal(alice, new Object(), new byte[0]);
+        broker.state().setCustomPrincipal(built);
+        broker.state().principal(alice);
+        List<MutationQuota> found = new ArrayList<>();
+        RequestContext context = from("new");
+        quotas.whenKnown(
+                context,
+                () -> found.add(quotas.of(ForwardedHandler.controllerContext(context), 6)));
+        assertThat(found).isEmpty();
+        tasks.runDue();
+
+        MutationQuota quota = found.getFirst();
+        assertThat(quota.take(12 * QUOTA).isFailure()).isFalse();
+        assertThat(quota.take(1).code()).isEqualTo(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
+        assertThat(plugin.seen).containsExactly(built);
+    }
+}
