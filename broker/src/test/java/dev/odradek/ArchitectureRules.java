@@ -208,7 +208,12 @@ record ArchitectureRules(String root) {
                             .should()
                             .dependOnClassesThat(ours().and(not(resideIn(visible))))
                             .because(
-                                    area + " may depend only on " + allowed + ": move the shared code down, or pass it in" + " through an interface of " + area));
+                                    area
+                                            + " may depend only on "
+                                            + allowed
+                                            + ": move the shared code down, or pass it in"
+                                            + " through an interface of "
+                                            + area));
         });
         return rules;
     }
@@ -279,7 +284,9 @@ record ArchitectureRules(String root) {
                                         "java.nio.channels..",
                                         "java.util.concurrent.."))
                         .because(
-                                "decision logic is single-threaded and does no I/O: return" + " values, and let the driver or the broker act on" + " them"),
+                                "decision logic is single-threaded and does no I/O: return"
+                                        + " values, and let the driver or the broker act on"
+                                        + " them"),
                 noClasses()
                         .that(resideIn(List.of("raft.core", "groups")))
                         .should()
@@ -297,14 +304,16 @@ record ArchitectureRules(String root) {
                         .dependOnClassesThat(
                                 resideInAnyPackage("org.slf4j..", "java.util.logging.."))
                         .because(
-                                "this code runs thousands of times in a simulation: return what" + " happened, and let the caller log it"),
+                                "this code runs thousands of times in a simulation: return what"
+                                        + " happened, and let the caller log it"),
                 noClasses()
                         .that(ours())
                         .and(not(resideIn(List.of("broker.logging"))))
                         .should()
                         .dependOnClassesThat(resideInAPackage("java.util.logging.."))
                         .because(
-                                "logging goes through org.slf4j, and only broker.logging" + " bridges it to java.util.logging"));
+                                "logging goes through org.slf4j, and only broker.logging"
+                                        + " bridges it to java.util.logging"));
     }
 
     private List<ArchRule> noDirectIo() {
@@ -321,7 +330,9 @@ record ArchitectureRules(String root) {
                         .should()
                         .dependOnClassesThat(directIo)
                         .because(
-                                "files are accessed through dev.odradek.base.disk.Disk, and" + " other nodes through interfaces that the broker" + " passes in"),
+                                "files are accessed through dev.odradek.base.disk.Disk, and"
+                                        + " other nodes through interfaces that the broker"
+                                        + " passes in"),
                 noClasses()
                         .that(ours())
                         .and(
@@ -369,7 +380,9 @@ record ArchitectureRules(String root) {
                                                                 .equals(
                                                                         root
                                                                                 + ".base.time.Clock.system()")))
-                        .because("the real implementations are created once, in Main, and passed" + " down"));
+                        .because(
+                                "the real implementations are created once, in Main, and passed"
+                                        + " down"));
     }
 
     private List<ArchRule> bans() {
@@ -418,7 +431,9 @@ record ArchitectureRules(String root) {
                                         "io.netty.bootstrap..",
                                         "io.netty.handler.."))
                         .because(
-                                "channels and pipelines are confined to broker.net; elsewhere" + " an event loop is a TaskQueue and bytes are a" + " ByteBuf"),
+                                "channels and pipelines are confined to broker.net; elsewhere"
+                                        + " an event loop is a TaskQueue and bytes are a"
+                                        + " ByteBuf"),
                 noClasses()
                         .that(ours())
                         .and(not(resideIn(List.of("base"))))
@@ -431,7 +446,8 @@ record ArchitectureRules(String root) {
                         .should()
                         .dependOnClassesThat(resideInAPackage("org.apache.kafka.."))
                         .because(
-                                "Apache Kafka is never on the broker's class path: plug-ins are" + " accessed through broker.plugin"),
+                                "Apache Kafka is never on the broker's class path: plug-ins are"
+                                        + " accessed through broker.plugin"),
                 noClasses()
                         .that(ours())
                         .and(not(resideIn(List.of("broker.security.sasl.oauth"))))

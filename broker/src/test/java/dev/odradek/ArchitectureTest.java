@@ -83,8 +83,7 @@ class ArchitectureTest {
                 new Planted("groups.UsesTheLog", "groups may depend only on"),
                 new Planted("groups.UsesLock", "does no I/O"),
                 new Planted("metadata.UsesController", "metadata may depend only on"),
-                new Planted(
-                        "controller.SeesTheLog", "only raft.store may access the log"),
+                new Planted("controller.SeesTheLog", "only raft.store may access the log"),
                 new Planted("log.OpensAFile", "base.disk.Disk"),
                 new Planted("log.Sleeps", "TaskQueue.schedule"),
                 new Planted("log.CreatesThread", "base.task.Tasks"),

@@ -11,8 +11,8 @@ import dev.odradek.benchmarks.result.Findings;
 import dev.odradek.benchmarks.result.PeerFacts;
 import dev.odradek.benchmarks.result.RejectedMeasurement;
 import dev.odradek.benchmarks.result.Results;
-import dev.odradek.benchmarks.work.Pace;
 import dev.odradek.benchmarks.work.MeasurementRejectedException;
+import dev.odradek.benchmarks.work.Pace;
 import dev.odradek.benchmarks.work.Serving;
 import dev.odradek.benchmarks.work.Stage;
 import dev.odradek.benchmarks.work.Workload;
@@ -124,7 +124,9 @@ public final class Benchmark {
             stage.run(peer, round, pace, found, progress::workloadStarted);
         } catch (MeasurementRejectedException | RuntimeException | AssertionError e) {
             for (String part : stage.parts()) {
-                found.add(new RejectedMeasurement(part, peer.key(), round, MeasurementRejectedException.reasonOf(e)));
+                found.add(
+                        new RejectedMeasurement(
+                                part, peer.key(), round, MeasurementRejectedException.reasonOf(e)));
             }
             progress.failed(stage.name(), e);
         }
@@ -137,7 +139,8 @@ public final class Benchmark {
             if (isSelected(peer, stage.name())) {
                 chosen.add(stage);
             } else if (stage instanceof Serving(List<Workload> works)) {
-                List<Workload> some = works.stream().filter(work -> isSelected(peer, work.name())).toList();
+                List<Workload> some =
+                        works.stream().filter(work -> isSelected(peer, work.name())).toList();
                 if (!some.isEmpty()) {
                     chosen.add(new Serving(some));
                 }

@@ -3,7 +3,6 @@ package dev.odradek.benchmarks;
 import dev.odradek.benchmarks.load.RecordShape;
 import dev.odradek.benchmarks.load.RecordShape.Values;
 import dev.odradek.benchmarks.result.Goal;
-import dev.odradek.benchmarks.work.IsolatedStage;
 import dev.odradek.benchmarks.work.Backlog;
 import dev.odradek.benchmarks.work.CommittedReads;
 import dev.odradek.benchmarks.work.ConsumerGroups;
@@ -15,8 +14,10 @@ import dev.odradek.benchmarks.work.Idle;
 import dev.odradek.benchmarks.work.IdleConnections;
 import dev.odradek.benchmarks.work.IdlePartitions;
 import dev.odradek.benchmarks.work.IdleProducers;
+import dev.odradek.benchmarks.work.IsolatedStage;
 import dev.odradek.benchmarks.work.LargeState;
 import dev.odradek.benchmarks.work.LightPartitions;
+import dev.odradek.benchmarks.work.MonitoringOverhead;
 import dev.odradek.benchmarks.work.OffsetCommits;
 import dev.odradek.benchmarks.work.PerRequest;
 import dev.odradek.benchmarks.work.Pipelined;
@@ -38,7 +39,6 @@ import dev.odradek.benchmarks.work.Throughput;
 import dev.odradek.benchmarks.work.TransactionalCopy;
 import dev.odradek.benchmarks.work.Transactions;
 import dev.odradek.benchmarks.work.WarmUp;
-import dev.odradek.benchmarks.work.MonitoringOverhead;
 import dev.odradek.benchmarks.work.Workload;
 import dev.odradek.wire.compress.Compression;
 import java.time.Duration;
@@ -279,14 +279,23 @@ final class BenchmarkPlan {
                         "one of two disks stalls: p99 on the other disk, relative to normal",
                         "stalled-disk/p99-factor",
                         2),
-                Goal.atMost("one of two disks stalls: times the broker is fenced", "stalled-disk/fenced", 0),
+                Goal.atMost(
+                        "one of two disks stalls: times the broker is fenced",
+                        "stalled-disk/fenced",
+                        0),
                 new Goal("20 ms per flush, rolling segments: p99", "slow-flush-rolls/p99", 0.5),
-                new Goal("20 ms per flush, flush.messages=1: request rate", "slow-flush-each/rate", 2),
+                new Goal(
+                        "20 ms per flush, flush.messages=1: request rate",
+                        "slow-flush-each/rate",
+                        2),
                 new Goal(
                         "1,000 lightly loaded partitions: bytes written to disk",
                         "light-partitions/bytes",
                         3),
-                new Goal("1,000 lightly loaded partitions: disk writes", "light-partitions/writes", 3));
+                new Goal(
+                        "1,000 lightly loaded partitions: disk writes",
+                        "light-partitions/writes",
+                        3));
     }
 
     private static List<Goal> stateGoals(String stage) {
@@ -294,8 +303,13 @@ final class BenchmarkPlan {
         for (int heapGib : HEAPS_GIB) {
             String part = LargeState.part(stage, heapGib);
             goals.add(new Goal(stage + ", " + heapGib + " GiB: live heap", part + "/heap", 0.5));
-            goals.add(new Goal(stage + ", " + heapGib + " GiB: startup time", part + "/start", 0.5));
-            goals.add(new Goal(stage + ", " + heapGib + " GiB: longest GC pause", part + "/pause", 0.5));
+            goals.add(
+                    new Goal(stage + ", " + heapGib + " GiB: startup time", part + "/start", 0.5));
+            goals.add(
+                    new Goal(
+                            stage + ", " + heapGib + " GiB: longest GC pause",
+                            part + "/pause",
+                            0.5));
         }
         return goals;
     }
@@ -323,9 +337,13 @@ final class BenchmarkPlan {
                 new Goal("one-record requests: p99", "one-record/p99", 0.5),
                 new Goal("one-record requests: p99.9", "one-record/p999", 0.33),
                 new Goal("hot fetch, broker CPU per GB", "hot-fetch/cpu", 0.35),
-                new Goal("produce p99 while another client reads cold data", "cold-reader/p99", 0.1),
+                new Goal(
+                        "produce p99 while another client reads cold data", "cold-reader/p99", 0.1),
                 new Goal("bulk throughput, same clients", "bulk-1k-max/rate", 1.3),
-                new Goal("cold start to first acknowledged record, elapsed time", "cold-start/wall", 0.15),
+                new Goal(
+                        "cold start to first acknowledged record, elapsed time",
+                        "cold-start/wall",
+                        0.15),
                 new Goal("cold start to first acknowledged record, CPU", "cold-start/cpu", 0.15),
                 new Goal("resident set when idle", "idle/rss", 0.25),
                 new Goal("resident set after 6 GB of load", "backlog/rss", 0.3),
@@ -343,12 +361,20 @@ final class BenchmarkPlan {
                         1,
                         50),
                 new Goal("creating 1,000 partitions", "idle-partitions/create", 0.5),
-                new Goal("1 producer, 1 record per transaction: throughput", "transactions/rate", 8),
+                new Goal(
+                        "1 producer, 1 record per transaction: throughput", "transactions/rate", 8),
                 new Goal("1 producer, 1 record per transaction: p99", "transactions/p99", 0.2),
-                new Goal("50 producers, 1 record per transaction: throughput", "transactions-50/rate", 3),
+                new Goal(
+                        "50 producers, 1 record per transaction: throughput",
+                        "transactions-50/rate",
+                        3),
                 new Goal("50 producers, 1 record per transaction: p99", "transactions-50/p99", 0.2),
-                new Goal("1,000 records per transaction: throughput", "transactions-1000-records/rate", 5),
-                new Goal("1,000 records per transaction: p99", "transactions-1000-records/p99", 0.2),
+                new Goal(
+                        "1,000 records per transaction: throughput",
+                        "transactions-1000-records/rate",
+                        5),
+                new Goal(
+                        "1,000 records per transaction: p99", "transactions-1000-records/p99", 0.2),
                 new Goal("TLS clients: broker CPU per GB", "tls-clients/cpu", 0.5),
                 new Goal("CPU per new TLS connection", "tls-connections/cpu", 0.33),
                 new Goal("CPU per SCRAM authentication", "scram-logins/cpu", 0.33),
@@ -362,7 +388,10 @@ final class BenchmarkPlan {
                         "group of 1,000 members over 10,000 partitions: CPU per heartbeat",
                         "large-group/cpu",
                         0.25),
-                new Goal("group of 1,000 members: rebalance after 10 members leave", "large-group/settle", 0.5),
+                new Goal(
+                        "group of 1,000 members: rebalance after 10 members leave",
+                        "large-group/settle",
+                        0.5),
                 new Goal(
                         "one connection, 1 ms between replicas: request rate",
                         "replicated-slow-link/rate",

@@ -63,7 +63,8 @@ record Options(
         for (String name : only) {
             if (!BenchmarkPlan.names().contains(name)) {
                 throw new IllegalArgumentException(
-                        "unknown workload %s; valid names are %s".formatted(name, String.join(", ", BenchmarkPlan.names())));
+                        "unknown workload %s; valid names are %s"
+                                .formatted(name, String.join(", ", BenchmarkPlan.names())));
             }
         }
         for (String peer : peers) {

@@ -95,7 +95,8 @@ class CustomAuthorizerTest {
             var rules = new CreateAclsRequest();
             rules.creations().add(denial());
             var rejected = node.call(Apis.CREATE_ACLS, 3, rules).results().getFirst();
-            assertThat(ErrorCode.of(rejected.errorCode())).isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
+            assertThat(ErrorCode.of(rejected.errorCode()))
+                    .isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
         }
     }
 
@@ -106,7 +107,9 @@ class CustomAuthorizerTest {
         assertThatThrownBy(node::start)
                 .isInstanceOf(ExecutionException.class)
                 .hasMessageContaining(
-                        "authorizer.class.name=org.example.UserAuthorizers$NeverReady failed to" + " become ready for listener PLAINTEXT:" + " java.lang.IllegalStateException: no rules found");
+                        "authorizer.class.name=org.example.UserAuthorizers$NeverReady failed to"
+                                + " become ready for listener PLAINTEXT:"
+                                + " java.lang.IllegalStateException: no rules found");
         node.stop();
     }
 
@@ -130,7 +133,8 @@ class CustomAuthorizerTest {
         assertThatThrownBy(node::start)
                 .isInstanceOf(ExecutionException.class)
                 .hasMessageEndingWith(
-                        "authorizer.class.name=org.example.UserAuthorizers$ReturnsBrokenFutures" + " failed to start: java.lang.AssertionError: not finished");
+                        "authorizer.class.name=org.example.UserAuthorizers$ReturnsBrokenFutures"
+                                + " failed to start: java.lang.AssertionError: not finished");
         node.stop();
     }
 

@@ -114,7 +114,8 @@ class FailedAuthenticationTest {
         }
 
         awaitLines(1);
-        assertThat(log.lines().getFirst()).contains("OAUTHBEARER authentication failed: invalid token");
+        assertThat(log.lines().getFirst())
+                .contains("OAUTHBEARER authentication failed: invalid token");
     }
 
     @Test

@@ -57,7 +57,8 @@ final class FailedDirectoryTest {
             assertThat(produce(node, failedPartition, 600_000)).isEqualTo(ErrorCode.NONE);
             Path obstacle = obstruct(failedPartition, 1);
 
-            assertThat(produce(node, failedPartition, 600_000)).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+            assertThat(produce(node, failedPartition, 600_000))
+                    .isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
 
             locations.forEach((partition, location) -> {
                 boolean lost = location.equals(other);
@@ -117,7 +118,8 @@ final class FailedDirectoryTest {
             assertThat(produce(node, failedPartition, 600_000)).isEqualTo(ErrorCode.NONE);
             obstruct(failedPartition, 1);
 
-            assertThat(produce(node, failedPartition, 600_000)).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+            assertThat(produce(node, failedPartition, 600_000))
+                    .isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
 
             assertThat(node.bugs)
                     .singleElement()

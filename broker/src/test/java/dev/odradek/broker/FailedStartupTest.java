@@ -85,7 +85,8 @@ class FailedStartupTest {
         "share.version, 99, share.version=99 (supported: ",
         "future.version, 1, future.version=1 (supported: 0)"
     })
-    void rejectsUnsupportedFeatureLevel(String feature, short level, String message) throws IOException {
+    void rejectsUnsupportedFeatureLevel(String feature, short level, String message)
+            throws IOException {
         appendMetadata(new FeatureLevelRecord().name(feature).featureLevel(level));
 
         assertStartupFails(message);

@@ -55,8 +55,7 @@ class MainTest {
                         .with("initial.broker.registration.timeout.ms", "100")
                         .format();
 
-        Exit exit =
-                NodeProcess.run(root, Main.class, root.resolve("server.properties").toString());
+        Exit exit = NodeProcess.run(root, Main.class, root.resolve("server.properties").toString());
 
         assertThat(exit.output()).contains("Could not register with the controller within 100 ms");
         assertThat(exit.status()).isEqualTo(1);

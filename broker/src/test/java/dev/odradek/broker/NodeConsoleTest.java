@@ -41,7 +41,8 @@ class NodeConsoleTest {
             browser.awaitOpen();
 
             assertCompletesLongPoll(browser, "topics/create", "{'name':'orders'}");
-            assertCompletesLongPoll(browser, "records/produce", "{'topic':'orders','value':{'text':'v'}}");
+            assertCompletesLongPoll(
+                    browser, "records/produce", "{'topic':'orders','value':{'text':'v'}}");
             assertThat(browser.get("overview?after=soon").status()).isEqualTo(400);
         }
     }
@@ -229,7 +230,8 @@ class NodeConsoleTest {
         }
     }
 
-    private static void describeAndResetOffsets(ConsoleBrowser browser, String group) throws Exception {
+    private static void describeAndResetOffsets(ConsoleBrowser browser, String group)
+            throws Exception {
         Response seen = browser.get("group?id=" + group);
         assertThat(seen.list("offsets")).hasSize(3);
         assertThat(((Map<?, ?>) seen.list("offsets").getFirst()).get("lagRecords")).isEqualTo(1L);

@@ -37,7 +37,8 @@ class RunningClusterTest {
             int leader = cluster.leader(TOPIC, 0);
             for (int i = 0; i < 20; i++) {
                 assertThat(cluster.node(leader).produce(TOPIC, 0, i, null, new byte[] {(byte) i}))
-                        .extracting(response -> response.errorCode(), response -> response.baseOffset())
+                        .extracting(
+                                response -> response.errorCode(), response -> response.baseOffset())
                         .containsExactly((short) 0, (long) i);
             }
 

@@ -137,7 +137,11 @@ class ServerTest {
         var request = new ListOffsetsRequest().replicaId(-1);
         request.topics().add(topic);
         var response =
-                node.call(Apis.LIST_OFFSETS, 7, request).topics().getFirst().partitions().getFirst();
+                node.call(Apis.LIST_OFFSETS, 7, request)
+                        .topics()
+                        .getFirst()
+                        .partitions()
+                        .getFirst();
         assertThat(response.errorCode()).isZero();
         return response.offset();
     }
@@ -238,7 +242,8 @@ class ServerTest {
             assertThat(error(session)).isEqualTo(ErrorCode.NONE);
 
             deleteTopic(node);
-            assertThat(error(next(node, session, 1))).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+            assertThat(error(next(node, session, 1)))
+                    .isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
 
             createTopic(node, TOPIC, Map.of());
             assertThat(error(next(node, session, 2))).isEqualTo(ErrorCode.INCONSISTENT_TOPIC_ID);
@@ -458,7 +463,8 @@ class ServerTest {
             var broker = ranges(node.port("PLAINTEXT"));
             var controller = ranges(node.port("CONTROLLER"));
 
-            assertThat(kafkaRanges(ApiMessageType.ListenerType.BROKER)).containsAllEntriesOf(broker);
+            assertThat(kafkaRanges(ApiMessageType.ListenerType.BROKER))
+                    .containsAllEntriesOf(broker);
             assertThat(kafkaRanges(ApiMessageType.ListenerType.CONTROLLER))
                     .containsAllEntriesOf(controller);
             assertThat(broker)
@@ -674,8 +680,7 @@ class ServerTest {
     /// Covers the lowest level, the highest level, and two in between.
     @ParameterizedTest
     @ValueSource(shorts = {7, 14, 20, 30})
-    void servesAndWritesMetadataInFormattedVersion(short level)
-            throws Exception {
+    void servesAndWritesMetadataInFormattedVersion(short level) throws Exception {
         var node = new RunningNode(root);
         try (node) {
             node.format("-f", "metadata.version=" + level).start();
@@ -693,7 +698,8 @@ class ServerTest {
         var delta = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
         Map<String, Short> versions = new TreeMap<>();
         for (ApiMessageAndVersion record : metadataRecords(node.directory)) {
-            if (!TRANSACTION_MARKERS.contains(MetadataRecordType.fromId(record.message().apiKey()))) {
+            if (!TRANSACTION_MARKERS.contains(
+                    MetadataRecordType.fromId(record.message().apiKey()))) {
                 delta.replay(record.message());
             }
             versions.put(record.message().getClass().getSimpleName(), record.version());

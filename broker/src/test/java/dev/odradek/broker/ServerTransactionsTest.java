@@ -195,7 +195,8 @@ class ServerTransactionsTest {
     }
 
     @Test
-    void commitsTransactionAndRetainsTransactionalIdAcrossRestart(@TempDir Path root) throws Exception {
+    void commitsTransactionAndRetainsTransactionalIdAcrossRestart(@TempDir Path root)
+            throws Exception {
         try (var node = node(root).start()) {
             createTopic(node);
             InitProducerIdResponse first = init(node, 60_000);

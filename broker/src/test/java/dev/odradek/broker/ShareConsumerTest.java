@@ -61,7 +61,9 @@ class ShareConsumerTest {
                                     each,
                                     releases ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT);
                             if (!releases) {
-                                assertThat(seen.add(value)).as("first acceptance of record %d", value).isTrue();
+                                assertThat(seen.add(value))
+                                        .as("first acceptance of record %d", value)
+                                        .isTrue();
                             }
                         }
                     }

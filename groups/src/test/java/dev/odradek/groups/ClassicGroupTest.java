@@ -121,7 +121,9 @@ class ClassicGroupTest {
         assertThat(scenario.logMessages())
                 .singleElement()
                 .asString()
-                .contains("Member " + members.get(1) + " in group g has failed and was removed", "did not rejoin within the rebalance timeout");
+                .contains(
+                        "Member " + members.get(1) + " in group g has failed and was removed",
+                        "did not rejoin within the rebalance timeout");
     }
 
     @Test
@@ -138,7 +140,9 @@ class ClassicGroupTest {
         assertThat(scenario.logMessages())
                 .singleElement()
                 .asString()
-                .contains("Member " + members.get(1) + " in group g has failed and was removed", "no heartbeat within the session timeout of");
+                .contains(
+                        "Member " + members.get(1) + " in group g has failed and was removed",
+                        "no heartbeat within the session timeout of");
     }
 
     @Test
@@ -148,7 +152,9 @@ class ClassicGroupTest {
 
         scenario.leave(members.get(1), null);
 
-        assertThat(scenario.logMessages()).as("a member that leaves is not reported as failed").isEmpty();
+        assertThat(scenario.logMessages())
+                .as("a member that leaves is not reported as failed")
+                .isEmpty();
         assertThat(scenario.describe().groupState()).isEqualTo("Empty");
         assertThat(scenario.failover().describe().groupState()).isEqualTo("Empty");
     }
@@ -171,7 +177,9 @@ class ClassicGroupTest {
         assertThat(scenario.logMessages())
                 .singleElement()
                 .asString()
-                .contains("Member " + b.get().memberId() + " in group g has failed and was removed", "did not send SyncGroup");
+                .contains(
+                        "Member " + b.get().memberId() + " in group g has failed and was removed",
+                        "did not send SyncGroup");
     }
 
     @Test

@@ -91,14 +91,22 @@ public final class GroupScenario {
 
         public R get() {
             if (response == null || count != 1) {
-                throw new AssertionError("Expected one response, but completed " + count + " times, error " + failure);
+                throw new AssertionError(
+                        "Expected one response, but completed "
+                                + count
+                                + " times, error "
+                                + failure);
             }
             return response;
         }
 
         public ErrorCode failure() {
             if (failure == null || count != 1) {
-                throw new AssertionError("Expected one error, but completed " + count + " times, response " + response);
+                throw new AssertionError(
+                        "Expected one error, but completed "
+                                + count
+                                + " times, response "
+                                + response);
             }
             return failure;
         }
@@ -380,7 +388,8 @@ public final class GroupScenario {
         return join(join("", protocols).get().memberId(), protocols);
     }
 
-    public CapturedResponse<SyncGroupResponse> sync(String memberId, int generation, String... assignments) {
+    public CapturedResponse<SyncGroupResponse> sync(
+            String memberId, int generation, String... assignments) {
         var request =
                 new SyncGroupRequest()
                         .groupId("g")
@@ -496,7 +505,8 @@ public final class GroupScenario {
     public OffsetDeleteResponse deleteOffset(String topic) {
         var request = new OffsetDeleteRequest().groupId("g");
         var requested = new OffsetDeleteRequest.OffsetDeleteRequestTopic().name(topic);
-        requested.partitions()
+        requested
+                .partitions()
                 .add(new OffsetDeleteRequest.OffsetDeleteRequestPartition().partitionIndex(0));
         request.topics().add(requested);
         return send(Apis.OFFSET_DELETE, 0, request).get();

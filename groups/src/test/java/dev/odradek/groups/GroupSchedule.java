@@ -191,7 +191,8 @@ final class GroupSchedule {
 
     private void synced(Member member, SyncGroupResponse response) {
         var shares =
-                owned.computeIfAbsent(incarnation + "/" + member.syncGeneration, _ -> new HashMap<>());
+                owned.computeIfAbsent(
+                        incarnation + "/" + member.syncGeneration, _ -> new HashMap<>());
         String text = new String(response.assignment(), StandardCharsets.UTF_8);
         Set<String> share = text.isEmpty() ? Set.of() : Set.of(text.split(","));
         assertThat(share)

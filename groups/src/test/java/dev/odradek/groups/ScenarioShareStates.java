@@ -94,12 +94,19 @@ public final class ScenarioShareStates implements ShareStates {
                         .mapToInt(InitializeShareGroupStateRequest.PartitionData::stateEpoch)
                         .max()
                         .orElseThrow();
-        enqueue(false, partitions, stateEpoch, Apis.INITIALIZE_SHARE_GROUP_STATE, request, callback);
+        enqueue(
+                false,
+                partitions,
+                stateEpoch,
+                Apis.INITIALIZE_SHARE_GROUP_STATE,
+                request,
+                callback);
     }
 
     @Override
     public void delete(
-            DeleteShareGroupStateRequest request, Consumer<DeleteShareGroupStateResponse> callback) {
+            DeleteShareGroupStateRequest request,
+            Consumer<DeleteShareGroupStateResponse> callback) {
         var partitions = new TreeMap<String, Map<Integer, Long>>();
         for (var topic : request.topics()) {
             var offsets = new TreeMap<Integer, Long>();

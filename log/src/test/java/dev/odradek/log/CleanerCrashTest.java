@@ -164,7 +164,9 @@ final class CleanerCrashTest {
             }
             String scenario = "failed after " + disk.changes;
             if (log.failure() == null) {
-                assertThat(node.directories.cleaner().status().uncleanable()).as(scenario).hasSize(1);
+                assertThat(node.directories.cleaner().status().uncleanable())
+                        .as(scenario)
+                        .hasSize(1);
                 // The log stays online, and a later cleaning succeeds.
                 assertThat(committed(log)).as(scenario).isEqualTo(expectedTable);
                 append(log, batch().pairs("more=1"));

@@ -272,7 +272,8 @@ final class CleanerDisturbedTest {
                 .singleElement()
                 .satisfies(uncleanable -> {
                     assertThat(uncleanable.partition()).isEqualTo(OTHER);
-                    assertThat(uncleanable.reason()).contains("zstd data decompresses to more than 134217728 bytes");
+                    assertThat(uncleanable.reason())
+                            .contains("zstd data decompresses to more than 134217728 bytes");
                 });
         assertThat(pairs(log)).containsExactly("b=1", "a=3", "c=3", "d=4");
     }

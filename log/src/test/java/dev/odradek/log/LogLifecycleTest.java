@@ -259,7 +259,8 @@ final class LogLifecycleTest {
     void followerAppendsCompleteBatchesAndRejectsCorruptOnes() {
         ByteBuf two = Batches.join(batch().epoch(0).of("a"), batch().offset(1).epoch(0).of("b"));
         ByteBuf truncated = two.slice(0, two.readableBytes() - 1);
-        assertThat(log.appendAsFollower(truncated)).isEqualTo(new AppendOutcome.Appended(0, 0, -1, 0));
+        assertThat(log.appendAsFollower(truncated))
+                .isEqualTo(new AppendOutcome.Appended(0, 0, -1, 0));
 
         ByteBuf corrupt = batch().offset(1).epoch(0).of("b");
         corrupt.setByte(corrupt.writerIndex() - 2, 'z');

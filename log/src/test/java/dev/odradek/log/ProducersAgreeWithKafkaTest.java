@@ -284,7 +284,11 @@ final class ProducersAgreeWithKafkaTest {
                         .formatted(producerAndEpoch, batch.baseSequence(), batch.recordCount());
         trace.add(
                 "append %s: %stransactional %s control %s"
-                        .formatted(origin, batchDescription, batch.isTransactional(), batch.isControl()));
+                        .formatted(
+                                origin,
+                                batchDescription,
+                                batch.isTransactional(),
+                                batch.isControl()));
         var theirCopy = KafkaLog.memoryRecords(records);
         String expected;
         try {
@@ -316,21 +320,26 @@ final class ProducersAgreeWithKafkaTest {
     /// producer's last five batches, and only the last one after it loads a snapshot, and rejects a
     /// retry of a batch that it has forgotten. Odradek may still recognize the retry, but the trace
     /// must show that it is the same batch.
-    private boolean isDuplicateOnlyForOdradek(String actual, String producerAndEpoch, String batchDescription, String expected) {
+    private boolean isDuplicateOnlyForOdradek(
+            String actual, String producerAndEpoch, String batchDescription, String expected) {
         int at = actual.indexOf(" at ");
         if (at < 0 || expected.contains("..")) {
             return false;
         }
         String offsets = actual.substring(0, at);
         String copied =
-                "replicate of " + producerAndEpoch + " at " + offsets.substring(0, offsets.indexOf(".."));
+                "replicate of "
+                        + producerAndEpoch
+                        + " at "
+                        + offsets.substring(0, offsets.indexOf(".."));
         String producer = producerAndEpoch.substring(0, producerAndEpoch.indexOf(' ') + 1);
         boolean reloaded = false;
         int newer = 0;
         for (int i = trace.size() - 3; i >= 0; i--) {
             String line = trace.get(i);
             reloaded |= line.equals("restart") || line.startsWith("truncate");
-            boolean appended = line.contains(batchDescription) && trace.get(i + 1).equals("  " + offsets);
+            boolean appended =
+                    line.contains(batchDescription) && trace.get(i + 1).equals("  " + offsets);
             if (appended || line.equals(copied)) {
                 return reloaded || newer >= KAFKA_RETAINED_BATCHES;
             }

@@ -163,7 +163,8 @@ class ControllerTest {
         assertThat(registered.errorCode()).isZero();
         assertThat(cluster.image().broker(1)).matches(b -> b != null && b.fenced());
 
-        var early = cluster.heartbeat(1, q -> q.currentMetadataOffset(registered.brokerEpoch() - 1));
+        var early =
+                cluster.heartbeat(1, q -> q.currentMetadataOffset(registered.brokerEpoch() - 1));
         assertThat(early.isFenced()).isTrue();
         assertThat(early.isCaughtUp()).isFalse();
 
@@ -299,7 +300,8 @@ class ControllerTest {
     void rejectsControllerRegistrationAtOldMetadataVersion() {
         var cluster = TestCluster.at(MetadataVersion.MINIMUM);
 
-        var response = cluster.call(Apis.CONTROLLER_REGISTRATION, controller(new Uuid(80, 1), 9001));
+        var response =
+                cluster.call(Apis.CONTROLLER_REGISTRATION, controller(new Uuid(80, 1), 9001));
 
         assertThat(response.errorCode()).isEqualTo(code(ErrorCode.UNSUPPORTED_VERSION));
         assertThat(cluster.image().controllers()).isEmpty();

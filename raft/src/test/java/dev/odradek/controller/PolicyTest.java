@@ -25,7 +25,8 @@ class PolicyTest {
     private static final ApiError VIOLATION = new ApiError(ErrorCode.POLICY_VIOLATION, "no");
     private static final byte TOPIC = ConfigResource.Type.TOPIC.code();
 
-    private record ConfigPolicyCall(ConfigResource resource, Map<String, Optional<String>> changes) {}
+    private record ConfigPolicyCall(
+            ConfigResource resource, Map<String, Optional<String>> changes) {}
 
     private final TestCluster cluster = TestCluster.fresh().brokers(1, 2);
     private final List<NewTopic> topics = new ArrayList<>();
@@ -63,7 +64,8 @@ class PolicyTest {
                         new NewTopic("a", 1, (short) 2, Map.of(0, List.of(2, 1)), Map.of()));
         assertThat(configs)
                 .containsExactly(
-                        new ConfigPolicyCall(ConfigResource.topic("t"), Map.of("k", Optional.of("v"))));
+                        new ConfigPolicyCall(
+                                ConfigResource.topic("t"), Map.of("k", Optional.of("v"))));
     }
 
     @Test

@@ -417,7 +417,8 @@ public final class TestCluster {
         partition
                 .replicas()
                 .forEach(replica ->
-                        requested.newIsrWithEpochs()
+                        requested
+                                .newIsrWithEpochs()
                                 .add(
                                         new AlterPartitionRequest.BrokerState()
                                                 .brokerId(replica)

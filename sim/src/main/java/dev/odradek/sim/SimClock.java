@@ -31,7 +31,8 @@ public final class SimClock implements Clock {
 
     /// Advances to `target`, in nanoseconds from the origin.
     void moveTo(long target) {
-        Invariant.check(target >= nanos, "virtual time cannot move backward from %d to %d", nanos, target);
+        Invariant.check(
+                target >= nanos, "virtual time cannot move backward from %d to %d", nanos, target);
         nanos = target;
     }
 }

@@ -13,7 +13,8 @@ sealed class SimQueue extends SimLane implements TaskQueue permits SimLoop {
 
     SimQueue(SimProcess process, String name, int capacity) {
         super(process, name, 1);
-        Invariant.check(capacity > 0, "capacity of queue %s must be positive, but is %d", name, capacity);
+        Invariant.check(
+                capacity > 0, "capacity of queue %s must be positive, but is %d", name, capacity);
         this.capacity = capacity;
     }
 

@@ -77,7 +77,8 @@ final class SimStream {
 
     private void awaitNext() {
         network.at(
-                Math.max(network.clock().nanoTime(), inFlight.element().arrivalNanos), this::arrive);
+                Math.max(network.clock().nanoTime(), inFlight.element().arrivalNanos),
+                this::arrive);
     }
 
     private void arrive() {

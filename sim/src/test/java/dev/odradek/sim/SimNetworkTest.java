@@ -53,7 +53,10 @@ class SimNetworkTest {
         TaskQueue loop = process.queue("loop", 100);
         return client.host()
                 .peers(process, List.of(loop))
-                .connect(new PeerAddress("server", PORT), loop, new RecordingEvents(seenByClient, null));
+                .connect(
+                        new PeerAddress("server", PORT),
+                        loop,
+                        new RecordingEvents(seenByClient, null));
     }
 
     /// Records events, and responds to each frame if it has a connection to respond on.

@@ -83,7 +83,8 @@ class TestClusterTest {
 
     /// Returns the new non-daemon threads that do not exit by themselves. One of netty's threads
     /// exits after a delay.
-    private static List<Thread> leakedThreads(Set<Thread> after, Set<Thread> before) throws Exception {
+    private static List<Thread> leakedThreads(Set<Thread> after, Set<Thread> before)
+            throws Exception {
         List<Thread> leakedThreads = new ArrayList<>();
         for (Thread thread : after) {
             if (!before.contains(thread) && !thread.isDaemon()) {

@@ -63,8 +63,11 @@ class ErrorResponseTest {
                                 version);
                 boolean hasError = response.errorCounts().containsKey(Errors.UNKNOWN_SERVER_ERROR);
                 if (hasError) {
-                    assertThat(errorResponse.hasErrorCode(ERROR.code())).as("%s", errorResponse).isTrue();
-                    assertThat(errorResponse.hasErrorCode(ErrorCode.NOT_CONTROLLER.code())).isFalse();
+                    assertThat(errorResponse.hasErrorCode(ERROR.code()))
+                            .as("%s", errorResponse)
+                            .isTrue();
+                    assertThat(errorResponse.hasErrorCode(ErrorCode.NOT_CONTROLLER.code()))
+                            .isFalse();
                 }
                 reported |= hasError;
             }

@@ -68,7 +68,9 @@ class MalformedMessageTest {
             byte[] whole = sample(pair, version, version);
             for (int length = 0; length < whole.length; length++) {
                 assertThat(read(pair, Arrays.copyOf(whole, length), version))
-                        .as("%s v%s truncated to %s of %s bytes", pair, version, length, whole.length)
+                        .as(
+                                "%s v%s truncated to %s of %s bytes",
+                                pair, version, length, whole.length)
                         .isNull();
             }
         }
@@ -112,7 +114,12 @@ class MalformedMessageTest {
             for (int at = 0; at < whole.length; at += step) {
                 for (byte[] invalidLength : invalidLengths) {
                     byte[] changed = whole.clone();
-                    System.arraycopy(invalidLength, 0, changed, at, Math.min(invalidLength.length, whole.length - at));
+                    System.arraycopy(
+                            invalidLength,
+                            0,
+                            changed,
+                            at,
+                            Math.min(invalidLength.length, whole.length - at));
                     read(pair, changed, version);
                 }
             }

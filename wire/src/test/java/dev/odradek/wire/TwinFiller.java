@@ -138,7 +138,8 @@ final class TwinFiller {
         return Arrays.stream(type.getMethods())
                 .filter(m -> normalize(m.getName()).equals("set" + normalize(schemaName)))
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException(type + " has no setter for " + schemaName));
+                .orElseThrow(
+                        () -> new IllegalStateException(type + " has no setter for " + schemaName));
     }
 
     private Twin value(java.lang.reflect.Type ourType, Method setter, Type type)

@@ -48,7 +48,8 @@ class FilePagesTest {
         try {
             Files.write(file, new byte[3 * RANGE_BYTES]);
             int descriptor = pages.open(file);
-            assertThat(pages.residency(descriptor, 0, 3 * RANGE_BYTES)).isEqualTo(Residency.UNKNOWN);
+            assertThat(pages.residency(descriptor, 0, 3 * RANGE_BYTES))
+                    .isEqualTo(Residency.UNKNOWN);
             pages.close(descriptor);
         } finally {
             Files.delete(file);

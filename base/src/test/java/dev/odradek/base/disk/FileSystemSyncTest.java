@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @EnabledOnOs(OS.LINUX)
 class FileSystemSyncTest {
     @Test
-    void flushIsReliableOnlyIfFileSystemReportsAllErrors(
-            @TempDir Path directory) throws IOException {
+    void flushIsReliableOnlyIfFileSystemReportsAllErrors(@TempDir Path directory)
+            throws IOException {
         boolean reports =
                 LinuxSync.reportsAllErrors(
                         System.getProperty("os.version"), Files.getFileStore(directory).type());
@@ -56,8 +56,7 @@ class FileSystemSyncTest {
     }
 
     @Test
-    void incarnationIsStableAndUniquePerDirectory(@TempDir Path directory)
-            throws IOException {
+    void incarnationIsStableAndUniquePerDirectory(@TempDir Path directory) throws IOException {
         var disk = new RealDisk();
         Path other = Files.createDirectory(directory.resolve("other"));
 

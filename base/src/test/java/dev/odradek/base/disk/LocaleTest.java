@@ -48,7 +48,8 @@ class LocaleTest {
             LinuxCalls.close(descriptor);
             disk.releaseReserve(file, 10);
             String here = disk.incarnation(Path.of(args[1]));
-            System.out.println("has incarnation " + (here == null || disk.incarnation(folder) != null));
+            System.out.println(
+                    "has incarnation " + (here == null || disk.incarnation(folder) != null));
         }
 
         private static String writeToFullDisk(Disk disk) {
@@ -74,7 +75,11 @@ class LocaleTest {
         command.add("--enable-native-access=ALL-UNNAMED");
         command.add("-cp");
         command.add(
-                codeOf(RealDisk.class) + ":" + codeOf(Logger.class) + ":" + codeOf(GermanMain.class));
+                codeOf(RealDisk.class)
+                        + ":"
+                        + codeOf(Logger.class)
+                        + ":"
+                        + codeOf(GermanMain.class));
         command.add("-Dslf4j.internal.verbosity=ERROR");
         command.add(GermanMain.class.getName());
         command.addAll(List.of(args));

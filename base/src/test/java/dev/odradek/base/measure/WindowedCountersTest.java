@@ -12,7 +12,8 @@ final class WindowedCountersTest {
     }
 
     private long nowNanos;
-    private final WindowedCounters<Counter> counters = new WindowedCounters<>(Counter.class, nowNanos);
+    private final WindowedCounters<Counter> counters =
+            new WindowedCounters<>(Counter.class, nowNanos);
 
     @Test
     void initialRateUsesThirtySecondWindow() {

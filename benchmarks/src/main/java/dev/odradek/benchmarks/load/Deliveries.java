@@ -26,6 +26,8 @@ public final class Deliveries {
         int missing = delivered.length() - delivered.cardinality();
         return missing == 0 && duplicates == 0
                 ? null
-                : ("%d of the first %d records were not delivered, and %d ranges were" + " delivered twice").formatted(missing, delivered.length(), duplicates);
+                : ("%d of the first %d records were not delivered, and %d ranges were"
+                                + " delivered twice")
+                        .formatted(missing, delivered.length(), duplicates);
     }
 }

@@ -129,7 +129,8 @@ public final class FetchClient extends LoadClient {
             long last = base + batches.getInt(at + BatchLayout.LAST_OFFSET_DELTA_AT);
             if (base > next || last < next) {
                 tally().onError(
-                                "received offsets %d to %d, but expected offset %d".formatted(base, last, next));
+                                "received offsets %d to %d, but expected offset %d"
+                                        .formatted(base, last, next));
             }
             next = last + 1;
             delivery.onBatch(partition, base, nanos);

@@ -151,7 +151,8 @@ public final class HeartbeatClient extends LoadClient {
     ByteBuffer next() throws IOException {
         Member member = urgent.isEmpty() ? idle.poll() : urgent.poll();
         if (member == null) {
-            throw new IOException("all members on the connection already have a heartbeat in flight");
+            throw new IOException(
+                    "all members on the connection already have a heartbeat in flight");
         }
         inFlight.add(member);
         return member.frame;
@@ -171,7 +172,8 @@ public final class HeartbeatClient extends LoadClient {
     /// @return whether the member must send another heartbeat immediately
     private synchronized boolean handleResponse(ConsumerGroupHeartbeatResponse response) {
         Member member = inFlight.remove();
-        boolean isCoordinatorLoading = member.epoch == JOINING && COORDINATOR_NOT_READY.contains(response.errorCode());
+        boolean isCoordinatorLoading =
+                member.epoch == JOINING && COORDINATOR_NOT_READY.contains(response.errorCode());
         if (response.errorCode() != 0 && !isCoordinatorLoading) {
             tally().onError(
                             "ConsumerGroupHeartbeat: error code %d, %s"

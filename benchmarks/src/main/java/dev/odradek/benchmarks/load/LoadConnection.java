@@ -104,8 +104,7 @@ final class LoadConnection implements AutoCloseable {
             if (in.remaining() < lengthBytes) {
                 break;
             }
-            ByteBuffer body =
-                    in.slice(in.position() + Integer.BYTES, lengthBytes - Integer.BYTES);
+            ByteBuffer body = in.slice(in.position() + Integer.BYTES, lengthBytes - Integer.BYTES);
             listener.onResponse(Unpooled.wrappedBuffer(body), now);
             in.position(in.position() + lengthBytes);
             lengthBytes = 0;

@@ -60,7 +60,11 @@ public final class ProduceClient extends LoadClient {
         }
         Long before = offsets.put(partition.index(), partition.baseOffset());
         if (before != null && partition.baseOffset() <= before) {
-            tally().onError("received offset " + partition.baseOffset() + " after offset " + before);
+            tally().onError(
+                            "received offset "
+                                    + partition.baseOffset()
+                                    + " after offset "
+                                    + before);
         }
         Batch batch = batches.getFirst();
         tally().onCompleted(batch.batchBytes(), batch.records());

@@ -89,7 +89,10 @@ public final class ShareClient extends LoadClient {
             for (var partition : each.partitions()) {
                 if (partition.errorCode() != 0 || partition.acknowledgeErrorCode() != 0) {
                     tally().onError(
-                                    "ShareFetch: error code %d, acknowledgement error code %d".formatted(partition.errorCode(), partition.acknowledgeErrorCode()));
+                                    "ShareFetch: error code %d, acknowledgement error code %d"
+                                            .formatted(
+                                                    partition.errorCode(),
+                                                    partition.acknowledgeErrorCode()));
                     return;
                 }
                 acquired = partition.acquiredRecords();

@@ -57,7 +57,9 @@ public final class ShareGroupStart {
                 }
                 pause(
                         deadline,
-                        ("timed out waiting for an assignment in group %s; the last error code" + " was %d").formatted(group, response.errorCode()));
+                        ("timed out waiting for an assignment in group %s; the last error code"
+                                        + " was %d")
+                                .formatted(group, response.errorCode()));
             }
         }
     }

@@ -30,7 +30,8 @@ public final class Allocation implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (AttachNotSupportedException e) {
-            throw new IllegalStateException("cannot attach to process " + pid + ": not a compatible JVM", e);
+            throw new IllegalStateException(
+                    "cannot attach to process " + pid + ": not a compatible JVM", e);
         }
     }
 

@@ -129,7 +129,8 @@ public final class BrokerProcess {
     private double kib(Pattern pattern) {
         Matcher found = pattern.matcher(read(proc.resolve("smaps_rollup")));
         if (!found.find()) {
-            throw new IllegalStateException("no match for " + pattern + " in smaps_rollup of process " + pid);
+            throw new IllegalStateException(
+                    "no match for " + pattern + " in smaps_rollup of process " + pid);
         }
         return Long.parseLong(found.group(1));
     }

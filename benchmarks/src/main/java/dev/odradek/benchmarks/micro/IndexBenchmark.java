@@ -68,8 +68,12 @@ public class IndexBenchmark extends PartBenchmark {
             lookupOffsets[i] = BASE_OFFSET + random.nextLong(from, records);
             OffsetPosition expected = kafkaIndex.lookup(lookupOffsets[i]);
             var theirs = new OffsetIndex.Entry(expected.offset(), expected.position());
-            check(active.floor(lookupOffsets[i]).equals(theirs), "the active index differs from Kafka's");
-            check(sealed.floor(lookupOffsets[i]).equals(theirs), "the sealed index differs from Kafka's");
+            check(
+                    active.floor(lookupOffsets[i]).equals(theirs),
+                    "the active index differs from Kafka's");
+            check(
+                    sealed.floor(lookupOffsets[i]).equals(theirs),
+                    "the sealed index differs from Kafka's");
         }
     }
 

@@ -45,7 +45,8 @@ final class KafkaMessage {
 
     /// Checks that Kafka encodes the message to the same bytes as Odradek.
     void checkFrame() {
-        PartBenchmark.check(encode().size() == frame.remaining(), "Kafka's frame has a different size");
+        PartBenchmark.check(
+                encode().size() == frame.remaining(), "Kafka's frame has a different size");
         ByteBuffer body = MessageUtil.toByteBufferAccessor(message, version).buffer();
         ByteBuffer expected = frame.slice(frame.limit() - body.remaining(), body.remaining());
         PartBenchmark.check(body.equals(expected), "Kafka encodes the message differently");

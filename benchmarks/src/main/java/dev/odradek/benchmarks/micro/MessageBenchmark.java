@@ -68,7 +68,9 @@ public class MessageBenchmark extends PartBenchmark {
             frame.writeBytes(bytes);
             bytes.release();
         }
-        check(decode().equals(message), "the message changed in a round trip through Odradek's codec");
+        check(
+                decode().equals(message),
+                "the message changed in a round trip through Odradek's codec");
         frame.readerIndex(0);
         ByteBuffer kafkaFrame = ByteBuffer.allocate(frame.readableBytes());
         frame.getBytes(0, kafkaFrame);

@@ -136,7 +136,9 @@ public class OffsetCommitBenchmark extends PartBenchmark {
     private void checkResponses(OffsetCommitResponse ours, OffsetCommitResponseData theirs) {
         var given = ours.topics().getFirst().partitions();
         check(given.size() == partitions, "partitions are missing from the response");
-        check(given.stream().allMatch(each -> each.errorCode() == 0), "Odradek rejected the commit");
+        check(
+                given.stream().allMatch(each -> each.errorCode() == 0),
+                "Odradek rejected the commit");
         var kafka = theirs.topics().getFirst().partitions();
         check(kafka.stream().allMatch(each -> each.errorCode() == 0), "Kafka rejected the commit");
     }
@@ -164,7 +166,8 @@ public class OffsetCommitBenchmark extends PartBenchmark {
     private OffsetCommitResponse commit(OffsetCommitRequest request, Blackhole hole) {
         long nowMs = System.currentTimeMillis();
         shard.execute(
-                nowMs, (groups, result) -> operation.handle(groups, captured, request, captured, result));
+                nowMs,
+                (groups, result) -> operation.handle(groups, captured, request, captured, result));
         hole.consume(shard.pending());
         endOffset += shard.pending().size();
         shard.appended(nowMs, endOffset - 1);

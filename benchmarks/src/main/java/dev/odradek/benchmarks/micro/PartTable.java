@@ -65,7 +65,8 @@ final class PartTable {
     }
 
     private static void rows(StringBuilder table, String title, List<Figure> figures) {
-        List<Figure> kafkas = figures.stream().filter(f -> f.method().startsWith(KAFKA_PREFIX)).toList();
+        List<Figure> kafkas =
+                figures.stream().filter(f -> f.method().startsWith(KAFKA_PREFIX)).toList();
         for (Figure ours : figures) {
             if (!ours.method().startsWith(ODRADEK_PREFIX)) {
                 continue;

@@ -71,7 +71,8 @@ public final class AotTraining {
                 read += consumer.poll(POLL).count();
                 if (System.nanoTime() > deadline) {
                     throw new IllegalStateException(
-                            "AOT training timed out after consuming %d of %d records".formatted(read, RECORDS));
+                            "AOT training timed out after consuming %d of %d records"
+                                    .formatted(read, RECORDS));
                 }
             }
             consumer.commitSync();

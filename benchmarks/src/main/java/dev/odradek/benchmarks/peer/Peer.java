@@ -127,7 +127,10 @@ public record Peer(String key, String title, Node.Kind kind, List<String> jvm, P
     /// @param name the name of the directory in the benchmark's work directory
     /// @param advertisedPort maps a node's listener port to the port that it advertises
     public Cluster cluster(
-            String name, Shape shape, Map<String, String> settings, IntUnaryOperator advertisedPort) {
+            String name,
+            Shape shape,
+            Map<String, String> settings,
+            IntUnaryOperator advertisedPort) {
         Cluster cluster = Cluster.create(name, shape, _ -> settings, advertisedPort);
         for (Member member : cluster.members()) {
             // An empty value selects the start script's default.

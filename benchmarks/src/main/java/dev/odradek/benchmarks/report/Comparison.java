@@ -72,7 +72,9 @@ final class Comparison {
         boolean more = figure.unit().moreIsBetter();
         double above = (more ? theirs : ours).get().median();
         double below = (more ? ours : theirs).get().median();
-        return below > 0 ? Optional.of(new PeerRatio(figure, rival, above / below)) : Optional.empty();
+        return below > 0
+                ? Optional.of(new PeerRatio(figure, rival, above / below))
+                : Optional.empty();
     }
 
     /// Returns all ratios to a rival, in figure order.

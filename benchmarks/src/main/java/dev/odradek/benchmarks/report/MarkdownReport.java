@@ -63,7 +63,9 @@ final class MarkdownReport {
                                 host.fileSystem(),
                                 host.java()));
         if (!host.punctualClients()) {
-            item("latencies include the clients' own scheduling delays; run as root to avoid" + " them");
+            item(
+                    "latencies include the clients' own scheduling delays; run as root to avoid"
+                            + " them");
         }
         results.peers().forEach(peer -> item(peer.key() + ": " + peer.title()));
     }

@@ -69,7 +69,8 @@ final class AlternatingClients implements AutoCloseable {
             consumed += consumer.poll(POLL).count();
             if (System.nanoTime() > deadline) {
                 throw new MeasurementRejectedException(
-                        "%d records were acknowledged, but only %d were consumed".formatted(acknowledged.get(), consumed));
+                        "%d records were acknowledged, but only %d were consumed"
+                                .formatted(acknowledged.get(), consumed));
             }
         }
         Exception failed = failure.get();

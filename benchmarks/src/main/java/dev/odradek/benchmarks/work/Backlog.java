@@ -89,7 +89,8 @@ public record Backlog(String name, Producers writers, int partitions, long bytes
 
     /// Runs producers at a fixed rate, first alone and then while a consumer reads the whole
     /// backlog.
-    private void coldReader(MeasuredBroker broker, Topic backlog) throws MeasurementRejectedException {
+    private void coldReader(MeasuredBroker broker, Topic backlog)
+            throws MeasurementRejectedException {
         Topic topic = broker.createForLoad(COLD, live.partitions());
         long written = broker.records(backlog);
         LoadMeter.Reading alone = live.produce(broker, topic);
@@ -117,7 +118,9 @@ public record Backlog(String name, Producers writers, int partitions, long bytes
                 beside = meter.measureNow(schedule, broker.pace().measured());
                 readBytes = read.counts().bytes();
                 if (broker.pace().scale() >= 1 && read.counts().records() >= written) {
-                    throw new MeasurementRejectedException("the consumer reached the end of the backlog before the measurement" + " ended");
+                    throw new MeasurementRejectedException(
+                            "the consumer reached the end of the backlog before the measurement"
+                                    + " ended");
                 }
             }
             reader.repeat(false);

@@ -36,7 +36,8 @@ public record CommittedReads(String name, int records) implements Workload {
             long read = read(consumer, partition, broker.pace().measured());
             double seconds = (System.nanoTime() - start) / 1e9;
             double megabytes = (double) read * VALUE_BYTES / 1e6;
-            broker.recordFigure(name, "rate", "read", FigureUnit.MB_PER_SECOND, megabytes / seconds);
+            broker.recordFigure(
+                    name, "rate", "read", FigureUnit.MB_PER_SECOND, megabytes / seconds);
             CommonFigures.perGigabyte(
                     broker, name, "broker CPU", broker.cpuTime().minus(before), megabytes / 1e3);
         }

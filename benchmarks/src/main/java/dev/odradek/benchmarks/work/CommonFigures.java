@@ -31,7 +31,8 @@ final class CommonFigures {
         FigureUnit unit = FigureUnit.CPU_SECONDS_PER_GB;
         broker.recordFigure(work, "cpu", title, unit, processor.work() / gigabytes);
         broker.recordDetail(work, "gc", "of which GC", unit, processor.collector() / gigabytes);
-        broker.recordDetail(work, "jit", "JIT compilation", unit, processor.compilers() / gigabytes);
+        broker.recordDetail(
+                work, "jit", "JIT compilation", unit, processor.compilers() / gigabytes);
     }
 
     /// Records CPU time per request, separately for the broker's work and for JIT compilation.
@@ -39,9 +40,9 @@ final class CommonFigures {
         double each = MICROS_PER_SECOND / reading.counts().completed();
         FigureUnit unit = FigureUnit.CPU_MICROS_PER_REQUEST;
         broker.recordFigure(work, "cpu", "broker CPU", unit, reading.cpuTime().work() * each);
+        broker.recordDetail(work, "gc", "of which GC", unit, reading.cpuTime().collector() * each);
         broker.recordDetail(
-                work, "gc", "of which GC", unit, reading.cpuTime().collector() * each);
-        broker.recordDetail(work, "jit", "JIT compilation", unit, reading.cpuTime().compilers() * each);
+                work, "jit", "JIT compilation", unit, reading.cpuTime().compilers() * each);
     }
 
     /// Records client latencies, measured from each request's due time. A percentile is reported

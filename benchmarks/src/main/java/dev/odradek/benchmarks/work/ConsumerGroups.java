@@ -188,7 +188,8 @@ public record ConsumerGroups(
     }
 
     /// Waits until every partition is assigned and the assignment is balanced.
-    private void awaitSettled(Tally tally, List<HeartbeatClient> clients) throws MeasurementRejectedException {
+    private void awaitSettled(Tally tally, List<HeartbeatClient> clients)
+            throws MeasurementRejectedException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             List<Integer> assignmentSizes =
@@ -203,7 +204,9 @@ public record ConsumerGroups(
             }
             if (System.nanoTime() > deadline) {
                 throw new MeasurementRejectedException(
-                        ("rebalance timed out: %d of %d partitions are assigned, and the" + " smallest assignment has %d").formatted(owned, groups * partitions, least));
+                        ("rebalance timed out: %d of %d partitions are assigned, and the"
+                                        + " smallest assignment has %d")
+                                .formatted(owned, groups * partitions, least));
             }
             MeasuredBroker.pause(POLL);
         }

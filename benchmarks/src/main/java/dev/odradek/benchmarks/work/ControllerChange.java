@@ -50,7 +50,8 @@ public record ControllerChange(String name, int partitions) implements Stage {
             Member first = ActiveControllerProbe.await(members, "none", 0).controller();
             try (var _ = FakeBroker.register(first.controllerPort())) {
                 for (int created = 0; created < count; created += TOPIC_PARTITIONS) {
-                    ActiveControllerProbe.await(List.of(first), "idle-" + created, TOPIC_PARTITIONS);
+                    ActiveControllerProbe.await(
+                            List.of(first), "idle-" + created, TOPIC_PARTITIONS);
                 }
                 double stopped = failOver(members, first, Member::stop, "stopped");
                 findings.add(sample(peer, round, "stopped", "after a clean shutdown", stopped));

@@ -35,7 +35,8 @@ final class FakeBroker implements AutoCloseable {
     /// Registers with the active controller.
     ///
     /// @param controllerPort the active controller's port
-    static FakeBroker register(int controllerPort) throws IOException, MeasurementRejectedException {
+    static FakeBroker register(int controllerPort)
+            throws IOException, MeasurementRejectedException {
         var port = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
         var client = new BlockingClient(controllerPort);
         var broker = new FakeBroker(port, client);
@@ -73,7 +74,8 @@ final class FakeBroker implements AutoCloseable {
                                 .wantFence(false));
         check("heartbeat", heartbeat.errorCode());
         if (heartbeat.isFenced()) {
-            throw new MeasurementRejectedException("the controller did not unfence the fake broker");
+            throw new MeasurementRejectedException(
+                    "the controller did not unfence the fake broker");
         }
     }
 
@@ -97,7 +99,8 @@ final class FakeBroker implements AutoCloseable {
 
     private static void check(String what, short error) throws MeasurementRejectedException {
         if (error != 0) {
-            throw new MeasurementRejectedException("the fake broker's %s failed: %s".formatted(what, ErrorCode.of(error)));
+            throw new MeasurementRejectedException(
+                    "the fake broker's %s failed: %s".formatted(what, ErrorCode.of(error)));
         }
     }
 

@@ -34,7 +34,8 @@ record FirstRecord(double wallSeconds, double cpuSeconds) {
                 Thread.currentThread().interrupt();
                 throw new MeasurementRejectedException("interrupted");
             } catch (ExecutionException | TimeoutException e) {
-                throw new MeasurementRejectedException("the first record was not acknowledged: " + e + "\n" + process.printed());
+                throw new MeasurementRejectedException(
+                        "the first record was not acknowledged: " + e + "\n" + process.printed());
             }
             return new FirstRecord(
                     (System.nanoTime() - start) / 1e9,

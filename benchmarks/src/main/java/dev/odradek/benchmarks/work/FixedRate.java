@@ -27,7 +27,8 @@ public record FixedRate(String name, Producers producers, int partitions, Rate r
     }
 
     /// Runs the workload on a topic that may already contain records.
-    LoadMeter.Reading produce(MeasuredBroker broker, Topic topic) throws MeasurementRejectedException {
+    LoadMeter.Reading produce(MeasuredBroker broker, Topic topic)
+            throws MeasurementRejectedException {
         long before = broker.records(topic);
         double perSecond = perSecond(topic);
         var tally = new Tally();

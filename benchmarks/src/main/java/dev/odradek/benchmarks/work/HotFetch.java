@@ -94,7 +94,8 @@ public record HotFetch(String name, Producers producers, int partitions, long by
         }
     }
 
-    private static void await(Tally tally, long records, long startNanos) throws MeasurementRejectedException {
+    private static void await(Tally tally, long records, long startNanos)
+            throws MeasurementRejectedException {
         while (tally.counts().records() < records) {
             String errors = tally.errors();
             if (errors != null) {
@@ -102,7 +103,8 @@ public record HotFetch(String name, Producers producers, int partitions, long by
             }
             if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
                 throw new MeasurementRejectedException(
-                        "only %d of %d records were read within %s".formatted(tally.counts().records(), records, TIMEOUT));
+                        "only %d of %d records were read within %s"
+                                .formatted(tally.counts().records(), records, TIMEOUT));
             }
             MeasuredBroker.pause(POLL);
         }

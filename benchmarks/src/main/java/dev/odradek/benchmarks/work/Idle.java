@@ -13,9 +13,11 @@ public record Idle(String name, Duration settle) implements Workload {
     public void run(MeasuredBroker broker) {
         MeasuredBroker.pause(settle);
         var process = broker.process();
-        broker.recordFigure(name, "cpu", "CPU", FigureUnit.PERCENT_OF_A_CORE, cpuPercent(broker, process));
+        broker.recordFigure(
+                name, "cpu", "CPU", FigureUnit.PERCENT_OF_A_CORE, cpuPercent(broker, process));
         broker.recordFigure(name, "rss", "resident set", FigureUnit.MIB, process.residentMib());
-        broker.recordFigure(name, "pss", "proportional set", FigureUnit.MIB, process.proportionalMib());
+        broker.recordFigure(
+                name, "pss", "proportional set", FigureUnit.MIB, process.proportionalMib());
         broker.recordFigure(name, "threads", "threads", FigureUnit.COUNT, process.threads());
         broker.recordFigure(name, "files", "open files", FigureUnit.COUNT, process.files());
         broker.recordFigure(name, "maps", "memory mappings", FigureUnit.COUNT, process.maps());

@@ -46,9 +46,17 @@ public record IdleConnections(String name, int connections) implements Workload 
             }
             MeasuredBroker.pause(SETTLE);
             broker.recordFigure(
-                    name, "cpu", "CPU", FigureUnit.PERCENT_OF_A_CORE, Idle.cpuPercent(broker, process));
+                    name,
+                    "cpu",
+                    "CPU",
+                    FigureUnit.PERCENT_OF_A_CORE,
+                    Idle.cpuPercent(broker, process));
             broker.recordFigure(
-                    name, "rss", "resident set with the connections open", FigureUnit.MIB, process.residentMib());
+                    name,
+                    "rss",
+                    "resident set with the connections open",
+                    FigureUnit.MIB,
+                    process.residentMib());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {
@@ -70,7 +78,8 @@ public record IdleConnections(String name, int connections) implements Workload 
     }
 
     /// @param timeoutMessage the reason for rejecting the measurement if the wait times out
-    private static void await(String timeoutMessage, WaitCondition condition) throws IOException, MeasurementRejectedException {
+    private static void await(String timeoutMessage, WaitCondition condition)
+            throws IOException, MeasurementRejectedException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.holds()) {
             if (System.nanoTime() > deadline) {

@@ -72,8 +72,14 @@ public record IdlePartitions(String name, List<Integer> counts) implements Stage
                 prefix + "resident set increase",
                 FigureUnit.MIB,
                 Math.max(0, process.residentMib() - residentBefore));
-        broker.recordFigure(name, "files" + suffix, prefix + "open files", FigureUnit.COUNT, process.files());
-        broker.recordFigure(name, "maps" + suffix, prefix + "memory mappings", FigureUnit.COUNT, process.maps());
+        broker.recordFigure(
+                name, "files" + suffix, prefix + "open files", FigureUnit.COUNT, process.files());
+        broker.recordFigure(
+                name,
+                "maps" + suffix,
+                prefix + "memory mappings",
+                FigureUnit.COUNT,
+                process.maps());
     }
 
     private void restart(Peer peer, int round, Pace pace, Findings findings, Node node)
@@ -84,7 +90,8 @@ public record IdlePartitions(String name, List<Integer> counts) implements Stage
         var restarted = FirstRecord.of(peer, node, "first");
         try (var broker = new MeasuredBroker(peer, round, pace, findings, node)) {
             String prefix = pace.scaled(counts.getLast(), SCALED_MIN) + " partitions: ";
-            broker.recordFigure(name, "stop", prefix + "clean shutdown", FigureUnit.SECONDS, stopped);
+            broker.recordFigure(
+                    name, "stop", prefix + "clean shutdown", FigureUnit.SECONDS, stopped);
             broker.recordFigure(
                     name,
                     "start",

@@ -81,7 +81,8 @@ public record LargeState(
         }
     }
 
-    private static void checkOpenFiles(Peer peer, StateDirectory state) throws MeasurementRejectedException {
+    private static void checkOpenFiles(Peer peer, StateDirectory state)
+            throws MeasurementRejectedException {
         int needed = state.partitions() * state.segments() + OTHER_OPEN_FILES;
         int allowed = new BrokerProcess(ProcessHandle.current().pid()).filesMax();
         if (!peer.isOdradek() && allowed < needed) {
@@ -124,7 +125,8 @@ public record LargeState(
                 FigureUnit.MILLIS,
                 longest(pauses.subList(startupPauses, pauses.size())));
         broker.recordDetail(part, "pauses", "GC pauses", FigureUnit.COUNT, pauses.size());
-        broker.recordFigure(part, "rss", "resident set", FigureUnit.MIB, broker.process().residentMib());
+        broker.recordFigure(
+                part, "rss", "resident set", FigureUnit.MIB, broker.process().residentMib());
         broker.recordFigure(
                 part,
                 "heap",

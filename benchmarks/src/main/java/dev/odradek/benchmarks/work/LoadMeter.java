@@ -66,20 +66,22 @@ final class LoadMeter {
     /// Waits for the warm-up time, then measures.
     ///
     /// @param schedule the load's schedule, or null for a closed loop
-    /// @throws MeasurementRejectedException if the client was saturated or the broker did not sustain the
-    ///   offered load
+    /// @throws MeasurementRejectedException if the client was saturated or the broker did not
+    ///   sustain the offered load
     Reading measure(@Nullable OpenLoop schedule) throws MeasurementRejectedException {
         return measure(schedule, broker.pace().measured());
     }
 
     /// Waits for the warm-up time, then measures for the given duration.
-    Reading measure(@Nullable OpenLoop schedule, Duration length) throws MeasurementRejectedException {
+    Reading measure(@Nullable OpenLoop schedule, Duration length)
+            throws MeasurementRejectedException {
         MeasuredBroker.pause(broker.pace().warmUp());
         return measureNow(schedule, length);
     }
 
     /// Measures immediately, for a load that has already warmed up.
-    Reading measureNow(@Nullable OpenLoop schedule, Duration length) throws MeasurementRejectedException {
+    Reading measureNow(@Nullable OpenLoop schedule, Duration length)
+            throws MeasurementRejectedException {
         Tally.Counts countsBefore = tally.counts();
         long deliveredBefore = readers.stream().mapToLong(each -> each.counts().bytes()).sum();
         ProcessorTime before = broker.cpuTime();
@@ -100,7 +102,9 @@ final class LoadMeter {
             checkClient("sending", schedule.cpuNanos() - scheduleBefore, nanos);
             if (counts.completed() < COMPLETED_FRACTION_MIN * counts.sent()) {
                 throw new MeasurementRejectedException(
-                        ("the broker did not sustain the offered load: %d requests sent, %d" + " completed").formatted(counts.sent(), counts.completed()));
+                        ("the broker did not sustain the offered load: %d requests sent, %d"
+                                        + " completed")
+                                .formatted(counts.sent(), counts.completed()));
             }
         }
         return new Reading(
@@ -132,7 +136,8 @@ final class LoadMeter {
     }
 
     /// @throws MeasurementRejectedException if the client thread was saturated
-    static void checkClient(String what, long cpuNanos, long nanos) throws MeasurementRejectedException {
+    static void checkClient(String what, long cpuNanos, long nanos)
+            throws MeasurementRejectedException {
         double share = (double) cpuNanos / nanos;
         if (share > CLIENT_UTILIZATION_MAX) {
             throw new MeasurementRejectedException(
@@ -164,7 +169,9 @@ final class LoadMeter {
                 throw new MeasurementRejectedException(
                         allCompleted
                                 ? "a consumer did not receive all records"
-                                : "%d of %d requests received no response".formatted(counts.sent() - counts.completed(), counts.sent()));
+                                : "%d of %d requests received no response"
+                                        .formatted(
+                                                counts.sent() - counts.completed(), counts.sent()));
             }
             MeasuredBroker.pause(POLL);
         }

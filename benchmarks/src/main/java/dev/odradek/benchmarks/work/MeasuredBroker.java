@@ -105,17 +105,24 @@ public final class MeasuredBroker implements AutoCloseable {
         try {
             work.run(this);
         } catch (MeasurementRejectedException | RuntimeException | AssertionError e) {
-            findings.add(new RejectedMeasurement(work.name(), peer.key(), round, MeasurementRejectedException.reasonOf(e)));
+            findings.add(
+                    new RejectedMeasurement(
+                            work.name(),
+                            peer.key(),
+                            round,
+                            MeasurementRejectedException.reasonOf(e)));
         }
     }
 
     /// Records a figure that is compared between peers.
-    public void recordFigure(String work, String name, String title, FigureUnit unit, double value) {
+    public void recordFigure(
+            String work, String name, String title, FigureUnit unit, double value) {
         findings.add(new Sample(new Figure(work, name, title, unit), peer.key(), round, value));
     }
 
     /// Records a figure that is displayed but not compared.
-    public void recordDetail(String work, String name, String title, FigureUnit unit, double value) {
+    public void recordDetail(
+            String work, String name, String title, FigureUnit unit, double value) {
         findings.add(
                 new Sample(new Figure(work, name, title, unit, false), peer.key(), round, value));
     }
@@ -129,7 +136,8 @@ public final class MeasuredBroker implements AutoCloseable {
             Figure was = sample.figure();
             findings.add(
                     new Sample(
-                            new Figure(copyName, was.name(), was.title(), was.unit(), was.compared()),
+                            new Figure(
+                                    copyName, was.name(), was.title(), was.unit(), was.compared()),
                             peer.key(),
                             round,
                             sample.value()));
@@ -251,12 +259,14 @@ public final class MeasuredBroker implements AutoCloseable {
         return get(admin.listOffsets(latest).all()).values();
     }
 
-    /// @throws MeasurementRejectedException if the number of records in the topic differs from `acknowledged`
+    /// @throws MeasurementRejectedException if the number of records in the topic differs from
+    ///   `acknowledged`
     void checkRecords(Topic topic, long acknowledged) throws MeasurementRejectedException {
         long found = records(topic);
         if (found != acknowledged) {
             throw new MeasurementRejectedException(
-                    "%d records were acknowledged, but topic %s has %d".formatted(acknowledged, topic.name(), found));
+                    "%d records were acknowledged, but topic %s has %d"
+                            .formatted(acknowledged, topic.name(), found));
         }
     }
 

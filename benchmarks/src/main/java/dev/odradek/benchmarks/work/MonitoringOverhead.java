@@ -52,7 +52,9 @@ public record MonitoringOverhead(String name) implements Stage {
 
         Node node(Peer peer, int port) {
             String folder = "bench-" + peer.key() + "/" + key;
-            return this == WITHOUT_METRICS ? peer.node(folder, Map.of()) : peer.nodeWithMetrics(folder, port);
+            return this == WITHOUT_METRICS
+                    ? peer.node(folder, Map.of())
+                    : peer.nodeWithMetrics(folder, port);
         }
     }
 
@@ -80,7 +82,12 @@ public record MonitoringOverhead(String name) implements Stage {
                 cleanups.push(watcher::close);
                 subjects.add(new Subject(kind, broker, watcher));
             }
-            recordFigures(subjects, "start", "startup, to the first acknowledged record", FigureUnit.SECONDS, starts);
+            recordFigures(
+                    subjects,
+                    "start",
+                    "startup, to the first acknowledged record",
+                    FigureUnit.SECONDS,
+                    starts);
             progress.stepStarted(name + ": idle");
             measureIdle(subjects, pace);
             progress.stepStarted(name + ": clients");
@@ -123,7 +130,8 @@ public record MonitoringOverhead(String name) implements Stage {
         MeasuredBroker.pause(Duration.ofSeconds(seconds));
         double[] shares = workSince(before, subjects, _ -> seconds / 100.0);
         recordFigures(subjects, "idle-cpu", "idle CPU", FigureUnit.PERCENT_OF_A_CORE, shares);
-        recordFigures(subjects, "idle-rss", "idle resident set", FigureUnit.MIB, resident(subjects));
+        recordFigures(
+                subjects, "idle-rss", "idle resident set", FigureUnit.MIB, resident(subjects));
     }
 
     private void serve(List<Subject> subjects, List<AlternatingClients> clients, Pace pace)
@@ -133,9 +141,15 @@ public record MonitoringOverhead(String name) implements Stage {
         double[] earlier = clients.stream().mapToDouble(AlternatingClients::gigabytes).toArray();
         takeTurns(clients, pace.scaled(TURNS, 1));
         double[] costs = workSince(before, subjects, i -> clients.get(i).gigabytes() - earlier[i]);
-        recordFigures(subjects, "cpu", "broker CPU, produced and consumed", FigureUnit.CPU_SECONDS_PER_GB, costs);
+        recordFigures(
+                subjects,
+                "cpu",
+                "broker CPU, produced and consumed",
+                FigureUnit.CPU_SECONDS_PER_GB,
+                costs);
         settle(pace);
-        recordFigures(subjects, "rss", "resident set after load", FigureUnit.MIB, resident(subjects));
+        recordFigures(
+                subjects, "rss", "resident set after load", FigureUnit.MIB, resident(subjects));
     }
 
     /// Waits until the JIT compilers have released their memory.
@@ -143,7 +157,8 @@ public record MonitoringOverhead(String name) implements Stage {
         MeasuredBroker.pause(Duration.ofSeconds(pace.scaled(SETTLE_SECONDS, 1)));
     }
 
-    private static void takeTurns(List<AlternatingClients> clients, long turns) throws MeasurementRejectedException {
+    private static void takeTurns(List<AlternatingClients> clients, long turns)
+            throws MeasurementRejectedException {
         Duration length = Duration.ofSeconds(1).dividedBy(clients.size());
         List<AlternatingClients> order = new ArrayList<>(clients);
         for (int turn = 0; turn < turns; turn++) {
@@ -183,7 +198,8 @@ public record MonitoringOverhead(String name) implements Stage {
         for (int i = 1; i < values.length; i++) {
             Kind kind = subjects.get(i).kind();
             double more = 100 * (values[i] / values[0] - 1);
-            broker.recordDetail(name, key + "-" + kind.key, kind.title, FigureUnit.PERCENT_MORE, more);
+            broker.recordDetail(
+                    name, key + "-" + kind.key, kind.title, FigureUnit.PERCENT_MORE, more);
         }
     }
 }

@@ -17,7 +17,8 @@ final class NewConnections {
         void run() throws IOException;
     }
 
-    static void measure(MeasuredBroker broker, String work, ConnectionExchange exchange) throws MeasurementRejectedException {
+    static void measure(MeasuredBroker broker, String work, ConnectionExchange exchange)
+            throws MeasurementRejectedException {
         try {
             Settling.<IOException>settle(broker, work, length -> exchange(exchange, length));
             ProcessorTime before = broker.cpuTime();

@@ -36,7 +36,8 @@ public record PerRequest(FixedRate load) implements Workload {
         broker.delete(topic);
     }
 
-    private void systemCalls(MeasuredBroker broker, Tally tally) throws MeasurementRejectedException {
+    private void systemCalls(MeasuredBroker broker, Tally tally)
+            throws MeasurementRejectedException {
         int seconds = Math.toIntExact(broker.pace().measured().toSeconds());
         long before = tally.counts().completed();
         long start = System.nanoTime();
@@ -45,7 +46,8 @@ public record PerRequest(FixedRate load) implements Workload {
         double requests =
                 (tally.counts().completed() - before) / ((System.nanoTime() - start) / 1e9);
         if (calls.isEmpty() || requests <= 0) {
-            throw new MeasurementRejectedException("neither perf nor strace can count system calls here");
+            throw new MeasurementRejectedException(
+                    "neither perf nor strace can count system calls here");
         }
         broker.recordFigure(
                 name(),

@@ -78,7 +78,8 @@ record ScramAuthentications(String name, int port) implements Workload {
 
     private static ScramSaslClient newScramClient() {
         try {
-            return new ScramSaslClient(ScramMechanism.SCRAM_SHA_256, ScramAuthentications::handleCallbacks);
+            return new ScramSaslClient(
+                    ScramMechanism.SCRAM_SHA_256, ScramAuthentications::handleCallbacks);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);
         }
@@ -86,7 +87,8 @@ record ScramAuthentications(String name, int port) implements Workload {
 
     private static void check(short errorCode, @Nullable String what) throws IOException {
         if (errorCode != 0) {
-            throw new IOException("authentication failed with error code " + errorCode + ": " + what);
+            throw new IOException(
+                    "authentication failed with error code " + errorCode + ": " + what);
         }
     }
 

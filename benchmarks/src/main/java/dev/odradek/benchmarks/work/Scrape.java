@@ -41,7 +41,8 @@ record Scrape(double millis, long sizeBytes) {
                                                         sizeBytes.addAndGet(bytes.length))))
                                 .statusCode();
             } catch (IOException e) {
-                throw new MeasurementRejectedException("no response from " + request.uri() + ": " + e);
+                throw new MeasurementRejectedException(
+                        "no response from " + request.uri() + ": " + e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new MeasurementRejectedException("interrupted");

@@ -54,7 +54,8 @@ public record Scrapes(String name, List<Integer> counts, int groups) implements 
         }
     }
 
-    private static void commit(MeasuredBroker broker, int groups) throws MeasurementRejectedException {
+    private static void commit(MeasuredBroker broker, int groups)
+            throws MeasurementRejectedException {
         var offset = Map.of(new TopicPartition("first", 0), new OffsetAndMetadata(0));
         List<AlterConsumerGroupOffsetsResult> commits = new ArrayList<>();
         for (int i = 0; i < groups; i++) {

@@ -41,7 +41,11 @@ public record Serving(List<Workload> workloads) implements Stage {
                         FigureUnit.SECONDS,
                         first.wallSeconds());
                 broker.recordFigure(
-                        START, "cpu", "CPU during startup", FigureUnit.CPU_SECONDS, first.cpuSeconds());
+                        START,
+                        "cpu",
+                        "CPU during startup",
+                        FigureUnit.CPU_SECONDS,
+                        first.cpuSeconds());
                 for (Workload work : workloads) {
                     progress.stepStarted(work.name());
                     broker.runWorkload(work);
@@ -53,7 +57,11 @@ public record Serving(List<Workload> workloads) implements Stage {
                 // The tuned peer has run fewer workloads, so its shutdown is not comparable.
                 if (!peer.isTuned()) {
                     broker.recordFigure(
-                            STOP, "wall", "clean shutdown after all workloads", FigureUnit.SECONDS, seconds);
+                            STOP,
+                            "wall",
+                            "clean shutdown after all workloads",
+                            FigureUnit.SECONDS,
+                            seconds);
                 }
             }
         }

@@ -47,7 +47,8 @@ public record ShareConsumers(String name, int members, int fetchBytesMax) implem
         FigureUnit unit = FigureUnit.CPU_MICROS_PER_RECORD;
         broker.recordFigure(name, "cpu", "broker CPU", unit, pass.processor().work() * each);
         broker.recordDetail(name, "gc", "of which GC", unit, pass.processor().collector() * each);
-        broker.recordDetail(name, "jit", "JIT compilation", unit, pass.processor().compilers() * each);
+        broker.recordDetail(
+                name, "jit", "JIT compilation", unit, pass.processor().compilers() * each);
         broker.delete(topic);
     }
 

@@ -113,7 +113,8 @@ public record StalledDisk(String name, Producers producers, int requestsPerSecon
         long completed = blocked.counts().completed() - sentBefore;
         directory.resume();
         if (completed > STALLED_REQUESTS_PER_SECOND) {
-            throw new MeasurementRejectedException(completed + " writes to the stalled directory succeeded");
+            throw new MeasurementRejectedException(
+                    completed + " writes to the stalled directory succeeded");
         }
     }
 
@@ -134,14 +135,16 @@ public record StalledDisk(String name, Producers producers, int requestsPerSecon
                 duringStall.getValueAtPercentile(99) / normalNanos);
     }
 
-    private static List<Integer> partitionsIn(Path directory, Topic topic) throws MeasurementRejectedException {
+    private static List<Integer> partitionsIn(Path directory, Topic topic)
+            throws MeasurementRejectedException {
         List<Integer> found =
                 MeasuredBroker.partitions(topic).stream()
                         .filter(partition ->
                                 Files.exists(directory.resolve(topic.name() + "-" + partition)))
                         .toList();
         if (found.isEmpty()) {
-            throw new MeasurementRejectedException("no partition of " + topic.name() + " is in " + directory);
+            throw new MeasurementRejectedException(
+                    "no partition of " + topic.name() + " is in " + directory);
         }
         return found;
     }

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param megabytesPerSecond the rate of record values
 /// @param clientSettings additional client settings, such as those for another listener
-public record StockClients(String name, double megabytesPerSecond, Map<String, String> clientSettings)
+public record StockClients(
+        String name, double megabytesPerSecond, Map<String, String> clientSettings)
         implements Workload {
     private static final int PARTITIONS = 4;
     private static final String REQUEST_BYTES = Integer.toString(64 * 1024);
@@ -76,11 +77,13 @@ public record StockClients(String name, double megabytesPerSecond, Map<String, S
         }
         if (consumed.get() != acknowledged.get()) {
             throw new MeasurementRejectedException(
-                    "%d records were acknowledged, but %d were consumed".formatted(acknowledged.get(), consumed.get()));
+                    "%d records were acknowledged, but %d were consumed"
+                            .formatted(acknowledged.get(), consumed.get()));
         }
         double offered = megabytesPerSecond * 1e6 * broker.pace().measured().toMillis() / 1e3;
         if (records * (double) PacedProducer.VALUE_BYTES < 0.9 * offered) {
-            throw new MeasurementRejectedException("the Java producer did not keep up with its schedule");
+            throw new MeasurementRejectedException(
+                    "the Java producer did not keep up with its schedule");
         }
         CommonFigures.perGigabyte(
                 broker,

@@ -59,7 +59,8 @@ public record Transactions(String name, int producers, int records, int partitio
             MeasuredBroker broker, String work, Histogram nanos, long start, ProcessorTime spent) {
         double seconds = (System.nanoTime() - start) / 1e9;
         long commits = nanos.getTotalCount();
-        broker.recordFigure(work, "rate", "committed", FigureUnit.COMMITS_PER_SECOND, commits / seconds);
+        broker.recordFigure(
+                work, "rate", "committed", FigureUnit.COMMITS_PER_SECOND, commits / seconds);
         broker.recordFigure(
                 work,
                 "cpu",

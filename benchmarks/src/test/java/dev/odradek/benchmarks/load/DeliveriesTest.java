@@ -19,7 +19,9 @@ class DeliveriesTest {
         deliveries.add(0, 4);
         deliveries.add(10, 19);
         assertThat(deliveries.faults())
-                .isEqualTo("5 of the first 20 records were not delivered, and 0 ranges were" + " delivered twice");
+                .isEqualTo(
+                        "5 of the first 20 records were not delivered, and 0 ranges were"
+                                + " delivered twice");
     }
 
     @Test
@@ -27,6 +29,8 @@ class DeliveriesTest {
         deliveries.add(0, 9);
         deliveries.add(9, 19);
         assertThat(deliveries.faults())
-                .isEqualTo("0 of the first 20 records were not delivered, and 1 ranges were" + " delivered twice");
+                .isEqualTo(
+                        "0 of the first 20 records were not delivered, and 1 ranges were"
+                                + " delivered twice");
     }
 }

@@ -32,7 +32,7 @@ class MarkdownReportTest {
                         "| broker CPU (CPU s/GB) | 4.74 (4.6..5.02) | 4 (3.9..4.1) | 1 (0.95..1.1)"
                                 + " | 0.211 | 0.25 |");
         assertThat(row(text, "throughput"))
-                .isEqualTo("| throughput (MB/s) | 12300 | - | 11000" + " | 1.12 | - |");
+                .isEqualTo("| throughput (MB/s) | 12300 | - | 11000 | 1.12 | - |");
         assertThat(text)
                 .contains("ratios to kafka that are not below 1: bulk-1k/throughput\n")
                 .contains("ratios to kafka-tuned that are not below 1: none\n");

@@ -1,6 +1,5 @@
 package dev.odradek.broker.storage;
 
-import java.util.Objects;
 import dev.odradek.base.disk.Disk;
 import dev.odradek.broker.config.BrokerConfig;
 import dev.odradek.log.checkpoint.CorruptCheckpointException;
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -248,7 +248,10 @@ public record NodeDirectories(
             command.append(" --ignore-formatted");
         }
         command.append(" -t ")
-                .append(isNewSingleNode ? DirectoryIds.random() : Objects.requireNonNullElse(clusterId, "<cluster ID>"));
+                .append(
+                        isNewSingleNode
+                                ? DirectoryIds.random()
+                                : Objects.requireNonNullElse(clusterId, "<cluster ID>"));
         return "Log directory "
                 + empty.getFirst()
                 + " is not formatted: no "

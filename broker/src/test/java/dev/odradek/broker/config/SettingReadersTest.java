@@ -128,7 +128,10 @@ class SettingReadersTest {
                         setting.scope() + " " + setting,
                         isDeclaredEffective
                                 ? "is never read: its definition needs noEffect()"
-                                : "is read by " + actors + ": its support level must not be " + setting.supportLevel());
+                                : "is read by "
+                                        + actors
+                                        + ": its support level must not be "
+                                        + setting.supportLevel());
             }
         }
         assertThat(mismatches).isEmpty();

@@ -88,7 +88,8 @@ final class ClassicMembership implements GroupMember.Membership {
         member.revoke(member.held());
         generation = NO_GENERATION;
         member.ask(
-                new CoordinatorCall<>(Apis.JOIN_GROUP, this::joinRequest, JoinGroupResponse::errorCode),
+                new CoordinatorCall<>(
+                        Apis.JOIN_GROUP, this::joinRequest, JoinGroupResponse::errorCode),
                 (error, response) -> {
                     if (error == ErrorCode.NONE) {
                         memberId = response.memberId();

@@ -121,7 +121,8 @@ final class ClusterWorld implements SimulatedRun {
         } else {
             this.transactionVersion = 0;
         }
-        this.transactions = new TransactionalWork(transactionClients, client, history, root.split());
+        this.transactions =
+                new TransactionalWork(transactionClients, client, history, root.split());
         boolean isSharing = kind == ClientKind.SHARING;
         if (kind == ClientKind.IN_GROUPS || isSharing) {
             List<ClusterClient> groupClients = new ArrayList<>();
@@ -292,7 +293,10 @@ final class ClusterWorld implements SimulatedRun {
             producers.add(producer);
             producer.begin();
         }
-        scheduleWrite(transactions.isDisabled() ? workload.nextLong(5, 200) : WRITE_GAP_WITH_TRANSACTIONS_MS);
+        scheduleWrite(
+                transactions.isDisabled()
+                        ? workload.nextLong(5, 200)
+                        : WRITE_GAP_WITH_TRANSACTIONS_MS);
         transactions.begin();
         if (groups != null) {
             groups.begin(topics);
@@ -341,7 +345,8 @@ final class ClusterWorld implements SimulatedRun {
         ViolationException.check(
                 progress,
                 brokenLiveness(),
-                "%d ms after all faults ended, the cluster has not finished writing, reading" + " and replicating: %s",
+                "%d ms after all faults ended, the cluster has not finished writing, reading"
+                        + " and replicating: %s",
                 PROGRESS_TIMEOUT_MS,
                 this);
         history.check();

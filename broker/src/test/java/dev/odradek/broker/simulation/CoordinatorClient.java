@@ -87,7 +87,8 @@ final class CoordinatorClient {
                                 .keyType((byte) key.type().id())
                                 .coordinatorKeys(List.of(key.id())),
                 outcome -> {
-                    if (outcome instanceof PeerOutcome.Responded<FindCoordinatorResponse> responded) {
+                    if (outcome
+                            instanceof PeerOutcome.Responded<FindCoordinatorResponse> responded) {
                         var found = responded.response().coordinators().getFirst();
                         if (found.errorCode() == ErrorCode.NONE.code()) {
                             known.put(key, new PeerAddress(found.host(), found.port()));

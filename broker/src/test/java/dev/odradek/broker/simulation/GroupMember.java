@@ -1,8 +1,8 @@
 package dev.odradek.broker.simulation;
 
 import dev.odradek.broker.coordinator.CoordinatorType;
-import dev.odradek.broker.simulation.CoordinatorClient.Key;
 import dev.odradek.broker.simulation.CoordinatorClient.CoordinatorCall;
+import dev.odradek.broker.simulation.CoordinatorClient.Key;
 import dev.odradek.wire.ErrorCode;
 import dev.odradek.wire.TopicPartition;
 import dev.odradek.wire.codec.Message;
@@ -164,7 +164,9 @@ final class GroupMember {
     /// Whether the coordinator cannot have removed the member yet. The coordinator's timers start
     /// when it receives a request, which is after the member sent it.
     boolean isCertainlyMember() {
-        return !stopped && nowMs() < recognizedMs + SESSION_MS && nowMs() < undisturbedMs + REBALANCE_MS;
+        return !stopped
+                && nowMs() < recognizedMs + SESSION_MS
+                && nowMs() < undisturbedMs + REBALANCE_MS;
     }
 
     boolean holds(TopicPartition partition) {

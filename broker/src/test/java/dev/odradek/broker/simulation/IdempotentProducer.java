@@ -124,7 +124,9 @@ final class IdempotentProducer {
 
         @Override
         public String toString() {
-            return "%s from sequence %d, %d in flight, leader %s".formatted(partition, unfinished.firstKey(), inFlight, client.leader(partition));
+            return "%s from sequence %d, %d in flight, leader %s"
+                    .formatted(
+                            partition, unfinished.firstKey(), inFlight, client.leader(partition));
         }
 
         void write(int count) {
@@ -203,7 +205,8 @@ final class IdempotentProducer {
                 drainLater();
                 return;
             }
-            var result = responded.response().responses().getFirst().partitionResponses().getFirst();
+            var result =
+                    responded.response().responses().getFirst().partitionResponses().getFirst();
             ErrorCode error = ErrorCode.of(result.errorCode());
             switch (error) {
                 case NONE, DUPLICATE_SEQUENCE_NUMBER -> {
@@ -223,7 +226,8 @@ final class IdempotentProducer {
                             unfinished.firstKey() < batch.sequence
                                     || !leaders.isNewest(broker, partition),
                             SEQUENCES_GAPLESS,
-                            "%s returned to producer %d the error %s for sequence %d, although" + " all earlier batches were acknowledged",
+                            "%s returned to producer %d the error %s for sequence %d, although"
+                                    + " all earlier batches were acknowledged",
                             partition,
                             id,
                             error,

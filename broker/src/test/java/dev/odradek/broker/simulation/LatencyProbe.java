@@ -86,6 +86,11 @@ abstract class LatencyProbe {
 
     private void check(boolean holds, String request, Object result) {
         ViolationException.check(
-                holds || isStopped, HEALTHY_REQUESTS_SERVED, "%s for %s: %s", request, target, result);
+                holds || isStopped,
+                HEALTHY_REQUESTS_SERVED,
+                "%s for %s: %s",
+                request,
+                target,
+                result);
     }
 }

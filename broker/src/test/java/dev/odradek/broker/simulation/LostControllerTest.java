@@ -31,7 +31,8 @@ class LostControllerTest {
         ClusterNode broker = node(BROKER);
         controller.start();
         broker.start();
-        assertThat(tasks.runUntil(() -> broker.image().broker(BROKER) != null, TIMEOUT_MS)).isTrue();
+        assertThat(tasks.runUntil(() -> broker.image().broker(BROKER) != null, TIMEOUT_MS))
+                .isTrue();
         SimProcess registered = broker.machine.process();
 
         controller.machine.kill();

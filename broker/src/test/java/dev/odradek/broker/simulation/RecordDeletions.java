@@ -60,7 +60,8 @@ final class RecordDeletions {
         }
         if (!partitions.isEmpty()) {
             TopicPartition partition = partitions.get(random.nextInt(partitions.size()));
-            long firstOpen = groups.get(random.nextInt(groups.size())).of(partition).firstUnsettled();
+            long firstOpen =
+                    groups.get(random.nextInt(groups.size())).of(partition).firstUnsettled();
             delete(
                     partition,
                     Math.min(firstOpen + random.nextInt(RECORDS_MAX), history.readTo(partition)));

@@ -124,7 +124,8 @@ final class ReplicaContents {
                 ViolationException.check(
                         expected == null || expected == batch.baseSequence(),
                         IdempotentProducer.SEQUENCES_GAPLESS,
-                        "%s has sequence %d in epoch %d of producer %d at offset %d, but %d was" + " expected",
+                        "%s has sequence %d in epoch %d of producer %d at offset %d, but %d was"
+                                + " expected",
                         partition.topicPartition(),
                         batch.baseSequence(),
                         batch.producerEpoch(),

@@ -119,10 +119,12 @@ final class ReplicationLedger {
                         || (seen.lacksEligible && registration(node, partition, leading) != null));
     }
 
-    private void inspect(ClusterNode node, Partition partition, ReplicaObservation seen, long highWatermark) {
+    private void inspect(
+            ClusterNode node, Partition partition, ReplicaObservation seen, long highWatermark) {
         PartitionFacts known =
                 facts.computeIfAbsent(
-                        new PartitionKey(partition.topicId(), partition.topicPartition().partition()),
+                        new PartitionKey(
+                                partition.topicId(), partition.topicPartition().partition()),
                         _ -> new PartitionFacts());
         PartitionLog log = partition.log();
         check(
@@ -166,14 +168,25 @@ final class ReplicationLedger {
                     COMMITTED_EPOCHS_AGREE,
                     node,
                     partition,
-                    "the record before offset " + highWatermark + " has epoch " + epoch + " in " + log.epochs() + ", but on another replica it has epoch " + elsewhere);
+                    "the record before offset "
+                            + highWatermark
+                            + " has epoch "
+                            + epoch
+                            + " in "
+                            + log.epochs()
+                            + ", but on another replica it has epoch "
+                            + elsewhere);
         }
     }
 
     /// Checks that every replica in the ISR or ELR has all committed records, as durably as
     /// configured.
     private void checkInSync(
-            ClusterNode leader, Partition partition, ReplicaObservation seen, Leading leading, long committed) {
+            ClusterNode leader,
+            Partition partition,
+            ReplicaObservation seen,
+            Leading leading,
+            long committed) {
         Set<Integer> eligible = new LinkedHashSet<>(leading.isr());
         PartitionRegistration registration = registration(leader, partition, leading);
         if (registration == null) {
@@ -227,7 +240,10 @@ final class ReplicationLedger {
                     complete ? COMMITTED_IS_FLUSHED : COMMITTED_ON_ALL_IN_SYNC,
                     node,
                     copy,
-                    "records are committed up to offset " + committed + " with this replica eligible under " + leading);
+                    "records are committed up to offset "
+                            + committed
+                            + " with this replica eligible under "
+                            + leading);
         }
     }
 

@@ -86,7 +86,8 @@ final class ShareFetcher {
             later(WAIT_MS);
             return;
         }
-        Map<TopicPartition, List<Acknowledgment>> acknowledgments = epoch == FIRST ? Map.of() : acknowledgments();
+        Map<TopicPartition, List<Acknowledgment>> acknowledgments =
+                epoch == FIRST ? Map.of() : acknowledgments();
         if (!acknowledgments.isEmpty() && random.nextBoolean()) {
             new Request(acknowledgments).acknowledge(nextEpoch());
         } else {
@@ -130,7 +131,8 @@ final class ShareFetcher {
                 held.remove(each);
             }
             if (chance != 7) {
-                acknowledgments.computeIfAbsent(each.partition, _ -> new ArrayList<>())
+                acknowledgments
+                        .computeIfAbsent(each.partition, _ -> new ArrayList<>())
                         .add(new Acknowledgment(each, type));
             }
         }
@@ -166,7 +168,8 @@ final class ShareFetcher {
                 for (Acknowledgment each : all) {
                     if (each.type != RENEW) {
                         history.of(partition)
-                                .acknowledgementSent(session, each.records.first, each.records.last);
+                                .acknowledgementSent(
+                                        session, each.records.first, each.records.last);
                     }
                 }
             });

@@ -75,7 +75,8 @@ final class ShareMembership implements GroupMember.Membership {
         member.ask(heartbeatRequest(), (_, _) -> {});
     }
 
-    private CoordinatorCall<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse> heartbeatRequest() {
+    private CoordinatorCall<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>
+            heartbeatRequest() {
         return new CoordinatorCall<>(
                 Apis.SHARE_GROUP_HEARTBEAT, this::request, ShareGroupHeartbeatResponse::errorCode);
     }

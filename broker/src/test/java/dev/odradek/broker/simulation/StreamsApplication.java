@@ -130,7 +130,8 @@ final class StreamsApplication {
                     ViolationException.check(
                             !other.tasks().containsKey(task) || !thread.isCertainlyMember(),
                             ONCE_IN_A_PROCESS,
-                            "%s is assigned to %s as %s, but %s in the same process owns it as" + " %s",
+                            "%s is assigned to %s as %s, but %s in the same process owns it as"
+                                    + " %s",
                             task,
                             thread,
                             role,

@@ -178,7 +178,8 @@ final class TransactionHistory implements PartitionReader.Sink {
                 ViolationException.check(
                         each.inputFrom == next,
                         OFFSETS_MATCH_OUTPUT,
-                        "the output for input before offset %d is followed by the output of a" + " %s",
+                        "the output for input before offset %d is followed by the output of a"
+                                + " %s",
                         next,
                         each);
                 next = each.inputTo;

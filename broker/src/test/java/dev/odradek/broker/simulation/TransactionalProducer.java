@@ -2,8 +2,8 @@ package dev.odradek.broker.simulation;
 
 import dev.odradek.broker.coordinator.CoordinatorType;
 import dev.odradek.broker.peer.PeerOutcome;
-import dev.odradek.broker.simulation.CoordinatorClient.Key;
 import dev.odradek.broker.simulation.CoordinatorClient.CoordinatorCall;
+import dev.odradek.broker.simulation.CoordinatorClient.Key;
 import dev.odradek.broker.simulation.TransactionHistory.Transaction;
 import dev.odradek.sim.ViolationException;
 import dev.odradek.wire.ErrorCode;
@@ -244,7 +244,10 @@ final class TransactionalProducer {
 
     /// @param onError called with a non-retriable error
     private <Q extends Message, R extends Message> void call(
-            Key key, CoordinatorCall<Q, R> request, Consumer<R> onDone, Consumer<ErrorCode> onError) {
+            Key key,
+            CoordinatorCall<Q, R> request,
+            Consumer<R> onDone,
+            Consumer<ErrorCode> onError) {
         short requestEpoch = epoch;
         short newest = history.newestEpoch(identity.transactionalId());
         coordinators.send(
@@ -369,7 +372,8 @@ final class TransactionalProducer {
                     outcome -> {
                         if (outcome instanceof PeerOutcome.Responded<ProduceResponse> responded) {
                             var result =
-                                    responded.response()
+                                    responded
+                                            .response()
                                             .responses()
                                             .getFirst()
                                             .partitionResponses()
@@ -458,7 +462,8 @@ final class TransactionalProducer {
         private void commitOffsets() {
             call(
                     identity.group(),
-                    new CoordinatorCall<>(Apis.TXN_OFFSET_COMMIT, this::offsetCommit, Work::errorOf),
+                    new CoordinatorCall<>(
+                            Apis.TXN_OFFSET_COMMIT, this::offsetCommit, Work::errorOf),
                     _ -> end(commits),
                     this::fail);
         }

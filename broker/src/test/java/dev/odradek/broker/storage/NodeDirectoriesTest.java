@@ -73,7 +73,13 @@ class NodeDirectoriesTest {
 
     @Test
     void clusterMemberGetsNoCommandThatFormsANewCluster() {
-        BrokerConfig config = BrokerConfig.of(QuickStart.properties(a, List.of("log.dirs=" + a, "controller.quorum.bootstrap.servers=kafka-1:9093,kafka-2:9093,kafka-3:9093")));
+        BrokerConfig config =
+                BrokerConfig.of(
+                        QuickStart.properties(
+                                a,
+                                List.of(
+                                        "log.dirs=" + a,
+                                        "controller.quorum.bootstrap.servers=kafka-1:9093,kafka-2:9093,kafka-3:9093")));
 
         assertThatThrownBy(() -> NodeDirectories.open(disk, config, FORMAT))
                 .hasMessageEndingWith(FORMAT + " --no-initial-controllers -t <cluster ID>");
@@ -88,7 +94,9 @@ class NodeDirectoriesTest {
 
         assertThatThrownBy(() -> NodeDirectories.open(disk, other, FORMAT))
                 .hasMessage(
-                        a.resolve("meta.properties") + " has node.id=1, but the configuration has node.id=7: set" + " node.id=1, or use another directory");
+                        a.resolve("meta.properties")
+                                + " has node.id=1, but the configuration has node.id=7: set"
+                                + " node.id=1, or use another directory");
     }
 
     @Test
@@ -100,7 +108,12 @@ class NodeDirectoriesTest {
 
         assertThatThrownBy(() -> NodeDirectories.open(disk, config(), FORMAT))
                 .message()
-                .startsWith("Invalid cluster.id: " + file + " has cluster.id=other, expected " + clusterId + ": ");
+                .startsWith(
+                        "Invalid cluster.id: "
+                                + file
+                                + " has cluster.id=other, expected "
+                                + clusterId
+                                + ": ");
     }
 
     @Test
@@ -140,7 +153,8 @@ class NodeDirectoriesTest {
     }
 
     @Test
-    void invalidMetaPropertiesTakesLogDirectoryOfflineAndIsFatalInMetadataDirectory() throws IOException {
+    void invalidMetaPropertiesTakesLogDirectoryOfflineAndIsFatalInMetadataDirectory()
+            throws IOException {
         quickStart();
         Files.writeString(b.resolve("meta.properties"), "version=9\n");
         NodeDirectories opened = NodeDirectories.open(disk, config(), FORMAT);
@@ -182,7 +196,8 @@ class NodeDirectoriesTest {
         assertThatThrownBy(this::quickStart)
                 .isInstanceOf(StorageException.class)
                 .message()
-                .startsWith(a + " is not empty (it contains orders-0) and has no meta.properties: ");
+                .startsWith(
+                        a + " is not empty (it contains orders-0) and has no meta.properties: ");
         assertThat(b.resolve(MetaProperties.FILE_NAME)).doesNotExist();
     }
 
@@ -192,7 +207,11 @@ class NodeDirectoriesTest {
         var format = new StorageFormat(disk, Clock.system(), discarded);
         assertThatThrownBy(() -> format.forCluster(config(), "one"))
                 .message()
-                .startsWith("Cannot format " + a + ", because controller.quorum.voters does not name the initial" + " voters");
+                .startsWith(
+                        "Cannot format "
+                                + a
+                                + ", because controller.quorum.voters does not name the initial"
+                                + " voters");
 
         BrokerConfig config =
                 BrokerConfig.of(
@@ -210,7 +229,10 @@ class NodeDirectoriesTest {
         assertThat(NodeDirectories.open(disk, config, FORMAT)).isEqualTo(first);
         assertThatThrownBy(() -> format.forCluster(config, "two"))
                 .message()
-                .startsWith("Invalid cluster.id: " + a.resolve("meta.properties") + " has cluster.id=one, expected two: ");
+                .startsWith(
+                        "Invalid cluster.id: "
+                                + a.resolve("meta.properties")
+                                + " has cluster.id=one, expected two: ");
     }
 
     private void quickStart() throws IOException {

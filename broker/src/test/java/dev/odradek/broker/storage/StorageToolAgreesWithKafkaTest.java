@@ -90,7 +90,8 @@ class StorageToolAgreesWithKafkaTest {
 
         assertThat(odradek.error()).isEmpty();
         assertThat(odradek.exit()).isEqualTo(kafka.exit()).isZero();
-        assertThat(formattingLines(odradek.out(), ours)).isEqualTo(formattingLines(kafka.out(), theirs));
+        assertThat(formattingLines(odradek.out(), ours))
+                .isEqualTo(formattingLines(kafka.out(), theirs));
         assertThat(files(ours)).isEqualTo(files(theirs));
     }
 
@@ -170,7 +171,11 @@ class StorageToolAgreesWithKafkaTest {
         List<String> other = new ArrayList<>(format("static -g"));
         other.set(other.indexOf(CLUSTER), "MvDxzVmcRsaTz33bUuRU6A");
         assertThat(odradek(root, other).error())
-                .startsWith("Invalid cluster.id: " + root.resolve("a/meta.properties") + " has cluster.id=" + CLUSTER);
+                .startsWith(
+                        "Invalid cluster.id: "
+                                + root.resolve("a/meta.properties")
+                                + " has cluster.id="
+                                + CLUSTER);
 
         Path file = root.resolve("a/meta.properties");
         Files.writeString(file, Files.readString(file).replace("node.id=1", "node.id=5"));

@@ -100,7 +100,9 @@ public final class Child implements AutoCloseable {
             input.write(line + "\n");
             input.flush();
         } catch (IOException e) {
-            throw new AssertionError("Failed to write to the standard input of process " + pid() + "\n" + printed(), e);
+            throw new AssertionError(
+                    "Failed to write to the standard input of process " + pid() + "\n" + printed(),
+                    e);
         }
     }
 
@@ -134,7 +136,12 @@ public final class Child implements AutoCloseable {
                     return;
                 }
                 throw new AssertionError(
-                        (timedOut ? "Timed out waiting for: " : "Process exited while waiting for: ") + description + "\n" + printed());
+                        (timedOut
+                                        ? "Timed out waiting for: "
+                                        : "Process exited while waiting for: ")
+                                + description
+                                + "\n"
+                                + printed());
             }
             pause();
         }

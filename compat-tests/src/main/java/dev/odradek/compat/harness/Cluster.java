@@ -50,7 +50,8 @@ public final class Cluster implements AutoCloseable {
         Path directory = Home.work().resolve(name);
         Folders.deleteTree(directory);
         var cluster = new Cluster(shape);
-        List<NodePorts> ports = shape.roles().stream().map(_ -> NodePorts.free(advertisedPort)).toList();
+        List<NodePorts> ports =
+                shape.roles().stream().map(_ -> NodePorts.free(advertisedPort)).toList();
         for (int id = 1; id <= ports.size(); id++) {
             if (shape.roles().get(id - 1).isController()) {
                 String voter = id + "@127.0.0.1:" + ports.get(id - 1).advertisedControllers();
@@ -69,7 +70,8 @@ public final class Cluster implements AutoCloseable {
             properties.put("log.dirs", home.resolve("data").toString());
             Map<String, String> settings = overrides.apply(id);
             if (role.isBroker()) {
-                String extraListeners = Node.extraListeners(settings.getOrDefault(Node.PROTOCOLS, ""));
+                String extraListeners =
+                        Node.extraListeners(settings.getOrDefault(Node.PROTOCOLS, ""));
                 properties.merge("listeners", extraListeners, String::concat);
                 properties.merge("advertised.listeners", extraListeners, String::concat);
             }
@@ -87,7 +89,11 @@ public final class Cluster implements AutoCloseable {
     /// @param brokers the port that the inter-broker listener binds to
     /// @param advertisedBrokers the port that the inter-broker listener advertises
     private record NodePorts(
-            int clients, int brokers, int advertisedBrokers, int controllers, int advertisedControllers) {
+            int clients,
+            int brokers,
+            int advertisedBrokers,
+            int controllers,
+            int advertisedControllers) {
         static NodePorts free(IntUnaryOperator advertisedPort) {
             int brokers = Ports.free();
             int controllers = Ports.free();
@@ -122,7 +128,8 @@ public final class Cluster implements AutoCloseable {
         switch (shape.voters()) {
             case STATIC -> properties.put("controller.quorum.voters", String.join(",", voters));
             case DYNAMIC, JOINING ->
-                    properties.put("controller.quorum.bootstrap.servers", controllerAddresses(allPorts));
+                    properties.put(
+                            "controller.quorum.bootstrap.servers", controllerAddresses(allPorts));
         }
         if (shape.voters() == Shape.Voters.JOINING && role.isController()) {
             properties.put("controller.quorum.auto.join.enable", "true");
@@ -154,7 +161,8 @@ public final class Cluster implements AutoCloseable {
         var controllerAddresses = new ArrayList<String>();
         for (int id = 1; id <= allPorts.size(); id++) {
             if (shape.roles().get(id - 1).isController()) {
-                controllerAddresses.add("127.0.0.1:" + allPorts.get(id - 1).advertisedControllers());
+                controllerAddresses.add(
+                        "127.0.0.1:" + allPorts.get(id - 1).advertisedControllers());
             }
         }
         return String.join(",", controllerAddresses);

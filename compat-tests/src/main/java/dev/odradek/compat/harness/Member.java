@@ -105,7 +105,8 @@ public final class Member {
                         Map.of(),
                         List.of("kill", "-s", name, Long.toString(pid())));
         if (ended.status() != 0) {
-            throw new AssertionError("Failed to send SIG" + name + " to " + this + ": " + ended.lines());
+            throw new AssertionError(
+                    "Failed to send SIG" + name + " to " + this + ": " + ended.lines());
         }
     }
 

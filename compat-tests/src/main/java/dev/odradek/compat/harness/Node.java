@@ -288,7 +288,10 @@ public final class Node implements AutoCloseable {
         int status = process().terminate(timeout);
         if (status != 143) {
             throw new AssertionError(
-                    "The node exited with status " + status + " after SIGTERM\n" + process().printed());
+                    "The node exited with status "
+                            + status
+                            + " after SIGTERM\n"
+                            + process().printed());
         }
         return this;
     }

@@ -145,9 +145,15 @@ class AbuseIT {
             assertThat(announcingBeforeTheFrame).isEqualTo(ANNOUNCING);
             assertThat(frame.sentBytes()).isEqualTo(tags.length);
             assertThat(frame.ended()).isEqualTo(TagFrame.Ending.CLOSED);
-            assertThat(announcingLeft).as("open connections that only announced a request, after the deadline").isZero();
-            assertThat(slow.isDisconnected()).as("slow sender is disconnected after the deadline").isTrue();
-            assertThat(silentLeft).as("open silent connections, before the idle timeout").isEqualTo(SILENT);
+            assertThat(announcingLeft)
+                    .as("open connections that only announced a request, after the deadline")
+                    .isZero();
+            assertThat(slow.isDisconnected())
+                    .as("slow sender is disconnected after the deadline")
+                    .isTrue();
+            assertThat(silentLeft)
+                    .as("open silent connections, before the idle timeout")
+                    .isEqualTo(SILENT);
         }
     }
 

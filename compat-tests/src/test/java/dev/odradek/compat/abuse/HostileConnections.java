@@ -75,7 +75,15 @@ public final class HostileConnections implements AutoCloseable {
         long brokers = Vitals.of(brokerPid).openFilesMax();
         if (Math.min(own, brokers) < needed) {
             Requirement.skip(
-                    count + " connections need " + needed + " open files on both sides, but the limits are " + own + " and " + brokers + "; raise the limit with: ulimit -n " + needed);
+                    count
+                            + " connections need "
+                            + needed
+                            + " open files on both sides, but the limits are "
+                            + own
+                            + " and "
+                            + brokers
+                            + "; raise the limit with: ulimit -n "
+                            + needed);
         }
     }
 

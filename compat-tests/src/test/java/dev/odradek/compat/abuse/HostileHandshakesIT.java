@@ -116,7 +116,9 @@ class HostileHandshakesIT {
             Latencies meanwhile = client.toAcknowledge(first, end);
             System.out.printf(
                     Locale.ROOT,
-                    "%d unfinished handshakes and authentications on %s, connected in %d ms:" + " acknowledged %s (before: %s); a new client produced its first" + " record in %d ms; after %d ms %d were open%n",
+                    "%d unfinished handshakes and authentications on %s, connected in %d ms:"
+                            + " acknowledged %s (before: %s); a new client produced its first"
+                            + " record in %d ms; after %d ms %d were open%n",
                     UNFINISHED,
                     KIND,
                     connectedMs,
@@ -125,13 +127,19 @@ class HostileHandshakesIT {
                     newcomerMs,
                     closedMs,
                     left);
-            assertThat(open).as("open unfinished handshakes, before the timeout").isEqualTo(UNFINISHED);
-            assertThat(wrongLeft).as("open connections without TLS or with an unsupported mechanism").isZero();
+            assertThat(open)
+                    .as("open unfinished handshakes, before the timeout")
+                    .isEqualTo(UNFINISHED);
+            assertThat(wrongLeft)
+                    .as("open connections without TLS or with an unsupported mechanism")
+                    .isZero();
             assertThat(meanwhile.quantileMs(1)).as("every record is acknowledged").isFinite();
             assertThat(client.toConsume(0, end).quantileMs(1)).isFinite();
             if (KIND == Node.Kind.ODRADEK) {
                 assertThat(left).as("open unfinished handshakes, after the timeout").isZero();
-                assertThat(slow.isDisconnected()).as("slow authentication is disconnected after the timeout").isTrue();
+                assertThat(slow.isDisconnected())
+                        .as("slow authentication is disconnected after the timeout")
+                        .isTrue();
             }
         }
     }

@@ -80,7 +80,9 @@ class ClusterToolsIT {
         var topics = new Topics(cluster.bootstrap());
         long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!topics.isObserver(former.id())) {
-            assertThat(System.nanoTime()).as("the removed voter becomes an observer in time").isLessThan(untilNanos);
+            assertThat(System.nanoTime())
+                    .as("the removed voter becomes an observer in time")
+                    .isLessThan(untilNanos);
         }
     }
 

@@ -214,7 +214,9 @@ class StockToolsIT {
                 int worked = 0;
                 long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
                 while (worked < 2) {
-                    assertThat(System.nanoTime()).as("records are consumed in time").isLessThan(untilNanos);
+                    assertThat(System.nanoTime())
+                            .as("records are consumed in time")
+                            .isLessThan(untilNanos);
                     worked += worker.poll(Duration.ofMillis(200)).count();
                     worker.commitSync();
                 }
@@ -246,7 +248,9 @@ class StockToolsIT {
                 application.start();
                 long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
                 while (application.state() != KafkaStreams.State.RUNNING) {
-                    assertThat(System.nanoTime()).as("the application starts in time").isLessThan(untilNanos);
+                    assertThat(System.nanoTime())
+                            .as("the application starts in time")
+                            .isLessThan(untilNanos);
                     Writers.pauseMs(50);
                 }
                 replay(node, transcripts.resolve("running.txt"));
@@ -301,10 +305,13 @@ class StockToolsIT {
                                 "<uuid>")
                         .replaceAll("(HighWatermark: +|MaxFollowerLagTimeMs: +)\\d+", "$1<n>");
         // Odradek's reason lists the allowed values.
-        normalized = normalized.replaceAll("(Invalid value .+ for configuration [^:]+: ).*", "$1<reason>");
+        normalized =
+                normalized.replaceAll(
+                        "(Invalid value .+ for configuration [^:]+: ).*", "$1<reason>");
         // Odradek words these errors differently.
         normalized =
-                normalized.replace("The group still has members.", "The group is not empty.")
+                normalized
+                        .replace("The group still has members.", "The group is not empty.")
                         .replace(
                                 "No such topic or partition on this server.",
                                 "This server does not host this topic-partition.");
@@ -316,7 +323,8 @@ class StockToolsIT {
         if ((tool.equals("consumer-groups") && line.startsWith("readers "))
                 || (tool.equals("streams-groups") && line.startsWith("counter "))
                 || (tool.equals("share-groups") && line.startsWith("workers "))) {
-            normalized = normalized.replaceAll("(?<![\\w-])[A-Za-z0-9_-]{22}(?![\\w-])", "<member>");
+            normalized =
+                    normalized.replaceAll("(?<![\\w-])[A-Za-z0-9_-]{22}(?![\\w-])", "<member>");
         }
         if (tool.equals("features")) {
             normalized = normalized.replaceAll("(Epoch: )\\d+", "$1<n>");
@@ -339,7 +347,8 @@ class StockToolsIT {
         }
         if (tool.equals("metadata-quorum")) {
             normalized =
-                    normalized.replaceAll("\\s+", " ")
+                    normalized
+                            .replaceAll("\\s+", " ")
                             .replaceAll(
                                     "^1 [A-Za-z0-9_-]{22} \\d+ (\\d+) \\d+ \\d+",
                                     "1 <id> <n> $1 <ms> <ms>");

@@ -27,9 +27,7 @@ class DuplicateBrokerIdIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     // Both Odradek and Apache Kafka log the name of the error.
-    private static final Pattern REJECTED =
-            Pattern.compile(
-                    "DUPLICATE_BROKER_REGISTRATION");
+    private static final Pattern REJECTED = Pattern.compile("DUPLICATE_BROKER_REGISTRATION");
     private static final Pattern REGISTRATION =
             Pattern.compile("\"REGISTER_BROKER_RECORD\".*\"brokerId\":" + BROKER_ID + ",");
 
@@ -55,7 +53,8 @@ class DuplicateBrokerIdIT {
                 assertThat(registered).hasSize(1);
 
                 Child rejected = second.launch().node().process();
-                rejected.awaitOutput("a rejected registration", out -> REJECTED.matcher(out).find(), TIMEOUT);
+                rejected.awaitOutput(
+                        "a rejected registration", out -> REJECTED.matcher(out).find(), TIMEOUT);
                 // The session would expire during this pause if the first broker's heartbeats did
                 // not renew it.
                 traffic.pause(SESSION_MS + 1_000);

@@ -90,7 +90,11 @@ class FailoverIT {
     }
 
     private static void row(
-            Figures figures, NodeFault harm, boolean active, List<Round> rounds, Silences silences) {
+            Figures figures,
+            NodeFault harm,
+            boolean active,
+            List<Round> rounds,
+            Silences silences) {
         double[] one =
                 sorted(
                         rounds.stream()

@@ -197,9 +197,7 @@ class ColdReaderIT {
             int end = producers.sent();
             double cpuSeconds = cpuSeconds(vitals) - cpuBefore;
             double deviceMib = (readBytes(vitals) - readBefore) / (double) MIB;
-            assertThat(deviceMib)
-                    .as("MiB read from the device")
-                    .isGreaterThan(BACKLOG_MIB * 0.9);
+            assertThat(deviceMib).as("MiB read from the device").isGreaterThan(BACKLOG_MIB * 0.9);
             producers.stop();
             var round =
                     new Round(

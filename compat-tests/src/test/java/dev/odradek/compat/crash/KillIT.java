@@ -92,7 +92,9 @@ class KillIT {
                 writers.forEach(Writer::finish);
                 reader.finish();
             }
-            assertThat(concurrent.violations()).as("violations seen by the concurrent reader").isEmpty();
+            assertThat(concurrent.violations())
+                    .as("violations seen by the concurrent reader")
+                    .isEmpty();
             assertThat(concurrent.lostAtEnd()).as("records lost, concurrent reader").isZero();
             topics.set("compacted", "min.cleanable.dirty.ratio", "1");
             node.stop().start(KIND);
@@ -147,7 +149,11 @@ class KillIT {
     }
 
     private void report(
-            List<Writer> writers, Topics topics, History concurrent, History afterwards, long nanos) {
+            List<Writer> writers,
+            Topics topics,
+            History concurrent,
+            History afterwards,
+            long nanos) {
         Collections.sort(startsMs);
         long compacted =
                 writers.stream()

@@ -110,7 +110,9 @@ class PowerCutIT {
                     .row("acknowledged, then lost", afterwards.lostAtEnd())
                     .row("duplicates, reorderings and gaps", afterwards.violations().size())
                     .print();
-            assertThat(concurrent.violations()).as("violations seen by the concurrent reader").isEmpty();
+            assertThat(concurrent.violations())
+                    .as("violations seen by the concurrent reader")
+                    .isEmpty();
             assertThat(afterwards.violations()).as("violations seen by the final read").isEmpty();
             assertThat(afterwards.lostAtEnd()).as("lost").isZero();
             node.stop();
@@ -126,7 +128,8 @@ class PowerCutIT {
         List<Cut> all = new ArrayList<>();
         try (var disk = Ext4Image.create(name + "-disk", IMAGE_BYTES)) {
             double diskRate = disk.sequentialBytesPerSecond(PROBE_BYTES);
-            int recordsPerSecond = (int) (DISK_RATE_SHARE * diskRate / (0.75 * LARGE_BYTES) / WRITERS);
+            int recordsPerSecond =
+                    (int) (DISK_RATE_SHARE * diskRate / (0.75 * LARGE_BYTES) / WRITERS);
             try (Node node = node(name, disk, kind)) {
                 for (int cut = 1; cut <= cuts; cut++) {
                     all.add(

@@ -208,7 +208,13 @@ public final class ClusterView {
             while (partitions.stream()
                     .anyMatch(at -> consumer.position(at) < ends.getOrDefault(at, 0L))) {
                 if (System.nanoTime() > deadline) {
-                    throw new AssertionError("Timed out reading with " + isolation + ": read " + digests + " of " + ends);
+                    throw new AssertionError(
+                            "Timed out reading with "
+                                    + isolation
+                                    + ": read "
+                                    + digests
+                                    + " of "
+                                    + ends);
                 }
                 for (ConsumerRecord<byte[], byte[]> read : consumer.poll(Duration.ofMillis(200))) {
                     Objects.requireNonNull(

@@ -73,7 +73,9 @@ class CompactedDirectoryIT {
                     .isEqualTo(topics.expected());
             SortedMap<String, String> again = view(node, shutdown);
             shutdown(node, shutdown).start(first);
-            assertThat(view(node, shutdown)).as("%s again, after %s", first, second).isEqualTo(again);
+            assertThat(view(node, shutdown))
+                    .as("%s again, after %s", first, second)
+                    .isEqualTo(again);
             node.stop();
             dumpAll(node);
         }

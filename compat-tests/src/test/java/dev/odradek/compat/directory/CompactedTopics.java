@@ -170,7 +170,12 @@ public final class CompactedTopics {
                 while (!isCleanUpTo(ends)) {
                     if (System.nanoTime() > deadline) {
                         throw new AssertionError(
-                                "Not cleaned up to " + ends + " within " + TIMEOUT + ": " + checkpoint());
+                                "Not cleaned up to "
+                                        + ends
+                                        + " within "
+                                        + TIMEOUT
+                                        + ": "
+                                        + checkpoint());
                     }
                     LockSupport.parkNanos(200_000_000);
                     // The active segment is never cleaned, so write again to roll it.

@@ -41,7 +41,8 @@ class ShareDirectoryIT {
 
     private static void roundTrip(Node.Kind filler) throws Exception {
         Node.Kind first = effectiveKind(filler);
-        Node.Kind second = effectiveKind(filler == Node.Kind.KAFKA ? Node.Kind.ODRADEK : Node.Kind.KAFKA);
+        Node.Kind second =
+                effectiveKind(filler == Node.Kind.KAFKA ? Node.Kind.ODRADEK : Node.Kind.KAFKA);
         try (Node node = Node.create("share-directory-" + filler.ordinal(), Map.of())) {
             node.format(second).start(first);
             fill(node);

@@ -54,7 +54,8 @@ public final class Ext4Image implements AutoCloseable {
                 "-E",
                 "nodiscard,lazy_itable_init=0,lazy_journal_init=0",
                 created.image.toString());
-        created.orSkip("mount", "-o", "loop", created.image.toString(), created.mountPoint.toString());
+        created.orSkip(
+                "mount", "-o", "loop", created.image.toString(), created.mountPoint.toString());
         Runtime.getRuntime().addShutdownHook(created.atExit);
         return created;
     }

@@ -116,7 +116,9 @@ class FullDiskIT {
                         node,
                         () -> {
                             member.poll(Duration.ofMillis(100));
-                            return node.process().printed().contains("log of partition __consumer_offsets");
+                            return node.process()
+                                    .printed()
+                                    .contains("log of partition __consumer_offsets");
                         });
 
                 delete(filler);

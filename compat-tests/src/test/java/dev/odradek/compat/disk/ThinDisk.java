@@ -57,13 +57,21 @@ public final class ThinDisk implements AutoCloseable {
         var created = new ThinDisk(Home.work().resolve(name), fileSystem);
         created.cleanUp();
         try {
-            for (Path each : List.of(created.store, created.disk, created.overlay, created.lower())) {
+            for (Path each :
+                    List.of(created.store, created.disk, created.overlay, created.lower())) {
                 Files.createDirectories(each);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        created.orSkip("mount", "-t", "tmpfs", "-o", "size=" + ACTUAL_SIZE, "tmpfs", created.store.toString());
+        created.orSkip(
+                "mount",
+                "-t",
+                "tmpfs",
+                "-o",
+                "size=" + ACTUAL_SIZE,
+                "tmpfs",
+                created.store.toString());
         created.orSkip("truncate", "-s", REPORTED_SIZE, created.image.toString());
         String[] make = fileSystem.make.toArray(new String[fileSystem.make.size() + 1]);
         make[make.length - 1] = created.image.toString();

@@ -63,7 +63,8 @@ class ThinDiskIT {
             long acknowledged = produceUntilItFails(node, disk, neighborSyncs);
 
             Path data = node.dataDirectory();
-            assertThat(node.process().printed()).contains(data + " failed and accepts no more writes");
+            assertThat(node.process().printed())
+                    .contains(data + " failed and accepts no more writes");
             Map<Integer, Long> flushed = recoveryPoints(data);
             node.kill();
             disk.repair();
@@ -77,7 +78,8 @@ class ThinDiskIT {
                 sum += each.getValue();
             }
             System.out.printf(
-                    "%s, neighbor syncs %s: %d acknowledged, %d of them flushed, none lost%n", fileSystem, neighborSyncs, acknowledged, sum);
+                    "%s, neighbor syncs %s: %d acknowledged, %d of them flushed, none lost%n",
+                    fileSystem, neighborSyncs, acknowledged, sum);
             assertThat(sum).as("records that were flushed").isPositive();
             node.stop();
         }

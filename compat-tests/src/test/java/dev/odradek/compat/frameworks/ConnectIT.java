@@ -104,7 +104,9 @@ class ConnectIT {
                                     properties.toString()));
             if (first) {
                 worker.awaitOutput(
-                        "the worker to start", out -> out.contains("Kafka Connect started"), TIMEOUT);
+                        "the worker to start",
+                        out -> out.contains("Kafka Connect started"),
+                        TIMEOUT);
                 createConnector(CONNECTOR.formatted(node.bootstrap(), CopiedOnce.ORIGINAL));
             }
             return worker;

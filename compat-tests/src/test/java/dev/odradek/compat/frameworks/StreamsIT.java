@@ -85,7 +85,11 @@ class StreamsIT {
                 Collection<StreamsGroupMemberDescription> seen = members;
                 assertThat(System.nanoTime())
                         .withFailMessage(() ->
-                                "Not every member has an active and a standby task: " + seen + "\n" + processes[0].printed() + processes[1].printed())
+                                "Not every member has an active and a standby task: "
+                                        + seen
+                                        + "\n"
+                                        + processes[0].printed()
+                                        + processes[1].printed())
                         .isLessThan(deadline);
                 Writers.pauseMs(50);
                 members = members(admin);

@@ -26,7 +26,8 @@ class ClassPathTest {
 
         assertThat(classes).anyMatch(name -> name.startsWith(COMPAT_PREFIX));
         assertThat(classes)
-                .filteredOn(name -> name.startsWith(PRODUCT_PREFIX) && !name.startsWith(COMPAT_PREFIX))
+                .filteredOn(
+                        name -> name.startsWith(PRODUCT_PREFIX) && !name.startsWith(COMPAT_PREFIX))
                 .isEmpty();
     }
 

@@ -62,7 +62,8 @@ public enum ClientRelease {
                                     .newInstance();
             return function.apply(task);
         } catch (ReflectiveOperationException e) {
-            throw new AssertionError("Failed to run " + program + " with kafka-clients " + version, e);
+            throw new AssertionError(
+                    "Failed to run " + program + " with kafka-clients " + version, e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {

@@ -25,12 +25,14 @@ public final class ClusterTranscript {
         String normalized = line;
         for (Member member : cluster.members()) {
             normalized =
-                    normalized.replace(member.node().bootstrap(), "<address of " + member.id() + ">")
+                    normalized
+                            .replace(member.node().bootstrap(), "<address of " + member.id() + ">")
                             .replace(member.controllerAddress(), "<controller " + member.id() + ">")
                             .replace(member.node().dataDirectory().toString(), "<data>");
         }
         normalized =
-                normalized.replaceAll("(TopicId: )[A-Za-z0-9_-]{22}", "$1<id>")
+                normalized
+                        .replaceAll("(TopicId: )[A-Za-z0-9_-]{22}", "$1<id>")
                         .replaceAll("(\"directoryId\": \")" + DIRECTORY_ID, "$1<id>")
                         .replaceAll("(LeaderId: +)\\d+", "$1<node>")
                         .replaceAll("((HighWatermark|MaxFollowerLag.*): +)\\d+", "$1<n>")
@@ -45,7 +47,8 @@ public final class ClusterTranscript {
         return switch (tool) {
             case "cluster" -> normalized.replaceAll("(127\\.0\\.0\\.1 +)\\d+ +", "$1<port> ");
             case "metadata-quorum" ->
-                    normalized.replaceAll("\\s+", " ")
+                    normalized
+                            .replaceAll("\\s+", " ")
                             .replaceAll(
                                     "^\\d (\\S{22}) \\d+ \\d+ \\d+ \\d+",
                                     "<node> $1 <n> <lag> <ms> <ms>")

@@ -212,7 +212,11 @@ public enum ForeignClient {
             int status = child.awaitExit(RUN_TIMEOUT);
             if (status != 0) {
                 throw new AssertionError(
-                        String.join(" ", command) + " exited with status " + status + "\n" + child.printed());
+                        String.join(" ", command)
+                                + " exited with status "
+                                + status
+                                + "\n"
+                                + child.printed());
             }
         }
         return node.directory().resolve(name + ".out");

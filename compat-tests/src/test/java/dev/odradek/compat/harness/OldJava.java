@@ -59,7 +59,8 @@ public final class OldJava {
             // The directory does not exist; reported below.
         }
         Requirement.missing(
-                "Java " + MIN_VERSION + " to " + MAX_VERSION, "apt-get install default-jre-headless");
+                "Java " + MIN_VERSION + " to " + MAX_VERSION,
+                "apt-get install default-jre-headless");
         throw new AssertionError("not reached");
     }
 

@@ -37,7 +37,10 @@ final class BodyCases {
                         frame(v12, bytes(0xff, 0xff, 0xff, 0xff, 0x07))),
                 better("an array of -2", "0", CLOSE, frame(v1, bytes(0xff, 0xff, 0xff, 0xfe))),
                 same("a string of -5", CLOSE, frame(v1, bytes(0, 0, 0, 1, 0xff, 0xfb))),
-                same("null in a non-nullable field", CLOSE, frame(v1, bytes(0, 0, 0, 1, 0xff, 0xff))));
+                same(
+                        "null in a non-nullable field",
+                        CLOSE,
+                        frame(v1, bytes(0, 0, 0, 1, 0xff, 0xff))));
     }
 
     private static List<Case> metadata() {
@@ -47,7 +50,8 @@ final class BodyCases {
                 same("Metadata of an unknown id", "100", metadata(null, Uuid.randomUuid())));
     }
 
-    @SuppressWarnings("NullAway") // the generated class accepts a null name but does not annotate it
+    @SuppressWarnings(
+            "NullAway") // the generated class accepts a null name but does not annotate it
     private static byte[] metadata(@Nullable String name, Uuid id) {
         return frame(
                 ApiKeys.METADATA,

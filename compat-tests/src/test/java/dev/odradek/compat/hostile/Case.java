@@ -76,7 +76,8 @@ public record Case(String name, List<byte[]> frames, String kafka, String ours) 
         if (api == ApiKeys.API_VERSIONS && version > api.latestVersion()) {
             return apiVersionsOfZero(response);
         }
-        new ResponseHeaderData(new ByteBufferAccessor(response), api.responseHeaderVersion(version));
+        new ResponseHeaderData(
+                new ByteBufferAccessor(response), api.responseHeaderVersion(version));
         Map<Errors, Integer> counts =
                 AbstractResponse.parseResponse(api, new ByteBufferAccessor(response), version)
                         .errorCounts();

@@ -73,7 +73,8 @@ final class GroupCases {
                         "25",
                         commit(it -> unknownMember(it).setGroupId(HostileInput.GROUP))),
                 same(
-                        "OffsetCommit of an unknown member, to an unknown group, by an old" + " client",
+                        "OffsetCommit of an unknown member, to an unknown group, by an old"
+                                + " client",
                         "22",
                         commit(it -> unknownMember(it).setGroupId("none"))),
                 same(
@@ -89,10 +90,7 @@ final class GroupCases {
                                         .setCommittedMetadata("m".repeat(5000))),
                         commit(it -> unknownMember(it).setGroupId("refused"))),
                 // Old simple consumers commit with an empty group ID.
-                same(
-                        "OffsetCommit with an empty group ID",
-                        "0",
-                        commit(it -> it.setGroupId(""))),
+                same("OffsetCommit with an empty group ID", "0", commit(it -> it.setGroupId(""))),
                 same(
                         "OffsetCommit to an unknown topic",
                         "3",

@@ -71,7 +71,10 @@ abstract class HostileInputReplay {
         var differences = new ArrayList<String>();
         for (Case one : cases) {
             String expected = one.expected(kind);
-            String response = one.play(node.port(), expected.equals(Case.SILENCE) ? SILENCE : RESPONSE_TIMEOUT);
+            String response =
+                    one.play(
+                            node.port(),
+                            expected.equals(Case.SILENCE) ? SILENCE : RESPONSE_TIMEOUT);
             if (!response.equals(expected)) {
                 differences.add(one.name() + ": got " + response + ", expected " + expected);
             }

@@ -64,7 +64,8 @@ public final class ProduceFrames {
                 .setTopicData(topics);
     }
 
-    @SuppressWarnings("NullAway") // the generated class accepts null records but does not annotate them
+    @SuppressWarnings(
+            "NullAway") // the generated class accepts null records but does not annotate them
     private static ProduceRequestData.PartitionProduceData partition(byte @Nullable [] records) {
         return new ProduceRequestData.PartitionProduceData()
                 .setIndex(0)

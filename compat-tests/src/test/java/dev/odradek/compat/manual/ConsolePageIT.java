@@ -2,9 +2,9 @@ package dev.odradek.compat.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import dev.odradek.compat.harness.Page;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +23,13 @@ class ConsolePageIT {
             host.awaitHttp();
             host.run("kafka-topics.sh --bootstrap-server kafka-1:9092 --create --topic orders");
 
-            for (String path : List.of("/", "/console", "/console/")) { assertThat(host.output("curl -fsSL -H Accept:text/html http://127.0.0.1:9404" + path)).contains("<html"); }
+            for (String path : List.of("/", "/console", "/console/")) {
+                assertThat(
+                                host.output(
+                                        "curl -fsSL -H Accept:text/html http://127.0.0.1:9404"
+                                                + path))
+                        .contains("<html");
+            }
             host.await("curl -fsS http://127.0.0.1:9404/console/api/topics", "orders");
         }
     }
@@ -45,7 +51,8 @@ class ConsolePageIT {
             assertThat(host.output(https + " -L -H Accept:text/html")).isEqualTo("200");
             assertThat(host.output(https + "/console/api/topics")).isEqualTo("401");
             assertThat(host.output(https + "/metrics -u shop:shop-secret")).isEqualTo("403");
-            assertThat(host.output(STATUS + "http://kafka-1:9404/console/api/topics")).isEqualTo("403");
+            assertThat(host.output(STATUS + "http://kafka-1:9404/console/api/topics"))
+                    .isEqualTo("403");
             host.run(
                     """
                     sed s/admin/viewer/g /etc/odradek/admin.properties >/etc/odradek/viewer.properties

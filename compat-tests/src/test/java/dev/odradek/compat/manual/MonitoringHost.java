@@ -63,7 +63,9 @@ final class MonitoringHost implements AutoCloseable {
         names.put("-g odradek", "-g $(id -g)");
         anyName =
                 Pattern.compile(
-                        names.keySet().stream().map(Pattern::quote).collect(Collectors.joining("|")));
+                        names.keySet().stream()
+                                .map(Pattern::quote)
+                                .collect(Collectors.joining("|")));
         var environment = new HashMap<>(variables);
         environment.put("JAVA_HOME", System.getProperty("java.home"));
         environment.put("LOG_DIR", logs.toString());
@@ -146,10 +148,8 @@ final class MonitoringHost implements AutoCloseable {
 
     private String localize(String text) {
         return anyName.matcher(text)
-                .replaceAll(
-                        name ->
-                                Matcher.quoteReplacement(
-                                        Objects.requireNonNull(names.get(name.group()))));
+                .replaceAll(name ->
+                        Matcher.quoteReplacement(Objects.requireNonNull(names.get(name.group()))));
     }
 
     @Override

@@ -80,7 +80,8 @@ final class SecurityCluster implements AutoCloseable {
         int httpPort = Ports.free();
         shared.put("9404", String.valueOf(httpPort));
         shared.put("~/kafka-ca", root.resolve("kafka-ca").toString());
-        Files.writeString(root.resolve(".curlrc"), "resolve = kafka-1:" + httpPort + ":127.0.0.1\n");
+        Files.writeString(
+                root.resolve(".curlrc"), "resolve = kafka-1:" + httpPort + ":127.0.0.1\n");
         Path hostsFile = root.resolve("hosts");
         Files.writeString(
                 hostsFile,
@@ -88,8 +89,10 @@ final class SecurityCluster implements AutoCloseable {
                         .formatted(InetAddress.getLocalHost().getHostName()));
         var variables =
                 Map.of(
-                        "KAFKA_OPTS", "-Djdk.net.hosts.file=" + hostsFile,
-                        "CURL_HOME", root.toString());
+                        "KAFKA_OPTS",
+                        "-Djdk.net.hosts.file=" + hostsFile,
+                        "CURL_HOME",
+                        root.toString());
         for (int id = 1; id <= NODES; id++) {
             var host = new MonitoringHost(root.resolve("kafka-" + id), shared, variables);
             hosts.add(host);

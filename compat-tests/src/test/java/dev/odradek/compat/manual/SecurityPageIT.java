@@ -33,7 +33,8 @@ class SecurityPageIT {
             host.await("cat ../kafka-?/logs/kafka-authorizer.log", "User:shop is Denied");
 
             // The controller listener rejects a client that has no certificate.
-            host.run("sed s/SASL_SSL/SSL/ /etc/odradek/admin.properties >/etc/odradek/tls.properties");
+            host.run(
+                    "sed s/SASL_SSL/SSL/ /etc/odradek/admin.properties >/etc/odradek/tls.properties");
             host.run(
                     "kafka-metadata-quorum.sh --bootstrap-controller kafka-1:9093"
                             + " --command-config /etc/odradek/tls.properties describe --status"

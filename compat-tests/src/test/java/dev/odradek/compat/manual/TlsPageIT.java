@@ -23,8 +23,7 @@ class TlsPageIT {
 
             String old = host.output("openssl x509 -in kafka-1.pem -noout -serial").strip();
             assertThat(host.output("served")).startsWith("serial=").doesNotContain(old);
-            assertThat(host.output("kafka-topics.sh $admin --list"))
-                    .contains("orders");
+            assertThat(host.output("kafka-topics.sh $admin --list")).contains("orders");
 
             host.run("mv /etc/odradek/node.pem.old /etc/odradek/node.pem");
             host.await("served", old);

@@ -159,7 +159,8 @@ class ReportersIT {
     }
 
     private static void await(Node node, String expected) {
-        node.process().awaitOutput(expected, out -> out.contains(OUTPUT_PREFIX + expected), TIMEOUT);
+        node.process()
+                .awaitOutput(expected, out -> out.contains(OUTPUT_PREFIX + expected), TIMEOUT);
     }
 
     private static void consume(Map<String, Object> client, TopicPartition partition) {

@@ -185,7 +185,9 @@ class MixedClusterIT {
             assertThat(System.nanoTime()).as("%s is still in the ISR", broker).isLessThan(deadline);
             List<String> all = log.records();
             since = all.subList(before, all.size());
-            assertThat(since).as("the controller fenced the broker before a leader shrank its ISR").noneMatch(fenced);
+            assertThat(since)
+                    .as("the controller fenced the broker before a leader shrank its ISR")
+                    .noneMatch(fenced);
         } while (since.stream().noneMatch(isrWithout));
     }
 

@@ -59,7 +59,8 @@ class MixedShareStateIT {
             Member stateBroker = cluster.member(2);
             prepare(shareBroker);
 
-            assertThat(produceAndConsume(shareBroker, "a", "b", "c")).containsExactly("a", "b", "c");
+            assertThat(produceAndConsume(shareBroker, "a", "b", "c"))
+                    .containsExactly("a", "b", "c");
             for (Kind next : List.of(Kind.KAFKA, Kind.underTest())) {
                 stateBroker.stop();
                 stateBroker.become(next);
@@ -115,11 +116,15 @@ class MixedShareStateIT {
         var received = new ArrayList<String>();
         try (var consumer =
                 new KafkaShareConsumer<>(
-                        settings(shareBroker, Map.of("group.id", GROUP)), deserializer, deserializer)) {
+                        settings(shareBroker, Map.of("group.id", GROUP)),
+                        deserializer,
+                        deserializer)) {
             consumer.subscribe(List.of(TOPIC));
             long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
             while (received.size() < values.length) {
-                assertThat(System.nanoTime()).as("received only %s", received).isLessThan(untilNanos);
+                assertThat(System.nanoTime())
+                        .as("received only %s", received)
+                        .isLessThan(untilNanos);
                 consumer.poll(POLL).forEach(record -> received.add(record.value()));
                 consumer.commitSync()
                         .forEach((partition, error) ->

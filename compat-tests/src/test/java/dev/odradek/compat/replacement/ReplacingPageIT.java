@@ -23,9 +23,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// An operator replaces the nodes of a live Apache Kafka cluster as `docs/operating/replacing.md` says, and
-/// goes back: with the commands of the page, its paths and addresses apart. Each node has a machine
-/// and two log directories of its own, and every other one is a service.
+/// An operator replaces the nodes of a live Apache Kafka cluster as `docs/operating/replacing.md`
+/// says, and goes back: with the commands of the page, its paths and addresses apart. Each node has
+/// a machine and two log directories of its own, and every other one is a service.
 ///
 /// Stock clients live through all of it: producers, a reader, a classic consumer group, and one
 /// that makes topics and changes settings. The seed draws how the controllers know each other;

@@ -81,7 +81,11 @@ class ManyPartitionsIT {
 
             System.out.printf(
                     Locale.ROOT,
-                    "%d partitions on %s, %d cores: created in %.1f s, one record to each of %d" + " in %.1f s, %d files open; stop %.2f s; start to serving %.2f s," + " to the first acknowledged record %.2f s, %.1f s CPU, %d files" + " open; %d appends to random partitions in %.1f s, %.0f per" + " second, %d files open, %d MiB of heap live; stop %.2f s%n",
+                    "%d partitions on %s, %d cores: created in %.1f s, one record to each of %d"
+                            + " in %.1f s, %d files open; stop %.2f s; start to serving %.2f s,"
+                            + " to the first acknowledged record %.2f s, %.1f s CPU, %d files"
+                            + " open; %d appends to random partitions in %.1f s, %.0f per"
+                            + " second, %d files open, %d MiB of heap live; stop %.2f s%n",
                     PARTITIONS,
                     KIND,
                     Runtime.getRuntime().availableProcessors(),
@@ -107,7 +111,10 @@ class ManyPartitionsIT {
                 assertThat(filesAtStart).as("open files after startup").isLessThan(500);
                 assertThat(heapMib).isLessThan(HEAP_MIB);
                 assertThat(server.out() + server.err())
-                        .containsPattern("Loaded \\d+ logs .* restored " + PARTITIONS + " logs from the manifest");
+                        .containsPattern(
+                                "Loaded \\d+ logs .* restored "
+                                        + PARTITIONS
+                                        + " logs from the manifest");
             }
         }
     }
@@ -124,8 +131,7 @@ class ManyPartitionsIT {
                 long beginning = System.nanoTime();
                 Child server = node.launch(KIND);
                 Future<?> sent = CompletableFuture.supplyAsync(() -> await(producer.send(record)));
-                server.awaitOutput(
-                        "serving", out -> out.contains("Kafka Server started"), TIMEOUT);
+                server.awaitOutput("serving", out -> out.contains("Kafka Server started"), TIMEOUT);
                 serving = (System.nanoTime() - beginning) / 1e9;
                 await(sent);
                 first = (System.nanoTime() - beginning) / 1e9;

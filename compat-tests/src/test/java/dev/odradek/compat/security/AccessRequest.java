@@ -121,7 +121,8 @@ public record AccessRequest(
 
     private String text(ByteBuffer payload) {
         new ResponseHeaderData(new ByteBufferAccessor(payload), api.responseHeaderVersion(version));
-        var response = AbstractResponse.parseResponse(api, new ByteBufferAccessor(payload), version);
+        var response =
+                AbstractResponse.parseResponse(api, new ByteBufferAccessor(payload), version);
         return isBrief
                 ? response.errorCounts().keySet().stream().sorted().toList().toString()
                 : text(RequestConvertToJson.response(response, version));

@@ -195,7 +195,8 @@ class AuthorizationIT {
                     brokerAdmin.createAcls(denied).all().get();
                     awaitAcls(lists, denied, true);
                     responses.collect(text(denied));
-                    brokerAdmin.deleteAcls(denied.stream().map(AclBinding::toFilter).toList())
+                    brokerAdmin
+                            .deleteAcls(denied.stream().map(AclBinding::toFilter).toList())
                             .all()
                             .get();
                     awaitAcls(lists, denied, false);

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OAuthIT {
     private static final Node.Kind KIND = Node.Kind.underTest();
-    private static final String KAFKA_OAUTH_PACKAGE = "org.apache.kafka.common.security.oauthbearer.";
+    private static final String KAFKA_OAUTH_PACKAGE =
+            "org.apache.kafka.common.security.oauthbearer.";
     private static final String ALLOWED_FILES = "org.apache.kafka.sasl.oauthbearer.allowed.files";
     private static final String ALLOWED = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
     private static final String TOKENS = "TOKENS";
@@ -168,7 +169,9 @@ class OAuthIT {
         task.put("security.protocol", "SASL_PLAINTEXT");
         task.put("sasl.mechanism", "OAUTHBEARER");
         task.put("sasl.jaas.config", KAFKA_OAUTH_PACKAGE + "OAuthBearerLoginModule required;");
-        task.put("sasl.login.callback.handler.class", KAFKA_OAUTH_PACKAGE + "OAuthBearerLoginCallbackHandler");
+        task.put(
+                "sasl.login.callback.handler.class",
+                KAFKA_OAUTH_PACKAGE + "OAuthBearerLoginCallbackHandler");
         task.put("sasl.oauthbearer.token.endpoint.url", provider.tokenUrl());
         task.put("sasl.oauthbearer.client.credentials.client.id", client);
         task.put("sasl.oauthbearer.client.credentials.client.secret", secret);

@@ -37,8 +37,7 @@ class SaslIT {
     private static final SaslLogin SCRAM_512 = new SaslLogin("SCRAM-SHA-512", "scram", "other");
     private static final SaslLogin NODES = new SaslLogin("SCRAM-SHA-512", "node", "node-secret");
     private static final SaslLogin VOTERS = new SaslLogin("PLAIN", "voter", "voter-secret");
-    private static final String PLAIN_ERROR =
-            "Authentication failed: Invalid username or password";
+    private static final String PLAIN_ERROR = "Authentication failed: Invalid username or password";
     private static final String SCRAM_ERROR =
             "Authentication failed during authentication due to invalid credentials with SASL"
                     + " mechanism ";
@@ -96,8 +95,7 @@ class SaslIT {
         for (SaslLogin login : List.of(PLAIN, SCRAM, SCRAM_512)) {
             assertThat(produce(release, login)).as(login.mechanism()).isEqualTo("1");
         }
-        assertThatThrownBy(() -> produce(release, PLAIN.wrong()))
-                .hasMessageContaining(PLAIN_ERROR);
+        assertThatThrownBy(() -> produce(release, PLAIN.wrong())).hasMessageContaining(PLAIN_ERROR);
         assertThatThrownBy(() -> produce(release, SCRAM.wrong()))
                 .hasMessageContaining(SCRAM_ERROR + SCRAM.mechanism());
         assertThatThrownBy(
@@ -124,10 +122,8 @@ class SaslIT {
     void librdkafkaAuthenticates() {
         ForeignClient.KCAT.require();
         assertThat(kcat(PLAIN)).anySatisfy(line -> assertThat(line).contains("1 brokers:"));
-        assertThat(kcat(PLAIN.wrong()))
-                .anySatisfy(line -> assertThat(line).contains(PLAIN_ERROR));
-        assertThat(kcat(SCRAM.wrong()))
-                .anySatisfy(line -> assertThat(line).contains(SCRAM_ERROR));
+        assertThat(kcat(PLAIN.wrong())).anySatisfy(line -> assertThat(line).contains(PLAIN_ERROR));
+        assertThat(kcat(SCRAM.wrong())).anySatisfy(line -> assertThat(line).contains(SCRAM_ERROR));
     }
 
     private static List<String> kcat(SaslLogin login) {

@@ -43,8 +43,7 @@ class SecuredClientsIT {
     private static final SaslLogin SCRAM_512 = new SaslLogin("SCRAM-SHA-512", "bob", "other");
 
     private static final List<SaslLogin> LOGINS = List.of(PLAIN, SCRAM_256, SCRAM_512);
-    private static final String PLAIN_ERROR =
-            "Authentication failed: Invalid username or password";
+    private static final String PLAIN_ERROR = "Authentication failed: Invalid username or password";
     private static final String SCRAM_ERROR =
             "Authentication failed during authentication due to invalid credentials with SASL"
                     + " mechanism ";
@@ -62,7 +61,8 @@ class SecuredClientsIT {
                 "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,CERTIFIED:SSL,ANYBODY:SASL_SSL");
         settings.put("listener.name.certified.ssl.client.auth", "required");
         settings.put("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512");
-        settings.put(PLAIN.setting(SASL_LISTENER), PLAIN.jaas(Map.of("user_alice", "alice-secret")));
+        settings.put(
+                PLAIN.setting(SASL_LISTENER), PLAIN.jaas(Map.of("user_alice", "alice-secret")));
         for (SaslLogin scram : List.of(SCRAM_256, SCRAM_512)) {
             settings.put(scram.setting(SASL_LISTENER), scram.jaas(Map.of()));
         }

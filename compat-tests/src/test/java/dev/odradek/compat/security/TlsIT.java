@@ -247,13 +247,16 @@ class TlsIT {
             long deadline = System.nanoTime() + TIMEOUT.toNanos();
             while (!certificateOf(renewed).equals(own.certificate("node"))) {
                 assertThat(System.nanoTime())
-                        .as("the old certificate is still presented%n%s", renewed.process().printed())
+                        .as(
+                                "the old certificate is still presented%n%s",
+                                renewed.process().printed())
                         .isLessThan(deadline);
             }
         }
     }
 
-    private static Certificate certificateOf(Node node) throws GeneralSecurityException, IOException {
+    private static Certificate certificateOf(Node node)
+            throws GeneralSecurityException, IOException {
         var trustAll =
                 new X509TrustManager() {
                     @Override

@@ -175,11 +175,15 @@ class SettingsAtRunTimeIT {
         create("small");
         set(ConfigResource.Type.TOPIC, "small", "max.message.bytes", "1000");
 
-        await("the record to be rejected", () -> isRejected("small", 0, 2_000, RecordTooLargeException.class));
+        await(
+                "the record to be rejected",
+                () -> isRejected("small", 0, 2_000, RecordTooLargeException.class));
         send("small", System.currentTimeMillis(), 500);
 
         unset(ConfigResource.Type.TOPIC, "small", "max.message.bytes");
-        await("the record to be accepted", () -> !isRejected("small", 0, 2_000, RecordTooLargeException.class));
+        await(
+                "the record to be accepted",
+                () -> !isRejected("small", 0, 2_000, RecordTooLargeException.class));
     }
 
     private static boolean isRejected(
@@ -200,7 +204,9 @@ class SettingsAtRunTimeIT {
         assertThat(send("stamped", given, 10).timestamp()).isEqualTo(given);
         set(ConfigResource.Type.BROKER, ALL_BROKERS, "log.message.timestamp.type", "LogAppendTime");
         try {
-            await("LogAppendTime timestamps", () -> send("stamped", given, 10).timestamp() != given);
+            await(
+                    "LogAppendTime timestamps",
+                    () -> send("stamped", given, 10).timestamp() != given);
         } finally {
             unset(ConfigResource.Type.BROKER, ALL_BROKERS, "log.message.timestamp.type");
         }

@@ -41,7 +41,8 @@ class ClusterScriptIT {
         killed.onExit().join();
         Child.Ended status = run("status", directory);
         assertThat(status.status()).isEqualTo(STATUS_NOT_ALL_RUNNING);
-        assertThat(status.out()).contains("Node 1 is not running", "Node 2 is running", "Node 3 is running");
+        assertThat(status.out())
+                .contains("Node 1 is not running", "Node 2 is running", "Node 3 is running");
 
         Child.Ended another = run("start", directory.resolveSibling("cluster script, another"));
         assertThat(another.status()).isEqualTo(1);

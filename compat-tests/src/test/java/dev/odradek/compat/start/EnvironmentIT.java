@@ -142,8 +142,7 @@ class EnvironmentIT {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"kafka-server-start.sh --version", "kafka-storage.sh random-uuid"})
-    void informationalCommandsDoNotUsePortsOrLogsOfRunningNode(String command)
-            throws IOException {
+    void informationalCommandsDoNotUsePortsOrLogsOfRunningNode(String command) throws IOException {
         Path directory = Home.work().resolve("prints-beside-node");
         Folders.deleteTree(directory);
         Files.createDirectories(directory);

@@ -88,7 +88,8 @@ class JvmOptionsIT {
         "-XX:ActiveProcessorCount=2,                  -XX:+UseSerialGC,   -XX:MaxNewSize=25165824",
         "-XX:ActiveProcessorCount=2 -Xmn100m,         -XX:+UseSerialGC,   -XX:MaxNewSize=104857600"
     })
-    void selectsCollectorForLargeHeapByProcessorCount(String options, String collector, String flag) {
+    void selectsCollectorForLargeHeapByProcessorCount(
+            String options, String collector, String flag) {
         assertThat(flags(NODE, Map.of("KAFKA_HEAP_OPTS", "-Xmx2g", "KAFKA_OPTS", options)))
                 .contains(collector, flag);
     }

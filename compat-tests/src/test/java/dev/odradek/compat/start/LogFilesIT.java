@@ -102,8 +102,10 @@ class LogFilesIT {
 
             assertThat(lines(node, "all.log"))
                     .contains("INFO|Kafka Server started", "INFO|Stopped")
-                    .anyMatch(line -> line.contains("Updated the log level of org.apache.kafka.controller"))
-                    .filteredOn(line -> line.startsWith("WARN|Using logging configuration file:" + file))
+                    .anyMatch(line ->
+                            line.contains("Updated the log level of org.apache.kafka.controller"))
+                    .filteredOn(line ->
+                            line.startsWith("WARN|Using logging configuration file:" + file))
                     .singleElement()
                     .asString()
                     .contains("these loggers have no counterpart in Odradek: kafka.server.NoSuch");

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 class MissingJdkIT {
     private static final Path JVM_DIRECTORY = Path.of("/usr/lib/jvm");
     private static final String MISSING_JDK_MESSAGE =
-            "Odradek requires JDK 25 or later, but none was found in JAVA_HOME (%s), PATH," + " /usr/lib/jvm or %s/.sdkman/candidates/java";
+            "Odradek requires JDK 25 or later, but none was found in JAVA_HOME (%s), PATH,"
+                    + " /usr/lib/jvm or %s/.sdkman/candidates/java";
 
     private final Path directory = Home.work().resolve("missing-jdk");
 
@@ -45,7 +46,8 @@ class MissingJdkIT {
             Child.Ended ended = withoutJdk25(older, Home.checkout() + "/bin/" + script);
 
             assertThat(ended.status()).as(script).isEqualTo(1);
-            assertThat(ended.lines()).containsExactly(MISSING_JDK_MESSAGE.formatted(older, directory));
+            assertThat(ended.lines())
+                    .containsExactly(MISSING_JDK_MESSAGE.formatted(older, directory));
         }
     }
 
@@ -153,7 +155,8 @@ class MissingJdkIT {
             }
         }
         Requirement.missing(
-                "a JDK from 11 to 24 in " + JVM_DIRECTORY, "apt-get install openjdk-17-jdk-headless");
+                "a JDK from 11 to 24 in " + JVM_DIRECTORY,
+                "apt-get install openjdk-17-jdk-headless");
         throw new AssertionError("not reached");
     }
 }

@@ -98,7 +98,8 @@ class PackageIT {
             assertThat(run(machine, consume)).isEqualTo("hello\n");
 
             run(machine, "kafka-server-stop.sh");
-            assertThat(run(machine, commands("Remove the package"))).contains("stay in /var/lib/odradek");
+            assertThat(run(machine, commands("Remove the package")))
+                    .contains("stay in /var/lib/odradek");
             assertThat(run(machine, "ls -d /usr/lib/odradek /usr/bin/kafka-* || true")).isEmpty();
             assertThat(run(machine, "ls /var/lib/odradek/data")).contains("first-0");
             assertThat(run(machine, "tail -n 1 /etc/odradek/server.properties"))

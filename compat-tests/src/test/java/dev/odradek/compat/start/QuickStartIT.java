@@ -126,12 +126,17 @@ class QuickStartIT {
         command.addAll(quickStart(home));
 
         try (Child node =
-                Child.start(userDirectory, "node", Map.of("XDG_DATA_HOME", userDirectory.toString()), command)) {
+                Child.start(
+                        userDirectory,
+                        "node",
+                        Map.of("XDG_DATA_HOME", userDirectory.toString()),
+                        command)) {
             node.awaitOutput("ready", out -> out.contains("; try: "), START_TIMEOUT);
             assertThat(withoutAotCacheLine(node.out()))
                     .first()
                     .isEqualTo(
-                            "Using %s/odradek/data because %s is not writable".formatted(userDirectory, readOnlyDirectory));
+                            "Using %s/odradek/data because %s is not writable"
+                                    .formatted(userDirectory, readOnlyDirectory));
             assertThat(node.terminate(STOP_TIMEOUT)).isEqualTo(143);
         }
         assertThat(userDirectory.resolve("odradek/data/meta.properties")).exists();

@@ -50,7 +50,9 @@ class StartErrorsIT {
 
         assertThat(ended.lines())
                 .containsExactly(
-                        "Cannot write logs to " + logs + ": set LOG_DIR to a directory that kafkaServer can write to");
+                        "Cannot write logs to "
+                                + logs
+                                + ": set LOG_DIR to a directory that kafkaServer can write to");
         assertThat(ended.status()).isEqualTo(1);
     }
 
@@ -242,8 +244,7 @@ class StartErrorsIT {
         Child.Ended ended =
                 Child.run(node.directory(), Map.of(), List.of(startScript(), "no-such.properties"));
 
-        assertThat(singleErrorLine(ended))
-                .contains("Cannot read no-such.properties: no such file");
+        assertThat(singleErrorLine(ended)).contains("Cannot read no-such.properties: no such file");
     }
 
     @Test
@@ -279,7 +280,9 @@ class StartErrorsIT {
                                             .contains("organisation.motto"),
                             line ->
                                     assertThat(line)
-                                            .contains("Ignoring settings that are not implemented" + " yet: ")
+                                            .contains(
+                                                    "Ignoring settings that are not implemented"
+                                                            + " yet: ")
                                             .contains("background.threads"));
             assertThat(child.terminate(java.time.Duration.ofSeconds(30))).isEqualTo(143);
         }

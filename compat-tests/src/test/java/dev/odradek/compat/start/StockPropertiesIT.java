@@ -93,7 +93,8 @@ class StockPropertiesIT {
     /// Starts a node on an unformatted directory.
     ///
     /// @return the format command that the error suggests
-    private static String suggestedFormatCommand(ScratchHome home, Path from, String bin, String file) {
+    private static String suggestedFormatCommand(
+            ScratchHome home, Path from, String bin, String file) {
         Child.Ended ended = Child.run(from, Map.of(), List.of(bin + "kafka-server-start.sh", file));
         assertThat(ended.status()).isEqualTo(1);
         assertThat(ended.err()).isEmpty();

@@ -63,7 +63,10 @@ class StopIT {
             assertThat(ended.lines())
                     .containsExactly(
                             "started: 0",
-                            NO_MATCH, NO_MATCH, "No node was stopped: the value of --node-id or --process-role is empty", "alive: 1",
+                            NO_MATCH,
+                            NO_MATCH,
+                            "No node was stopped: the value of --node-id or --process-role is empty",
+                            "alive: 1",
                             "No kafka server to stop",
                             "status: 1");
             assertThat(node.directory().resolve("logs/kafkaServer.out"))

@@ -169,7 +169,8 @@ class StorageToolIT {
         assertThat(formatted).isEqualTo(kafka(root, info));
         assertThat(formatted.status()).isZero();
 
-        assertThat(maskDirectory(odradek(root, format))).isEqualTo(maskDirectory(kafka(root, format)));
+        assertThat(maskDirectory(odradek(root, format)))
+                .isEqualTo(maskDirectory(kafka(root, format)));
         format.add("--ignore-formatted");
         assertThat(odradek(root, format).output())
                 .isEqualTo("All of the log directories are already formatted.\n");

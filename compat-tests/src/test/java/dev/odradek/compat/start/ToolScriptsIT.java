@@ -65,7 +65,8 @@ class ToolScriptsIT {
             String worker =
                     Files.readString(config.resolve("connect-standalone.properties"))
                             .replace("localhost:9092", node.bootstrap())
-                            .replace("/tmp/connect.offsets", directory.resolve("offsets").toString())
+                            .replace(
+                                    "/tmp/connect.offsets", directory.resolve("offsets").toString())
                             .replace("#plugin.path=", "plugin.path=" + Home.checkout() + "/");
             Files.writeString(
                     directory.resolve("worker.properties"),

@@ -135,7 +135,8 @@ public final class Changes implements AutoCloseable {
     }
 
     /// Retries the request while its outcome is unknown.
-    private static void retryUntilDone(Change change) throws InterruptedException, ExecutionException {
+    private static void retryUntilDone(Change change)
+            throws InterruptedException, ExecutionException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {

@@ -215,7 +215,8 @@ final class GroupReader implements AutoCloseable {
     private synchronized void onAssigned(TopicPartition partition, long position) {
         long least = committed.getOrDefault(partition, 0L);
         if (position < least) {
-            addViolation("%s: starts at %d, but the committed offset is %d", partition, position, least);
+            addViolation(
+                    "%s: starts at %d, but the committed offset is %d", partition, position, least);
         }
     }
 

@@ -162,7 +162,8 @@ public final class History {
         for (int number = from; number < to; number++) {
             long offset = seen.strand.offset(number);
             if (offset != Strand.NEVER && offset >= deletedBelow) {
-                addViolation("%s: record %d, acknowledged at %d, is lost", seen.strand, number, offset);
+                addViolation(
+                        "%s: record %d, acknowledged at %d, is lost", seen.strand, number, offset);
             }
         }
     }

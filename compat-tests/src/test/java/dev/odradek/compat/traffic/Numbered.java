@@ -44,7 +44,8 @@ final class Numbered {
     /// Returns record `number` of a strand.
     ///
     /// @param valueBytesMax the maximum value size; values are at least half as large
-    @SuppressWarnings("NullAway") // the client accepts null keys and values but does not annotate them
+    @SuppressWarnings(
+            "NullAway") // the client accepts null keys and values but does not annotate them
     static ProducerRecord<byte[], byte[]> record(Strand strand, int number, int valueBytesMax) {
         byte[] name =
                 ByteBuffer.allocate(Long.BYTES).putInt(strand.writer()).putInt(number).array();

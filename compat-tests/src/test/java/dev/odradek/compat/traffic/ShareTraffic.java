@@ -37,7 +37,8 @@ public final class ShareTraffic implements AutoCloseable {
     private static final int MEMBERS = 3;
     private static final Writer.Load LOAD = new Writer.Load(300, 400);
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
-    private static final Map<String, Object> SHORT_REQUEST_TIMEOUT = Map.of("request.timeout.ms", 3_000);
+    private static final Map<String, Object> SHORT_REQUEST_TIMEOUT =
+            Map.of("request.timeout.ms", 3_000);
 
     private final Cluster cluster;
     private final Topics topics;
@@ -88,7 +89,14 @@ public final class ShareTraffic implements AutoCloseable {
         Map<TopicPartition, Keeping> partitions =
                 partitions().stream().collect(Collectors.toMap(one -> one, _ -> Keeping.ALL));
         for (int id = 0; id < WRITERS; id++) {
-            writers.add(Writer.start(id, cluster.bootstrap(), partitions, LOAD, seed, SHORT_REQUEST_TIMEOUT));
+            writers.add(
+                    Writer.start(
+                            id,
+                            cluster.bootstrap(),
+                            partitions,
+                            LOAD,
+                            seed,
+                            SHORT_REQUEST_TIMEOUT));
         }
         for (int member = 0; member < MEMBERS; member++) {
             workers.add(launch());
@@ -236,7 +244,8 @@ public final class ShareTraffic implements AutoCloseable {
                 }
                 Writers.pauseMs(100);
                 collectOutput();
-                offsets = resultOf(admin.listShareGroupOffsets(specs).partitionsToOffsetInfo(GROUP));
+                offsets =
+                        resultOf(admin.listShareGroupOffsets(specs).partitionsToOffsetInfo(GROUP));
             } while (!offsets.values().stream()
                     .allMatch(one -> one != null && one.lag().equals(Optional.of(0L))));
         }

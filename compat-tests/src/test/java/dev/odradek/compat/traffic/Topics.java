@@ -41,13 +41,15 @@ public record Topics(String bootstrap) {
     /// earlier can lose ordering, because the first batch that the leader accepts need not be the
     /// first one sent.
     public void create(String topic, int partitions, Map<String, String> configs) {
-        var newTopic = new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(configs);
+        var newTopic =
+                new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(configs);
         execute(admin -> admin.createTopics(List.of(newTopic)).all());
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         for (int partition = 0; partition < partitions; partition++) {
             while (!hasLeader(topic, partition)) {
                 if (System.nanoTime() > deadline) {
-                    throw new AssertionError(topic + " has a partition without a leader after " + TIMEOUT);
+                    throw new AssertionError(
+                            topic + " has a partition without a leader after " + TIMEOUT);
                 }
             }
         }
@@ -172,7 +174,9 @@ public record Topics(String bootstrap) {
 
     private long offset(String topic, int partition, OffsetSpec spec) {
         var topicPartition = new TopicPartition(topic, partition);
-        return execute(admin -> admin.listOffsets(Map.of(topicPartition, spec)).partitionResult(topicPartition))
+        return execute(admin ->
+                        admin.listOffsets(Map.of(topicPartition, spec))
+                                .partitionResult(topicPartition))
                 .offset();
     }
 

@@ -23,7 +23,8 @@ public final class Traffic implements AutoCloseable {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(120);
     private static final int GROUP_MEMBERS = 2;
     // A paused broker does not respond, so requests must time out to be retried on another broker.
-    private static final Map<String, Object> SHORT_REQUEST_TIMEOUT = Map.of("request.timeout.ms", 3_000);
+    private static final Map<String, Object> SHORT_REQUEST_TIMEOUT =
+            Map.of("request.timeout.ms", 3_000);
 
     private final Cluster cluster;
     private final Topics topics;
@@ -67,7 +68,12 @@ public final class Traffic implements AutoCloseable {
         for (int id = 0; id < plan.writers(); id++) {
             writers.add(
                     Writer.start(
-                            id, cluster.bootstrap(), partitions, plan.load(), seed, SHORT_REQUEST_TIMEOUT));
+                            id,
+                            cluster.bootstrap(),
+                            partitions,
+                            plan.load(),
+                            seed,
+                            SHORT_REQUEST_TIMEOUT));
         }
         this.concurrent = History.alongside(strands());
         this.reader = Reader.follow(cluster.bootstrap(), concurrent);
@@ -134,7 +140,9 @@ public final class Traffic implements AutoCloseable {
     /// @param when the test phase, for the failure message
     public void check(String when) {
         writers.forEach(Writer::check);
-        assertThat(concurrent.violations()).as("violations seen by the concurrent reader, %s", when).isEmpty();
+        assertThat(concurrent.violations())
+                .as("violations seen by the concurrent reader, %s", when)
+                .isEmpty();
         groups.forEach((protocol, group) ->
                 assertThat(group.violations())
                         .as("violations seen by the %s group, %s", protocol, when)

@@ -36,7 +36,8 @@ public final class Writers {
         while (acknowledged(writers) < before + more) {
             writers.forEach(Writer::check);
             assertThat(System.nanoTime())
-                    .withFailMessage(() -> "timed out waiting for acknowledgments\n" + printed.get())
+                    .withFailMessage(
+                            () -> "timed out waiting for acknowledgments\n" + printed.get())
                     .isLessThan(deadline);
             pauseMs(5);
         }

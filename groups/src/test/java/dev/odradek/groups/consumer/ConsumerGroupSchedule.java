@@ -125,7 +125,10 @@ final class ConsumerGroupSchedule {
         settle();
         scenario.shard().unload(scenario.nowMs());
         for (CapturedResponse<?> pending : responses) {
-            require(GroupInvariant.ANSWERED_ONCE, pending.count() == 1, "request completed " + pending.count() + " times");
+            require(
+                    GroupInvariant.ANSWERED_ONCE,
+                    pending.count() == 1,
+                    "request completed " + pending.count() + " times");
         }
     }
 
@@ -279,7 +282,8 @@ final class ConsumerGroupSchedule {
                                                         .partitionIndexes(
                                                                 List.of(partition.partition())))));
         CapturedResponse<OffsetFetchResponse> pending =
-                scenario.send(Apis.OFFSET_FETCH, 9, new OffsetFetchRequest().groups(List.of(group)));
+                scenario.send(
+                        Apis.OFFSET_FETCH, 9, new OffsetFetchRequest().groups(List.of(group)));
         responses.add(pending);
         if (!pending.isDone() || pending.isFailed()) {
             return -1;
@@ -287,7 +291,8 @@ final class ConsumerGroupSchedule {
         var fetched = pending.get().groups().getFirst();
         return fetched.errorCode() != 0
                 ? -1
-                : Math.max(0, fetched.topics().getFirst().partitions().getFirst().committedOffset());
+                : Math.max(
+                        0, fetched.topics().getFirst().partitions().getFirst().committedOffset());
     }
 
     private void commit(Member member) {
@@ -314,7 +319,8 @@ final class ConsumerGroupSchedule {
                         .groupInstanceId(member.instanceId)
                         .generationIdOrMemberEpoch(member.epoch);
         request.topics().add(topic);
-        CapturedResponse<OffsetCommitResponse> pending = scenario.send(Apis.OFFSET_COMMIT, 9, request);
+        CapturedResponse<OffsetCommitResponse> pending =
+                scenario.send(Apis.OFFSET_COMMIT, 9, request);
         responses.add(pending);
     }
 
@@ -399,7 +405,12 @@ final class ConsumerGroupSchedule {
                 require(
                         GroupInvariant.OFFSETS_GO_ON,
                         before == null || before <= partition.committedOffset(),
-                        "offset of " + topic.name() + " decreased from " + before + " to " + partition);
+                        "offset of "
+                                + topic.name()
+                                + " decreased from "
+                                + before
+                                + " to "
+                                + partition);
             }
         }
     }

@@ -50,7 +50,8 @@ class ConsumerGroupTest {
                 .topicPartitions(List.of());
     }
 
-    private CapturedResponse<ConsumerGroupHeartbeatResponse> send(ConsumerGroupHeartbeatRequest request) {
+    private CapturedResponse<ConsumerGroupHeartbeatResponse> send(
+            ConsumerGroupHeartbeatRequest request) {
         return scenario.send(Apis.CONSUMER_GROUP_HEARTBEAT, 1, request);
     }
 
@@ -88,7 +89,8 @@ class ConsumerGroupTest {
         assertThat(state()).isEqualTo("Empty");
         assertThat(scenario.logMessages().getLast())
                 .isEqualTo(
-                        "Member m in group g has failed and was removed (host /127.0.0.1): no" + " heartbeat within the session timeout");
+                        "Member m in group g has failed and was removed (host /127.0.0.1): no"
+                                + " heartbeat within the session timeout");
     }
 
     @Test
@@ -132,7 +134,8 @@ class ConsumerGroupTest {
         scenario.topics().put("toast", 1);
         scenario.topics().denyDescribe("tea");
 
-        var joined = send(joinRequest("m").subscribedTopicNames(null).subscribedTopicRegex("t.*")).get();
+        var joined =
+                send(joinRequest("m").subscribedTopicNames(null).subscribedTopicRegex("t.*")).get();
         assertThat(partitions(joined)).isZero();
         scenario.topics().completeLookups();
 
@@ -204,7 +207,8 @@ class ConsumerGroupTest {
 
         var response = classic.send(Apis.CONSUMER_GROUP_HEARTBEAT, 1, joinRequest("c"));
 
-        assertThat(ErrorCode.of(response.get().errorCode())).isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
+        assertThat(ErrorCode.of(response.get().errorCode()))
+                .isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
         assertThat(response.get().errorMessage()).endsWith("gives a partition to several members.");
         assertThat(classic.list(List.of(), List.of("classic"))).hasSize(1);
     }

@@ -106,7 +106,8 @@ class ConsumerGroupsAgreeWithKafkaTest {
         }
 
         private String recentHistory() {
-            return String.join("\n", history.subList(Math.max(0, history.size() - 12), history.size()));
+            return String.join(
+                    "\n", history.subList(Math.max(0, history.size() - 12), history.size()));
         }
 
         private Client newClient() {
@@ -188,8 +189,12 @@ class ConsumerGroupsAgreeWithKafkaTest {
             var response = scenario.send(Apis.CONSUMER_GROUP_HEARTBEAT, VERSION, request).get();
             ReplayedGroup.assertSame(
                     ours.state(scenario.log()), theirs.state(kafka.log()), this::recentHistory);
-            assertThat(response.errorCode()).as(() -> recentHistory()).isEqualTo(expected.error().code());
-            assertThat(response.errorMessage()).as(() -> recentHistory()).isEqualTo(expected.message());
+            assertThat(response.errorCode())
+                    .as(() -> recentHistory())
+                    .isEqualTo(expected.error().code());
+            assertThat(response.errorMessage())
+                    .as(() -> recentHistory())
+                    .isEqualTo(expected.message());
             if (expected.response() != null) {
                 var expectedResponse =
                         KafkaShard.fromKafka(
@@ -201,7 +206,9 @@ class ConsumerGroupsAgreeWithKafkaTest {
                         .isEqualTo(expectedResponse.memberEpoch());
                 assertThat(response.heartbeatIntervalMs())
                         .isEqualTo(expectedResponse.heartbeatIntervalMs());
-                assertThat(assigned(response)).as(() -> recentHistory()).isEqualTo(assigned(expectedResponse));
+                assertThat(assigned(response))
+                        .as(() -> recentHistory())
+                        .isEqualTo(assigned(expectedResponse));
             }
             return response;
         }

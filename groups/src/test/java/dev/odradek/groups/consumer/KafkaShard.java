@@ -408,7 +408,8 @@ public final class KafkaShard implements AutoCloseable {
 
         @Override
         public Optional<TopicMetadata> topicMetadata(org.apache.kafka.common.Uuid id) {
-            return Optional.ofNullable(view.nameOf(fromKafka(id))).map(name -> new Topic(name, view));
+            return Optional.ofNullable(view.nameOf(fromKafka(id)))
+                    .map(name -> new Topic(name, view));
         }
 
         @Override

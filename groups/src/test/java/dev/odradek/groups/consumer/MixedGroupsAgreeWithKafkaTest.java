@@ -248,7 +248,8 @@ class MixedGroupsAgreeWithKafkaTest {
         }
 
         private String recentHistory() {
-            return String.join("\n", history.subList(Math.max(0, history.size() - 15), history.size()));
+            return String.join(
+                    "\n", history.subList(Math.max(0, history.size() - 15), history.size()));
         }
 
         private void consumerHeartbeat(Client client, int epoch) {
@@ -282,8 +283,12 @@ class MixedGroupsAgreeWithKafkaTest {
                                                             new ConsumerGroupHeartbeatRequestData(
                                                                     r, (short) 1))));
             var response = scenario.send(Apis.CONSUMER_GROUP_HEARTBEAT, 1, request).get();
-            assertThat(response.errorCode()).as(this::recentHistory).isEqualTo(expected.error().code());
-            assertThat(response.errorMessage()).as(this::recentHistory).isEqualTo(expected.message());
+            assertThat(response.errorCode())
+                    .as(this::recentHistory)
+                    .isEqualTo(expected.error().code());
+            assertThat(response.errorMessage())
+                    .as(this::recentHistory)
+                    .isEqualTo(expected.message());
             client.epoch = response.errorCode() == 0 ? response.memberEpoch() : 0;
             if (response.errorCode() != 0) {
                 client.owned = new TreeMap<>();
@@ -378,14 +383,18 @@ class MixedGroupsAgreeWithKafkaTest {
                                                                     r, (short) SYNC_VERSION)),
                                             expected));
             var response = scenario.send(Apis.SYNC_GROUP, SYNC_VERSION, request).get();
-            assertThat(response.errorCode()).as(this::recentHistory).isEqualTo(outcome.error().code());
+            assertThat(response.errorCode())
+                    .as(this::recentHistory)
+                    .isEqualTo(outcome.error().code());
             client.needsSync = false;
             if (response.errorCode() != 0) {
                 client.epoch = 0;
                 return;
             }
             client.owned = owned(response.assignment());
-            assertThat(client.owned).as(this::recentHistory).isEqualTo(owned(expected.join().assignment()));
+            assertThat(client.owned)
+                    .as(this::recentHistory)
+                    .isEqualTo(owned(expected.join().assignment()));
         }
 
         private static Map<String, Set<Integer>> owned(byte[] assignment) {

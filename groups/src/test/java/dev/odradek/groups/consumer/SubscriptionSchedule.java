@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Members of both protocols join, leave, crash and change their topics or patterns in a full group
 /// that is never downgraded, while topics are created, extended and deleted. After each burst of
-/// such events the group must satisfy [GroupInvariant#SETTLES]: every subscribed partition has one owner.
+/// such events the group must satisfy [GroupInvariant#SETTLES]: every subscribed partition has one
+/// owner.
 final class SubscriptionSchedule {
     private static final int SIZE = 4;
     private static final int BURSTS = 25;
@@ -224,7 +225,10 @@ final class SubscriptionSchedule {
                         .toList();
         if (!owned.equals(List.copyOf(subscribed))) {
             throw new ViolationException(
-                    GroupInvariant.SETTLES.name(), "owned partitions %s differ from subscribed partitions %s", owned, subscribed);
+                    GroupInvariant.SETTLES.name(),
+                    "owned partitions %s differ from subscribed partitions %s",
+                    owned,
+                    subscribed);
         }
     }
 }

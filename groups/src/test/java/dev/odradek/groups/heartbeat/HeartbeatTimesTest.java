@@ -17,7 +17,8 @@ class HeartbeatTimesTest {
                     after the interval,   1000,  1100, true
                     clock moved back,     1000,   999, true
                     """)
-    void allowsAssignmentOncePerInterval(String description, long assignedAtMs, long nowMs, boolean expected) {
+    void allowsAssignmentOncePerInterval(
+            String description, long assignedAtMs, long nowMs, boolean expected) {
         assertThat(HeartbeatTimes.mayAssign(assignedAtMs, INTERVAL_MS, nowMs))
                 .as(description)
                 .isEqualTo(expected);

@@ -85,7 +85,8 @@ class ShareGroupScheduleTest {
             }
             settle();
             scenario.shard().unload(scenario.nowMs());
-            assertThat(responses).allMatch(pending -> pending.count() == 1, "completed exactly once");
+            assertThat(responses)
+                    .allMatch(pending -> pending.count() == 1, "completed exactly once");
         }
 
         private void step() {
@@ -122,7 +123,8 @@ class ShareGroupScheduleTest {
 
         /// Applies or rejects a random pending share state request. The response may be lost.
         private void handleOneStateRequest() {
-            List<ScenarioShareStates.PendingStateRequest> stateRequests = scenario.shareStates().pendingRequests();
+            List<ScenarioShareStates.PendingStateRequest> stateRequests =
+                    scenario.shareStates().pendingRequests();
             if (stateRequests.isEmpty()) {
                 return;
             }
@@ -132,14 +134,17 @@ class ShareGroupScheduleTest {
                 initialize(stateRequest);
             }
             if (random.nextInt(6) > 0) {
-                stateRequest.respond(isRejected ? ErrorCode.COORDINATOR_NOT_AVAILABLE : ErrorCode.NONE);
+                stateRequest.respond(
+                        isRejected ? ErrorCode.COORDINATOR_NOT_AVAILABLE : ErrorCode.NONE);
             }
         }
 
         private void initialize(ScenarioShareStates.PendingStateRequest stateRequest) {
-            stateRequest.partitions()
+            stateRequest
+                    .partitions()
                     .forEach((topic, offsets) ->
-                            initialized.computeIfAbsent(topic, _ -> new HashSet<>())
+                            initialized
+                                    .computeIfAbsent(topic, _ -> new HashSet<>())
                                     .addAll(offsets.keySet()));
         }
 
@@ -155,7 +160,8 @@ class ShareGroupScheduleTest {
             }
         }
 
-        private CapturedResponse<ShareGroupHeartbeatResponse> send(ShareGroupHeartbeatRequest request) {
+        private CapturedResponse<ShareGroupHeartbeatResponse> send(
+                ShareGroupHeartbeatRequest request) {
             var pending = scenario.send(Apis.SHARE_GROUP_HEARTBEAT, 1, request.groupId("g"));
             responses.add(pending);
             return pending;
@@ -182,7 +188,8 @@ class ShareGroupScheduleTest {
                 eachPartition(
                         response.assignment(),
                         (topic, partition) -> {
-                            assertThat(initialized.getOrDefault(topic, Set.of())).contains(partition);
+                            assertThat(initialized.getOrDefault(topic, Set.of()))
+                                    .contains(partition);
                             assigned.add(topic + "-" + partition);
                         });
                 member.assigned = assigned;

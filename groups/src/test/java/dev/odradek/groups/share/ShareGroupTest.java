@@ -44,7 +44,8 @@ class ShareGroupTest {
                 .subscribedTopicNames(topic == null ? null : List.of(topic));
     }
 
-    private ShareGroupHeartbeatResponse heartbeat(GroupScenario shard, ShareGroupHeartbeatRequest q) {
+    private ShareGroupHeartbeatResponse heartbeat(
+            GroupScenario shard, ShareGroupHeartbeatRequest q) {
         return shard.send(Apis.SHARE_GROUP_HEARTBEAT, 1, q).get();
     }
 
@@ -98,7 +99,8 @@ class ShareGroupTest {
         scenario.shareStates().respondToAll(ErrorCode.NONE);
 
         for (String member : List.of("a", "b")) {
-            assertThat(partitions(heartbeat(scenario, request(member, 0, "one")))).containsExactly(0);
+            assertThat(partitions(heartbeat(scenario, request(member, 0, "one"))))
+                    .containsExactly(0);
         }
     }
 
@@ -140,7 +142,10 @@ class ShareGroupTest {
 
         scenario.advance(SESSION_MS);
 
-        assertThat(scenario.logMessages()).singleElement().asString().contains("Member a in group g has failed and was removed");
+        assertThat(scenario.logMessages())
+                .singleElement()
+                .asString()
+                .contains("Member a in group g has failed and was removed");
         assertThat(heartbeat(scenario, request("a", 2, null)).errorCode())
                 .isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID.code());
     }
@@ -187,12 +192,15 @@ class ShareGroupTest {
 
     @Test
     void rejectsInvalidHeartbeatRequests() {
-        assertThat(validationError(request("", 0, "t"))).isEqualTo("Invalid member id in the request.");
+        assertThat(validationError(request("", 0, "t")))
+                .isEqualTo("Invalid member id in the request.");
         assertThat(validationError(request("x".repeat(37), 0, "t")))
                 .isEqualTo("Invalid member id in the request.");
         assertThat(validationError(request(" ", 0, "t"))).isEqualTo("MemberId can't be empty.");
-        assertThat(validationError(request("a", 0, "t").groupId(""))).isEqualTo("GroupId can't be empty.");
-        assertThat(validationError(request("a", 0, "t").rackId(""))).isEqualTo("RackId can't be empty.");
+        assertThat(validationError(request("a", 0, "t").groupId("")))
+                .isEqualTo("GroupId can't be empty.");
+        assertThat(validationError(request("a", 0, "t").rackId("")))
+                .isEqualTo("RackId can't be empty.");
         assertThat(validationError(request("a", 0, null)))
                 .isEqualTo("SubscribedTopicNames must be set in first request.");
         assertThat(validationError(request("a", -2, null))).isEqualTo("MemberEpoch is invalid.");
@@ -271,7 +279,8 @@ class ShareGroupTest {
         assertThat(scenario.shareStates().pendingRequests()).isEmpty();
     }
 
-    private GroupScenario.CapturedResponse<AlterShareGroupOffsetsResponse> alter(int... partitions) {
+    private GroupScenario.CapturedResponse<AlterShareGroupOffsetsResponse> alter(
+            int... partitions) {
         var topic = new AlterShareGroupOffsetsRequestTopic().topicName("t");
         for (int partition : partitions) {
             topic.partitions()
@@ -338,7 +347,8 @@ class ShareGroupTest {
                 .isEqualTo(ErrorCode.NON_EMPTY_GROUP.code());
     }
 
-    private GroupScenario.CapturedResponse<DeleteShareGroupOffsetsResponse> deleteOffsets(String... topics) {
+    private GroupScenario.CapturedResponse<DeleteShareGroupOffsetsResponse> deleteOffsets(
+            String... topics) {
         var request = new DeleteShareGroupOffsetsRequest().groupId("g");
         for (String topic : topics) {
             request.topics().add(new DeleteShareGroupOffsetsRequestTopic().topicName(topic));

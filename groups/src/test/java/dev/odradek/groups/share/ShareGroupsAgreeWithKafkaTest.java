@@ -89,7 +89,8 @@ class ShareGroupsAgreeWithKafkaTest {
         private KafkaShard kafka = new KafkaShard(scenario, SETTINGS, List.of());
         private ReplayedShareGroup ours = new ReplayedShareGroup();
         private ReplayedShareGroup theirs = new ReplayedShareGroup();
-        private final List<InitializeShareGroupStateParameters> kafkaInitializations = new ArrayList<>();
+        private final List<InitializeShareGroupStateParameters> kafkaInitializations =
+                new ArrayList<>();
         private final List<Client> clients = new ArrayList<>();
         private final List<String> history = new ArrayList<>();
 
@@ -153,7 +154,8 @@ class ShareGroupsAgreeWithKafkaTest {
         }
 
         private String recentHistory() {
-            return String.join("\n", history.subList(Math.max(0, history.size() - 12), history.size()));
+            return String.join(
+                    "\n", history.subList(Math.max(0, history.size() - 12), history.size()));
         }
 
         /// Completes pending initializations before deleting a topic, because Kafka mishandles that
@@ -181,10 +183,12 @@ class ShareGroupsAgreeWithKafkaTest {
 
         /// Completes the pending initialize requests of both coordinators.
         private void completeInitializations(boolean isRejected) {
-            List<ScenarioShareStates.PendingStateRequest> stateRequests = scenario.shareStates().pendingRequests();
+            List<ScenarioShareStates.PendingStateRequest> stateRequests =
+                    scenario.shareStates().pendingRequests();
             assertThat(stateRequests).as(() -> recentHistory()).hasSameSizeAs(kafkaInitializations);
             for (int i = 0; i < kafkaInitializations.size(); i++) {
-                compareOffsets(stateRequests.get(i).partitions(), partitions(kafkaInitializations.get(i)));
+                compareOffsets(
+                        stateRequests.get(i).partitions(), partitions(kafkaInitializations.get(i)));
             }
             history.add((isRejected ? "rejected " : "initialized ") + stateRequests);
             scenario.shareStates().respondToAll(error(isRejected));
@@ -212,7 +216,8 @@ class ShareGroupsAgreeWithKafkaTest {
             actual.forEach((topic, offsets) -> {
                 Map<Integer, Long> kafkaOffsets = expected.getOrDefault(topic, Map.of());
                 var copy = new TreeMap<>(offsets);
-                copy.replaceAll((p, offset) -> kafkaOffsets.getOrDefault(p, 0L) == -1 ? -1L : offset);
+                copy.replaceAll(
+                        (p, offset) -> kafkaOffsets.getOrDefault(p, 0L) == -1 ? -1L : offset);
                 comparable.put(topic, copy);
             });
             assertThat(comparable).as(() -> recentHistory()).isEqualTo(expected);
@@ -236,7 +241,8 @@ class ShareGroupsAgreeWithKafkaTest {
                 var offsets = new TreeMap<Integer, Long>();
                 topic.partitions().forEach(p -> offsets.put(p.partition(), p.startOffset()));
                 partitions.put(
-                        ScenarioShareStates.key(group.groupId(), KafkaShard.fromKafka(topic.topicId())),
+                        ScenarioShareStates.key(
+                                group.groupId(), KafkaShard.fromKafka(topic.topicId())),
                         offsets);
             }
             return partitions;
@@ -306,8 +312,12 @@ class ShareGroupsAgreeWithKafkaTest {
             assertThat(keys(scenario.log(), ourEnd))
                     .as(() -> recentHistory())
                     .isEqualTo(keys(kafka.log(), theirEnd));
-            assertThat(response.errorCode()).as(() -> recentHistory()).isEqualTo(expected.error().code());
-            assertThat(response.errorMessage()).as(() -> recentHistory()).isEqualTo(expected.message());
+            assertThat(response.errorCode())
+                    .as(() -> recentHistory())
+                    .isEqualTo(expected.error().code());
+            assertThat(response.errorMessage())
+                    .as(() -> recentHistory())
+                    .isEqualTo(expected.message());
             if (expected.response() != null) {
                 expected.response().getValue().ifPresent(kafkaInitializations::add);
                 var expectedResponse =
@@ -315,7 +325,9 @@ class ShareGroupsAgreeWithKafkaTest {
                                 expected.response().getKey(),
                                 VERSION,
                                 r -> ShareGroupHeartbeatResponse.read(r, VERSION));
-                assertThat(sorted(response)).as(() -> recentHistory()).isEqualTo(sorted(expectedResponse));
+                assertThat(sorted(response))
+                        .as(() -> recentHistory())
+                        .isEqualTo(sorted(expectedResponse));
             }
             return response;
         }
@@ -409,8 +421,10 @@ class ShareGroupsAgreeWithKafkaTest {
         private void deleteGroup(boolean isRejected) {
             var ids = List.of("g");
             var pending =
-                    scenario.send(Apis.DELETE_GROUPS, 2, new DeleteGroupsRequest().groupsNames(ids));
-            List<ScenarioShareStates.PendingStateRequest> stateRequests = scenario.shareStates().pendingRequests();
+                    scenario.send(
+                            Apis.DELETE_GROUPS, 2, new DeleteGroupsRequest().groupsNames(ids));
+            List<ScenarioShareStates.PendingStateRequest> stateRequests =
+                    scenario.shareStates().pendingRequests();
             var requests = kafka.execute(() -> kafka.shard().sharePartitionDeleteRequests(ids));
             var request = Objects.requireNonNull(requests.response()).get("g");
             boolean isRequested = request != null && request.getValue() == Errors.NONE;
@@ -456,7 +470,8 @@ class ShareGroupsAgreeWithKafkaTest {
                                                             new DeleteShareGroupOffsetsRequestData(
                                                                     r, (short) 0))));
             var holder = Objects.requireNonNull(initiated.response());
-            List<ScenarioShareStates.PendingStateRequest> stateRequests = scenario.shareStates().pendingRequests();
+            List<ScenarioShareStates.PendingStateRequest> stateRequests =
+                    scenario.shareStates().pendingRequests();
             boolean isRequested = holder.deleteStateRequestParameters() != null;
             assertThat(stateRequests).as(() -> recentHistory()).hasSize(isRequested ? 1 : 0);
             if (isRequested) {
@@ -491,7 +506,8 @@ class ShareGroupsAgreeWithKafkaTest {
                 var offsets = new TreeMap<Integer, Long>();
                 topic.partitions().forEach(p -> offsets.put(p.partition(), -1L));
                 partitions.put(
-                        ScenarioShareStates.key(group.groupId(), KafkaShard.fromKafka(topic.topicId())),
+                        ScenarioShareStates.key(
+                                group.groupId(), KafkaShard.fromKafka(topic.topicId())),
                         offsets);
             }
             return partitions;

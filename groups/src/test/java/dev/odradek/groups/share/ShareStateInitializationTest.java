@@ -85,7 +85,8 @@ class ShareStateInitializationTest {
     }
 
     private static ErrorCode error(CapturedResponse<AlterShareGroupOffsetsResponse> pending) {
-        return ErrorCode.of(pending.get().responses().getFirst().partitions().getFirst().errorCode());
+        return ErrorCode.of(
+                pending.get().responses().getFirst().partitions().getFirst().errorCode());
     }
 
     private void deleteOffsets() {

@@ -88,7 +88,8 @@ class ShareCoordinatorAgreesWithKafkaTest {
         }
 
         String recentHistory() {
-            return String.join("\n", history.subList(Math.max(0, history.size() - 12), history.size()));
+            return String.join(
+                    "\n", history.subList(Math.max(0, history.size() - 12), history.size()));
         }
 
         void step() {
@@ -261,7 +262,8 @@ class ShareCoordinatorAgreesWithKafkaTest {
         }
 
         private interface Decision<KQ, KR> {
-            CoordinatorResult<KR, CoordinatorRecord> decide(ShareCoordinatorShard shard, KQ requested);
+            CoordinatorResult<KR, CoordinatorRecord> decide(
+                    ShareCoordinatorShard shard, KQ requested);
         }
 
         private <
@@ -284,7 +286,8 @@ class ShareCoordinatorAgreesWithKafkaTest {
             history.add("  " + result);
             Q request =
                     api.request(
-                            ShareScenario.GROUP, List.of(new ShareStateApi.Part<>(topicId, requested)));
+                            ShareScenario.GROUP,
+                            List.of(new ShareStateApi.Part<>(topicId, requested)));
             Consumer<KR> onResponse =
                     expected ->
                             assertThat(withoutMessage(result))

@@ -116,7 +116,8 @@ class ShareCoordinatorShardTest {
         var result = write(9, 3);
 
         assertThat(ErrorCode.of(result.errorCode())).isEqualTo(ErrorCode.INVALID_REQUEST);
-        assertThat(result.errorMessage()).isEqualTo("Invalid state batch: first offset 9 is greater than last offset 3.");
+        assertThat(result.errorMessage())
+                .isEqualTo("Invalid state batch: first offset 9 is greater than last offset 3.");
         assertThat(scenario.log()).hasSize(records);
     }
 

@@ -140,7 +140,8 @@ final class ShareScenario {
         Q request = api.request(GROUP, List.of(new Part<>(topicId, requested)));
         var pending = new CapturedResponse<R>();
         var operation = ShareOperations.table().of(api.api());
-        decide((shares, result) -> operation.handle(shares, new Broker(), request, pending, result));
+        decide((shares, result) ->
+                operation.handle(shares, new Broker(), request, pending, result));
         return pending;
     }
 

@@ -56,7 +56,8 @@ class HeartbeatChecksAgreeWithKafkaTest {
             for (String check : List.of("UsingUnsupportedFeatures", "Invalid")) {
                 Method method =
                         GroupCoordinatorService.class.getDeclaredMethod(
-                                KAFKA_METHOD_PREFIX + check, StreamsGroupHeartbeatRequestData.class);
+                                KAFKA_METHOD_PREFIX + check,
+                                StreamsGroupHeartbeatRequestData.class);
                 method.setAccessible(true);
                 method.invoke(null, theirs);
             }

@@ -119,7 +119,10 @@ final class StreamsGroupSchedule {
         settle();
         scenario.shard().unload(scenario.nowMs());
         for (CapturedResponse<?> pending : responses) {
-            require(GroupInvariant.ANSWERED_ONCE, pending.count() == 1, "request completed " + pending.count() + " times");
+            require(
+                    GroupInvariant.ANSWERED_ONCE,
+                    pending.count() == 1,
+                    "request completed " + pending.count() + " times");
         }
     }
 

@@ -187,7 +187,8 @@ class StreamsGroupTest {
         next.advance(45_000);
         assertThat(next.logMessages())
                 .containsExactly(
-                        "Member a in group g has failed and was removed (host /127.0.0.1): no" + " heartbeat within the session timeout");
+                        "Member a in group g has failed and was removed (host /127.0.0.1): no"
+                                + " heartbeat within the session timeout");
         assertThat(next.list(List.of("empty"), List.of("streams"))).hasSize(1);
     }
 
@@ -237,7 +238,8 @@ class StreamsGroupTest {
         StreamsGroupHeartbeatResponse response =
                 requireNonNull(StreamsGroupHeartbeat.checkRequest(joinRequest("a", topology)));
 
-        assertThat(ErrorCode.of(response.errorCode())).isEqualTo(ErrorCode.STREAMS_INVALID_TOPOLOGY);
+        assertThat(ErrorCode.of(response.errorCode()))
+                .isEqualTo(ErrorCode.STREAMS_INVALID_TOPOLOGY);
         assertThat(response.errorMessage())
                 .isEqualTo(
                         "The topology has 2001 subtopologies, and must not have more than 2000.");
@@ -254,7 +256,8 @@ class StreamsGroupTest {
 
         StreamsGroupHeartbeatResponse response = send(joinRequest("a", topology));
 
-        assertThat(ErrorCode.of(response.errorCode())).isEqualTo(ErrorCode.STREAMS_INVALID_TOPOLOGY);
+        assertThat(ErrorCode.of(response.errorCode()))
+                .isEqualTo(ErrorCode.STREAMS_INVALID_TOPOLOGY);
         assertThat(response.errorMessage()).contains("subtopology 0");
         assertThat(scenario.log()).isEmpty();
     }

@@ -180,7 +180,8 @@ class StreamsGroupsAgreeWithKafkaTest {
         }
 
         private String recentHistory() {
-            return String.join("\n", history.subList(Math.max(0, history.size() - 12), history.size()));
+            return String.join(
+                    "\n", history.subList(Math.max(0, history.size() - 12), history.size()));
         }
 
         private Client newClient() {
@@ -270,7 +271,9 @@ class StreamsGroupsAgreeWithKafkaTest {
                                                                     r, (short) 0))));
             var actual = scenario.send(Apis.STREAMS_GROUP_HEARTBEAT, 0, request).get();
             assertSameRecords();
-            assertThat(actual.errorCode()).as(this::recentHistory).isEqualTo(expected.error().code());
+            assertThat(actual.errorCode())
+                    .as(this::recentHistory)
+                    .isEqualTo(expected.error().code());
             assertThat(actual.errorMessage()).as(this::recentHistory).isEqualTo(expected.message());
             var theirs = expected.response();
             var missing = new TreeMap<String, Integer>();
@@ -287,7 +290,8 @@ class StreamsGroupsAgreeWithKafkaTest {
                     // Unlike Kafka, Odradek resends the assignment to a member that reports
                     // different tasks.
                     assertThat(request.activeTasks()).as(this::recentHistory).isNotNull();
-                    kafkaSide.activeTasks(actual.activeTasks())
+                    kafkaSide
+                            .activeTasks(actual.activeTasks())
                             .standbyTasks(actual.standbyTasks())
                             .warmupTasks(actual.warmupTasks());
                 }
@@ -310,7 +314,8 @@ class StreamsGroupsAgreeWithKafkaTest {
             List<CoordinatorRecord> kafkaSide = kafka.log();
             assertThat(ours.subList(ourRecordsSeen, ours.size()))
                     .as(this::recentHistory)
-                    .containsExactlyInAnyOrderElementsOf(kafkaSide.subList(kafkaRecordsSeen, kafkaSide.size()));
+                    .containsExactlyInAnyOrderElementsOf(
+                            kafkaSide.subList(kafkaRecordsSeen, kafkaSide.size()));
             ourRecordsSeen = ours.size();
             kafkaRecordsSeen = kafkaSide.size();
         }
@@ -414,7 +419,8 @@ class StreamsGroupsAgreeWithKafkaTest {
             var expected =
                     kafka.execute(() ->
                             kafka.shard()
-                                    .commitOffset(kafka.context(ApiKeys.OFFSET_COMMIT, 9), kafkaSide));
+                                    .commitOffset(
+                                            kafka.context(ApiKeys.OFFSET_COMMIT, 9), kafkaSide));
             var actual = scenario.commit(request, 9);
             assertSameRecords();
             assertThat(actual.isFailed() ? actual.failure().code() : ErrorCode.NONE.code())

@@ -47,11 +47,14 @@ class TopologySetupAgreesWithKafkaTest {
 
                     String ours = configureWithOdradek(request, topics);
 
-                    assertThat(ours).as("%s", request).isEqualTo(configureWithKafka(request, topics));
+                    assertThat(ours)
+                            .as("%s", request)
+                            .isEqualTo(configureWithKafka(request, topics));
                 });
     }
 
-    private static String configureWithOdradek(StreamsGroupHeartbeatRequest request, ScenarioTopics topics) {
+    private static String configureWithOdradek(
+            StreamsGroupHeartbeatRequest request, ScenarioTopics topics) {
         var topology =
                 Topology.of(StreamsRecords.topology(Objects.requireNonNull(request.topology())));
         ConfiguredTopology configured = TopologySetup.configure(topology, topics.view());
@@ -78,7 +81,8 @@ class TopologySetupAgreesWithKafkaTest {
                 : ": " + detail;
     }
 
-    private static String configureWithKafka(StreamsGroupHeartbeatRequest request, ScenarioTopics topics) {
+    private static String configureWithKafka(
+            StreamsGroupHeartbeatRequest request, ScenarioTopics topics) {
         var theirs =
                 KafkaShard.toKafka(
                         request, 0, r -> new StreamsGroupHeartbeatRequestData(r, (short) 0));

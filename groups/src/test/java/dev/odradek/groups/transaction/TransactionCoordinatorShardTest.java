@@ -86,7 +86,8 @@ class TransactionCoordinatorShardTest {
         "x, 900000, false, NONE",
         "x, 1, true, TRANSACTIONAL_ID_AUTHORIZATION_FAILED"
     })
-    void validatesInitProducerIdRequest(String id, int timeoutMs, boolean twoPhases, ErrorCode expected) {
+    void validatesInitProducerIdRequest(
+            String id, int timeoutMs, boolean twoPhases, ErrorCode expected) {
         var request =
                 new InitProducerIdRequest()
                         .transactionalId(id)

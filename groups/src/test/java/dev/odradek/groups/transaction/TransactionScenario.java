@@ -322,7 +322,8 @@ final class TransactionScenario implements TransactionCluster {
 
     // Client requests.
 
-    <Q extends Message, R extends Message> CapturedResponse<R> send(Api<Q, R> api, int version, Q request) {
+    <Q extends Message, R extends Message> CapturedResponse<R> send(
+            Api<Q, R> api, int version, Q request) {
         return send(api, new Client(version, false), request);
     }
 

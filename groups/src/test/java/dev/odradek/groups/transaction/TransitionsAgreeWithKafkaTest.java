@@ -85,7 +85,8 @@ class TransitionsAgreeWithKafkaTest {
                 } else {
                     short before = ours.producerEpoch();
                     theirs =
-                            kafkaMetadata.prepareIncrementProducerEpoch(3_000, Optional.of(before), nowMs);
+                            kafkaMetadata.prepareIncrementProducerEpoch(
+                                    3_000, Optional.of(before), nowMs);
                     ours = ours.initialized((short) (before + 1), before, 3_000, nowMs);
                 }
             }

@@ -219,7 +219,7 @@ final class FutureLogs {
             if (future.logStartOffset() > original.logStartOffset()) {
                 throw new LogFailureException(
                         future.directory(),
-                        "the future log starts after the log start offset of the source" + " log",
+                        "the future log starts after the log start offset of the source log",
                         null);
             }
             future.highWatermark(original.highWatermark());

@@ -178,12 +178,19 @@ final class LogModel {
         leaderEpoch++;
     }
 
-    private void supersede(long divergesAt, long durableOffset, long writtenOffset, long startAtMost) {
+    private void supersede(
+            long divergesAt, long durableOffset, long writtenOffset, long startAtMost) {
         for (Version version : earlier) {
             version.divergesAt = Math.min(version.divergesAt, divergesAt);
             version.durableOffset = Math.min(version.durableOffset, divergesAt);
         }
-        var left = new Version(current.batches, current.history, durableOffset, writtenOffset, startAtMost);
+        var left =
+                new Version(
+                        current.batches,
+                        current.history,
+                        durableOffset,
+                        writtenOffset,
+                        startAtMost);
         left.divergesAt = divergesAt;
         left.duringCall = true;
         left.endBeforeTruncation = end;
@@ -457,7 +464,11 @@ final class LogModel {
         long foundEnd = offsets.logEndOffset();
         long endAtLeast = endAtLeast(version, powerCut);
         if (foundEnd < endAtLeast) {
-            return "ends at " + foundEnd + ", but all records below " + endAtLeast + " must survive";
+            return "ends at "
+                    + foundEnd
+                    + ", but all records below "
+                    + endAtLeast
+                    + " must survive";
         }
         return foundStart > version.startAtMost
                 ? "starts at " + foundStart + ", expected at most " + version.startAtMost
@@ -507,7 +518,8 @@ final class LogModel {
     /// epoch may have no records, or may start at a later record.
     boolean matchesEpochs(List<EpochEntry> found) {
         for (long from = start; from <= Math.max(start, startReached); from++) {
-            if (epochs(from).equals(found) || (compacts && matchesEpochsOfRemainingBatches(found))) {
+            if (epochs(from).equals(found)
+                    || (compacts && matchesEpochsOfRemainingBatches(found))) {
                 return true;
             }
         }

@@ -286,7 +286,9 @@ final class LogSchedule {
                     known != null
                             && known.lastBatch != null
                             && known.lastBatch.baseOffset() < model.startReached();
-            if (known != null && known.transactionFirstOffset < 0 && (forgotten || random.nextInt(12) == 0)) {
+            if (known != null
+                    && known.transactionFirstOffset < 0
+                    && (forgotten || random.nextInt(12) == 0)) {
                 producerEpoch++;
                 sequence = 0;
             }
@@ -409,7 +411,8 @@ final class LogSchedule {
                         .get(SimulatedNode.ORDERS);
         if (cleanedUpTo != null) {
             // Deleted records were no longer cleaned, and a crash may have brought them back.
-            String dirty = ModelCleaning.findDuplicateKey(model.startReached(), cleanedUpTo, content());
+            String dirty =
+                    ModelCleaning.findDuplicateKey(model.startReached(), cleanedUpTo, content());
             COMPACTION_CORRECT.check(dirty == null, "%s", dirty);
         }
     }
@@ -604,7 +607,8 @@ final class LogSchedule {
                 PartitionLog found = node.boot();
                 disk.cancelCrash();
                 if (found == null || !matchesTopicId(found)) {
-                    FLUSHED_LOG_KEPT.check(mayBeMissing || (powerCut && !logIsDurable), "the log is lost");
+                    FLUSHED_LOG_KEPT.check(
+                            mayBeMissing || (powerCut && !logIsDurable), "the log is lost");
                     if (found != null) {
                         node.directories.markStray(SimulatedNode.ORDERS);
                     }
@@ -754,7 +758,8 @@ final class LogSchedule {
                         .as("coordinator epoch: %s", found)
                         .isIn(producer.coordinatorEpoch, now.coordinatorEpoch);
             }
-            if (producer.transactionFirstOffset < 0 || producer.transactionFirstOffset >= model.startReached()) {
+            if (producer.transactionFirstOffset < 0
+                    || producer.transactionFirstOffset >= model.startReached()) {
                 assertThat(found.transactionFirstOffset())
                         .as("open transaction: %s", found)
                         .isEqualTo(producer.transactionFirstOffset);

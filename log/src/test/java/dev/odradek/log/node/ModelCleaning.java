@@ -154,7 +154,12 @@ final class ModelCleaning {
                 if (entry.offset() >= from && entry.offset() < until) {
                     ModelBatch.Entry older = seen.put(String.valueOf(entry.key()), entry);
                     if (older != null) {
-                        return "checkpointed as clean up to " + until + ", but contains both " + older + " and " + entry;
+                        return "checkpointed as clean up to "
+                                + until
+                                + ", but contains both "
+                                + older
+                                + " and "
+                                + entry;
                     }
                 }
             }

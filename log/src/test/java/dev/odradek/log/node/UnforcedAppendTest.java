@@ -104,8 +104,7 @@ final class UnforcedAppendTest {
 
     @ParameterizedTest
     @EnumSource
-    void powerLossAfterRollKeepsTimestampsOfRolledSegment(MetadataOrder order)
-            throws IOException {
+    void powerLossAfterRollKeepsTimestampsOfRolledSegment(MetadataOrder order) throws IOException {
         for (long seed = 1; seed <= 50; seed++) {
             start(seed, order);
             for (int i = 0; i < 6; i++) {

@@ -154,14 +154,17 @@ class BrokerControlTest {
         var partition = cluster.partition("t", 0);
         int follower = partition.replicas().getLast();
 
-        assertThat(cluster.heartbeat(follower, q -> q.wantShutDown(true)).shouldShutDown()).isFalse();
+        assertThat(cluster.heartbeat(follower, q -> q.wantShutDown(true)).shouldShutDown())
+                .isFalse();
         assertThat(cluster.partition("t", 0).isr()).doesNotContain(follower);
-        assertThat(cluster.heartbeat(follower, q -> q.wantShutDown(true)).shouldShutDown()).isFalse();
+        assertThat(cluster.heartbeat(follower, q -> q.wantShutDown(true)).shouldShutDown())
+                .isFalse();
 
         partition.replicas().stream()
                 .filter(id -> id != follower)
                 .forEach(id -> cluster.heartbeat(id, _ -> {}));
-        assertThat(cluster.heartbeat(follower, q -> q.wantShutDown(true)).shouldShutDown()).isTrue();
+        assertThat(cluster.heartbeat(follower, q -> q.wantShutDown(true)).shouldShutDown())
+                .isTrue();
     }
 
     @Test

@@ -140,7 +140,8 @@ class PartitionChangeOracleTest {
             var record = ours.record();
             var expected = theirs.build();
 
-            String description = "round " + round + ": " + before + " alive " + alive + " " + version;
+            String description =
+                    "round " + round + ": " + before + " alive " + alive + " " + version;
             if (expected.isPresent() && referencesNonReplica(before, expected.get().message())) {
                 continue;
             }
@@ -150,13 +151,17 @@ class PartitionChangeOracleTest {
                 var b =
                         (org.apache.kafka.common.metadata.PartitionChangeRecord)
                                 expected.get().message();
-                assertThat(record.get().version()).as(description).isEqualTo(expected.get().version());
+                assertThat(record.get().version())
+                        .as(description)
+                        .isEqualTo(expected.get().version());
                 assertThat(a.leader()).as(description).isEqualTo(b.leader());
                 assertThat(a.isr()).as(description).isEqualTo(b.isr());
                 assertThat(a.replicas()).as(description).isEqualTo(b.replicas());
                 assertThat(a.removingReplicas()).as(description).isEqualTo(b.removingReplicas());
                 assertThat(a.addingReplicas()).as(description).isEqualTo(b.addingReplicas());
-                assertThat(a.leaderRecoveryState()).as(description).isEqualTo(b.leaderRecoveryState());
+                assertThat(a.leaderRecoveryState())
+                        .as(description)
+                        .isEqualTo(b.leaderRecoveryState());
                 // Kafka keeps the ELR even when the new leader can commit alone.
                 boolean commitsAlone =
                         minIsr == 1 && List.of(a.leader()).equals(orElse(a.isr(), before.isr()));

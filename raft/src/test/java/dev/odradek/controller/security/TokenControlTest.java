@@ -124,7 +124,8 @@ class TokenControlTest {
         CreateDelegationTokenResponse created = create(-1);
         assertThat(created.hmac())
                 .isEqualTo(
-                        Objects.requireNonNull(TestCluster.TOKENS.secret()).hmac(created.tokenId()));
+                        Objects.requireNonNull(TestCluster.TOKENS.secret())
+                                .hmac(created.tokenId()));
     }
 
     @Test

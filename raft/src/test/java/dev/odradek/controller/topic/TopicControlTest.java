@@ -80,7 +80,11 @@ class TopicControlTest {
         cluster.create("a", 1, 1);
         cluster.create("b", 1, 1);
 
-        assertThat(addPartitions(increaseTo("a", 5_001), increaseTo("b", 5_001), increaseTo("absent", 50_000)))
+        assertThat(
+                        addPartitions(
+                                increaseTo("a", 5_001),
+                                increaseTo("b", 5_001),
+                                increaseTo("absent", 50_000)))
                 .containsExactly((short) 0, (short) 0, code(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
         assertThat(addPartitions(increaseTo("a", 5_001), increaseTo("b", 5_002)))
                 .containsExactly(

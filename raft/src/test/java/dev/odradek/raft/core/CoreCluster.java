@@ -220,7 +220,9 @@ final class CoreCluster {
         }
 
         private void send(Effect.Send e) {
-            assertThat(stored).as("election state is persisted before a request is sent").isNotNull();
+            assertThat(stored)
+                    .as("election state is persisted before a request is sent")
+                    .isNotNull();
             assertThat(java.util.Objects.requireNonNull(stored).epoch()).isEqualTo(core().epoch());
             int sender = incarnation;
             Node to = java.util.Objects.requireNonNull(nodes.get(e.to()));

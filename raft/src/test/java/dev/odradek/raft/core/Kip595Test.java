@@ -322,7 +322,8 @@ class Kip595Test {
         assertThat(script.core.highWatermark()).isEqualTo(8);
     }
 
-    private static void receiveChunk(ScriptedCore script, Effect.Send request, long position, long sizeBytes) {
+    private static void receiveChunk(
+            ScriptedCore script, Effect.Send request, long position, long sizeBytes) {
         script.step(
                 new RaftEvent.SnapshotResponded(
                         2,

@@ -54,7 +54,8 @@ class RaftPaperTest {
         script.requestVote(2, 6, at(0, 0), false);
 
         List<Effect> effects = script.effects;
-        int responded = effects.indexOf(new Effect.SendResponse(1, new Effect.Response.Voted(true)));
+        int responded =
+                effects.indexOf(new Effect.SendResponse(1, new Effect.Response.Voted(true)));
         int persisted = -1;
         for (int i = 0; i < effects.size(); i++) {
             if (effects.get(i) instanceof Effect.PersistElection p

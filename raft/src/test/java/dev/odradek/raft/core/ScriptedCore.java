@@ -20,7 +20,8 @@ final class ScriptedCore {
         perform(core.start(nowMs));
     }
 
-    static ScriptedCore voter(int id, int voterCount, EntryLog log, @Nullable ElectionState stored) {
+    static ScriptedCore voter(
+            int id, int voterCount, EntryLog log, @Nullable ElectionState stored) {
         int[] ids = new int[voterCount];
         for (int i = 0; i < voterCount; i++) {
             ids[i] = i + 1;

@@ -45,7 +45,9 @@ class LeaderlessWarningTest {
         tasks.runForMs(60_000);
         assertThat(lines)
                 .containsExactly(
-                        "No leader of the metadata quorum for 4 s: waiting for 2 of the voters" + " 1@127.0.0.1:9001, 2@127.0.0.1:9002, 3@127.0.0.1:9003; no" + " response from 3@127.0.0.1:9003");
+                        "No leader of the metadata quorum for 4 s: waiting for 2 of the voters"
+                                + " 1@127.0.0.1:9001, 2@127.0.0.1:9002, 3@127.0.0.1:9003; no"
+                                + " response from 3@127.0.0.1:9003");
     }
 
     @Test
@@ -55,7 +57,8 @@ class LeaderlessWarningTest {
         tasks.runForMs(LeaderlessWarning.DELAY_MS);
         assertThat(lines)
                 .containsExactly(
-                        "No leader of the metadata quorum for 4 s: waiting for a controller to" + " respond; no response from 127.0.0.1:9002");
+                        "No leader of the metadata quorum for 4 s: waiting for a controller to"
+                                + " respond; no response from 127.0.0.1:9002");
     }
 
     @Test

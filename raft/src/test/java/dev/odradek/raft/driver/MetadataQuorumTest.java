@@ -186,7 +186,8 @@ class MetadataQuorumTest {
         var late = new OffsetAndEpoch(10, 1);
         var newer = new OffsetAndEpoch(20, 2);
         try (var writer =
-                store.snapshotFiles().create(late, 0, 0, "1", (short) 1, TestQuorum.singleVoter())) {
+                store.snapshotFiles()
+                        .create(late, 0, 0, "1", (short) 1, TestQuorum.singleVoter())) {
             writer.finish();
         }
         store.replaceLogWith(newer);

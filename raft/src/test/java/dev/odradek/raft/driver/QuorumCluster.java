@@ -151,7 +151,9 @@ final class QuorumCluster {
 
     /// Waits until the listeners of all running nodes have received the same records.
     void converge(long withinMs) {
-        assertThat(tasks.runUntil(this::haveConverged, withinMs)).as("all nodes have the same records").isTrue();
+        assertThat(tasks.runUntil(this::haveConverged, withinMs))
+                .as("all nodes have the same records")
+                .isTrue();
     }
 
     private boolean haveConverged() {

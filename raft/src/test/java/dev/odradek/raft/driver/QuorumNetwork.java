@@ -149,7 +149,8 @@ final class QuorumNetwork {
                 copy,
                 new RequestOrigin(version, "CONTROLLER"),
                 response -> {
-                    if (exchange.to.id == corruptNode && response instanceof FetchResponse fetched) {
+                    if (exchange.to.id == corruptNode
+                            && response instanceof FetchResponse fetched) {
                         corrupt(fetched);
                     }
                     ByteBuf bytes = bytes(response, version);

@@ -137,7 +137,8 @@ class ReconfigurationTest {
 
         assertThat(
                         cluster.tasks.runUntil(
-                                () -> reformatted.quorum().voters().contains(reformatted.key()), 10_000))
+                                () -> reformatted.quorum().voters().contains(reformatted.key()),
+                                10_000))
                 .isTrue();
         cluster.commitOne(1_000);
         assertThat(cluster.awaitLeader(0).quorum().voters().ids()).containsExactly(1, 2, 3);
@@ -263,7 +264,10 @@ class ReconfigurationTest {
 
     private static ErrorCode add(QuorumCluster cluster, AddRaftVoterRequest request) {
         var responses = new ArrayList<AddRaftVoterResponse>();
-        cluster.awaitLeader(1_000).quorum().requests().addRaftVoter(request, ORIGIN, responses::add);
+        cluster.awaitLeader(1_000)
+                .quorum()
+                .requests()
+                .addRaftVoter(request, ORIGIN, responses::add);
         assertThat(cluster.tasks.runUntil(() -> !responses.isEmpty(), 5_000)).isTrue();
         return ErrorCode.of(responses.getFirst().errorCode());
     }

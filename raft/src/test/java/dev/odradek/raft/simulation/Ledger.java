@@ -63,7 +63,10 @@ final class Ledger {
         Map.Entry<Long, Entry> last = entries.lowerEntry(endOffset);
         if (last == null) {
             ViolationException.check(
-                    contents.isEmpty(), SNAPSHOT, "%s loaded a snapshot with records that were never committed", replica);
+                    contents.isEmpty(),
+                    SNAPSHOT,
+                    "%s loaded a snapshot with records that were never committed",
+                    replica);
             return;
         }
         long loaded = 0;
@@ -74,7 +77,8 @@ final class Ledger {
         ViolationException.check(
                 entry.lastOffset + 1 == endOffset && entry.epoch == epoch && entry.sum == loaded,
                 SNAPSHOT,
-                "%s loaded a snapshot with end offset %d and epoch %d that differs from the" + " state after %s",
+                "%s loaded a snapshot with end offset %d and epoch %d that differs from the"
+                        + " state after %s",
                 replica,
                 endOffset,
                 epoch,

@@ -124,7 +124,8 @@ interface QuorumInvariant {
                 QuorumInvariant.check(
                         earlier.offset() < highWatermark,
                         this,
-                        "%s leads in epoch %d and committed up to offset %d without a record of" + " that epoch",
+                        "%s leads in epoch %d and committed up to offset %d without a record of"
+                                + " that epoch",
                         replica,
                         leader.epoch(),
                         highWatermark);

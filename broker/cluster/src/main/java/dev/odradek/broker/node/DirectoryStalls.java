@@ -157,7 +157,7 @@ public final class DirectoryStalls {
         }
         String waiting =
                 directory.equals(metadata)
-                        ? "Requests that need it are blocked, and so are metadata" + " updates. "
+                        ? "Requests that need it are blocked, and so are metadata updates. "
                         : "Requests that need it are blocked. ";
         return stalledMs < timeoutMs
                 ? waiting

@@ -71,7 +71,8 @@ class EnvelopeTest {
                 .isEqualTo(
                         ByteBufUtil.hexDump(
                                 Unpooled.wrappedBuffer(
-                                        MessageUtil.toByteBufferAccessor(kafkaEnvelope.data(), (short) 0)
+                                        MessageUtil.toByteBufferAccessor(
+                                                        kafkaEnvelope.data(), (short) 0)
                                                 .buffer())));
     }
 }

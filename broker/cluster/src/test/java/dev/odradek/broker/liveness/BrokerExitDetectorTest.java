@@ -101,7 +101,8 @@ class BrokerExitDetectorTest {
                 reply.accept(
                         (R)
                                 (request instanceof BrokerHeartbeatRequest
-                                        ? new BrokerHeartbeatResponse().errorCode(heartbeatError.code())
+                                        ? new BrokerHeartbeatResponse()
+                                                .errorCode(heartbeatError.code())
                                         : new BrokerRegistrationResponse().brokerEpoch(70)));
             }
         };

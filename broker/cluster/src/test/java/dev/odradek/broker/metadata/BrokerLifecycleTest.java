@@ -38,7 +38,8 @@ class BrokerLifecycleTest {
     private final ArrayDeque<Consumer<BrokerRegistrationResponse>> registrations =
             new ArrayDeque<>();
     private final List<BrokerHeartbeatRequest> heartbeatRequests = new ArrayList<>();
-    private final ArrayDeque<Consumer<BrokerHeartbeatResponse>> heartbeatCallbacks = new ArrayDeque<>();
+    private final ArrayDeque<Consumer<BrokerHeartbeatResponse>> heartbeatCallbacks =
+            new ArrayDeque<>();
     private final MetadataPublisher metadata =
             new MetadataPublisher(tasks.queue("metadata", 10), new MetadataCache(), () -> 2);
     private final BrokerLifecycle lifecycle =
@@ -172,7 +173,8 @@ class BrokerLifecycleTest {
         respondToHeartbeat(ErrorCode.NONE, false, false);
         tasks.runForMs(100);
 
-        assertThat(heartbeatRequests.getLast().offlineLogDirs().contains(directory)).isEqualTo(offline);
+        assertThat(heartbeatRequests.getLast().offlineLogDirs().contains(directory))
+                .isEqualTo(offline);
         assertThat(heartbeatRequests.getLast().cordonedLogDirs())
                 .isEqualTo(cordoned ? List.of(directory) : null);
         // A broker that cannot report the failure must stop, or it would keep its leaderships.
@@ -269,7 +271,9 @@ class BrokerLifecycleTest {
                 .failsWithin(java.time.Duration.ZERO)
                 .withThrowableThat()
                 .withMessageContaining(
-                        "does not support all finalized feature levels: group.version=2 (this" + " release supports up to 1); downgrade them with" + " kafka-features.sh");
+                        "does not support all finalized feature levels: group.version=2 (this"
+                                + " release supports up to 1); downgrade them with"
+                                + " kafka-features.sh");
         tasks.runForMs(10_000);
         assertThat(registrations).isEmpty();
     }

@@ -66,7 +66,8 @@ class MetadataChangeLoggerTest {
                                 partition(1, 2),
                                 config(2, "orders", "retention.ms", "5")))
                 .containsExactly(
-                        "log: Created topic orders with 2 partitions and configs" + " {retention.ms=5}");
+                        "log: Created topic orders with 2 partitions and configs"
+                                + " {retention.ms=5}");
         assertThat(apply(partition(2, 1)))
                 .containsExactly("log: Increased the partition count of topic orders from 2 to 3");
         assertThat(apply(new RemoveTopicRecord().topicId(ORDERS)))
@@ -81,13 +82,15 @@ class MetadataChangeLoggerTest {
                 .containsExactly("log: orders-0: ISR updated to [1] (was [1, 2])");
         assertThat(apply(change(1).leader(1).isr(List.of(1))))
                 .containsExactly(
-                        "states: orders-1: leader changed to broker 1 (previous leader: 2), ISR" + " [1]");
+                        "states: orders-1: leader changed to broker 1 (previous leader: 2), ISR"
+                                + " [1]");
         assertThat(apply(change(1).leader(-1)))
                 .containsExactly(
                         "states: orders-1: offline with no leader (previous leader: 1), ISR [1]");
         assertThat(apply(change(1).leader(2).isr(List.of(2))))
                 .containsExactly(
-                        "states: orders-1: leader changed to broker 2 (previous leader: none)," + " ISR [2]");
+                        "states: orders-1: leader changed to broker 2 (previous leader: none),"
+                                + " ISR [2]");
     }
 
     @Test
@@ -101,7 +104,8 @@ class MetadataChangeLoggerTest {
                                         .mapToObj(id -> change(id).leader(1).isr(List.of(1)))
                                         .toArray(Message[]::new)))
                 .containsExactly(
-                        "states: orders-0, orders-1, orders-2, orders-3, orders-4 and 15 more:" + " leader changed to broker 1 (previous leader: 2), ISR [1]");
+                        "states: orders-0, orders-1, orders-2, orders-3, orders-4 and 15 more:"
+                                + " leader changed to broker 1 (previous leader: 2), ISR [1]");
     }
 
     @Test
@@ -118,7 +122,9 @@ class MetadataChangeLoggerTest {
                                 config(4, "", "ssl.keystore.password", "secret"),
                                 config(4, "", "listener.name.x.ssl.key.password", "secret")))
                 .containsExactly(
-                        "log: Updated configs of all brokers:" + " {listener.name.x.ssl.key.password=[hidden]," + " log.cleaner.threads=2, ssl.keystore.password=[hidden]}");
+                        "log: Updated configs of all brokers:"
+                                + " {listener.name.x.ssl.key.password=[hidden],"
+                                + " log.cleaner.threads=2, ssl.keystore.password=[hidden]}");
         assertThat(apply(config(4, "1", "log.cleaner.threads", "3\n4")))
                 .containsExactly(
                         "log: Updated configs of broker 1: {log.cleaner.threads=3\\u000a4}");

@@ -158,7 +158,9 @@ class NodePartsTest {
         var parts =
                 NodeParts.of(
                         new Recorder("a", new Handler<>(Apis.FETCH, ListenerRole.BROKER)),
-                        NodeParts.of(new ConflictingPart(new Handler<>(Apis.FETCH, ListenerRole.BROKER))));
+                        NodeParts.of(
+                                new ConflictingPart(
+                                        new Handler<>(Apis.FETCH, ListenerRole.BROKER))));
 
         assertThatIllegalStateException()
                 .isThrownBy(parts::handlers)
@@ -171,10 +173,12 @@ class NodePartsTest {
         var brokerHandler = new Handler<>(Apis.FETCH, ListenerRole.BROKER);
         var quorumHandler = new Handler<>(Apis.FETCH, ListenerRole.CONTROLLER);
 
-        var parts = NodeParts.of(new Recorder("a", brokerHandler), new ConflictingPart(quorumHandler));
+        var parts =
+                NodeParts.of(new Recorder("a", brokerHandler), new ConflictingPart(quorumHandler));
         var dispatcher = new RequestDispatcher(parts.handlers());
 
         assertThat(dispatcher.handler(ListenerRole.BROKER, ApiKey.FETCH)).isSameAs(brokerHandler);
-        assertThat(dispatcher.handler(ListenerRole.CONTROLLER, ApiKey.FETCH)).isSameAs(quorumHandler);
+        assertThat(dispatcher.handler(ListenerRole.CONTROLLER, ApiKey.FETCH))
+                .isSameAs(quorumHandler);
     }
 }

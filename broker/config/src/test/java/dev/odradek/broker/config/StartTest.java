@@ -57,7 +57,8 @@ public class StartTest {
 
         assertThat(BrokerConfig.of(properties).startupWarnings())
                 .containsExactly(
-                        "Settings have no effect because writes are never delayed, and concurrent" + " writes share a flush: share.coordinator.append.linger.ms");
+                        "Settings have no effect because writes are never delayed, and concurrent"
+                                + " writes share a flush: share.coordinator.append.linger.ms");
     }
 
     @ParameterizedTest
@@ -145,7 +146,8 @@ public class StartTest {
                 "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,CTL_SSL:SASL_SSL");
         assertThat(BrokerConfig.of(broker).startupWarnings())
                 .containsExactly(
-                        "Only the first entry of controller.listener.names=CONTROLLER,CTL_SSL" + " is used because process.roles does not include controller");
+                        "Only the first entry of controller.listener.names=CONTROLLER,CTL_SSL"
+                                + " is used because process.roles does not include controller");
 
         Map<String, String> controller = only("controller", "CONTROLLER://localhost:9093");
         controller.put("security.inter.broker.protocol", "SSL");
@@ -211,7 +213,8 @@ public class StartTest {
 
         assertThat(BrokerConfig.of(properties).startupWarnings())
                 .containsExactly(
-                        "Ignoring settings that cannot be set per listener:" + " listener.name.plaintext.num.io.threads");
+                        "Ignoring settings that cannot be set per listener:"
+                                + " listener.name.plaintext.num.io.threads");
     }
 
     @Test
@@ -222,7 +225,8 @@ public class StartTest {
 
         assertThat(BrokerConfig.of(properties).startupWarnings())
                 .containsExactly(
-                        "No client can connect because" + " listener.name.plaintext.max.connections=0",
+                        "No client can connect because"
+                                + " listener.name.plaintext.max.connections=0",
                         "Ignoring duplicate entries in log.dirs=/a,/a");
     }
 

@@ -98,7 +98,8 @@ class StoredValuesTest {
         assertThat(topic.problems())
                 .hasSize(5)
                 .contains(
-                        "Invalid value one year for configuration retention.ms: must be a" + " 64-bit integer, at least -1; using -1 until it is changed");
+                        "Invalid value one year for configuration retention.ms: must be a"
+                                + " 64-bit integer, at least -1; using -1 until it is changed");
     }
 
     @Test
@@ -109,7 +110,9 @@ class StoredValuesTest {
         assertThat(TopicConfig.of(changed, Map.of()).segmentBytes()).isEqualTo(1048576);
         assertThat(changed.problems())
                 .containsExactly(
-                        "Invalid value 500000 for configuration log.segment.bytes: must be a" + " 32-bit integer, at least 1048576; using 1048576 until it is" + " changed");
+                        "Invalid value 500000 for configuration log.segment.bytes: must be a"
+                                + " 32-bit integer, at least 1048576; using 1048576 until it is"
+                                + " changed");
     }
 
     @Test

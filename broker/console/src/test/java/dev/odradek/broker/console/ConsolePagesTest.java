@@ -180,7 +180,8 @@ class ConsolePagesTest {
         RecordedResponse response = exchange(post("/console/api/do", body));
         assertThat(response.status).isEqualTo(status);
         assertThat(Json.object(response.content)).containsKey(status == 200 ? "text" : "message");
-        assertThat(response.headers).containsEntry("Content-Type", "application/json; charset=utf-8");
+        assertThat(response.headers)
+                .containsEntry("Content-Type", "application/json; charset=utf-8");
     }
 
     @Test
@@ -205,7 +206,9 @@ class ConsolePagesTest {
         assertThat(pages.bodyBytesMax(get("/console/api/see"))).isGreaterThan(1_000_000);
         assertThat(pages.bodyBytesMax(get("/metrics"))).isEqualTo(HttpPages.NO_POST);
         // No listener has a password mechanism.
-        assertThat(exchange(post("/console/api/login", "{\"user\":\"a\",\"password\":\"b\"}")).status)
+        assertThat(
+                        exchange(post("/console/api/login", "{\"user\":\"a\",\"password\":\"b\"}"))
+                                .status)
                 .isEqualTo(403);
     }
 

@@ -44,14 +44,18 @@ public final class OperationTable {
                         _ -> {});
         var node = new ConsoleNode(context, null, (_, _) -> {}, null);
         var access = TestAccess.of(true, clock, queue);
-        var dependencies = new ConsoleOperations.Dependencies(tasks.pool("test", 1), _ -> {}, _ -> false);
+        var dependencies =
+                new ConsoleOperations.Dependencies(tasks.pool("test", 1), _ -> {}, _ -> false);
         return ConsoleOperations.all(node, access, dependencies).stream()
                 .map(each ->
                         new Row(
                                 each.path(),
                                 each.isPost(),
                                 each.declaredPermissions().stream()
-                                        .map(permission -> permission.operation() + " " + permission.resource())
+                                        .map(permission ->
+                                                permission.operation()
+                                                        + " "
+                                                        + permission.resource())
                                         .toList()))
                 .toList();
     }

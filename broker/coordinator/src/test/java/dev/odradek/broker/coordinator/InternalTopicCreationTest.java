@@ -87,11 +87,15 @@ class InternalTopicCreationTest {
         respond(ErrorCode.INVALID_REPLICATION_FACTOR, "3 replicas, 1 broker");
 
         assertThat(heartbeat("a", "b")).isEqualTo("Creation failed: a (3 replicas, 1 broker).");
-        assertThat(requests.getLast().topics()).extracting(CreatableTopic::name).containsExactly("b");
+        assertThat(requests.getLast().topics())
+                .extracting(CreatableTopic::name)
+                .containsExactly("b");
 
         tasks.runForMs(2 * HEARTBEAT_MS);
         assertThat(heartbeat("a")).isEmpty();
-        assertThat(requests.getLast().topics()).extracting(CreatableTopic::name).containsExactly("a");
+        assertThat(requests.getLast().topics())
+                .extracting(CreatableTopic::name)
+                .containsExactly("a");
     }
 
     @Test

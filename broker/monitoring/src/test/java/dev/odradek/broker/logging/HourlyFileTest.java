@@ -83,7 +83,8 @@ class HourlyFileTest {
         HourlyFile other = file();
         write(one, "a", "2026-11-22T08:10:00Z");
         Files.setLastModifiedTime(
-                directory.resolve("server.log"), FileTime.from(Instant.parse("2026-11-22T08:10:00Z")));
+                directory.resolve("server.log"),
+                FileTime.from(Instant.parse("2026-11-22T08:10:00Z")));
         write(other, "b", "2026-11-22T08:20:00Z");
 
         write(one, "c", "2026-11-22T09:10:00Z");

@@ -78,7 +78,10 @@ class LogOutputTest {
         assertThat(output.addFiles(logs, ZoneOffset.UTC, NOW))
                 .singleElement()
                 .asString()
-                .contains("logging to standard output only", logs + " is not a directory", "set LOG_DIR");
+                .contains(
+                        "logging to standard output only",
+                        logs + " is not a directory",
+                        "set LOG_DIR");
         log("kafka.request.logger", Level.WARNING, "one");
         log("dev.odradek.X", Level.WARNING, "two");
 
@@ -105,7 +108,11 @@ class LogOutputTest {
 
         assertThat(standard.toString(UTF_8).lines())
                 .satisfiesExactly(
-                        line -> assertThat(line).contains("logging to standard output only", "free up disk space"),
+                        line ->
+                                assertThat(line)
+                                        .contains(
+                                                "logging to standard output only",
+                                                "free up disk space"),
                         line -> assertThat(line).contains("one"),
                         line -> assertThat(line).contains("two"));
     }

@@ -121,7 +121,9 @@ final class NodeMBeansTest {
                 .isEqualTo(List.of(new Attribute("Value", 7)));
         assertThatThrownBy(() -> server.getAttribute(bean, "Count"))
                 .isInstanceOf(AttributeNotFoundException.class)
-                .hasMessageContaining("OfflineLogDirectoryCount has no attribute Count; its attributes are" + " [Value]");
+                .hasMessageContaining(
+                        "OfflineLogDirectoryCount has no attribute Count; its attributes are"
+                                + " [Value]");
         assertThatThrownBy(() -> server.unregisterMBean(bean))
                 .isInstanceOf(InstanceNotFoundException.class);
     }

@@ -191,7 +191,8 @@ class ClientMetricsAgreeWithKafkaTest {
             fixture.subscribe(ours, name, settings);
         }
 
-        private void getSubscriptions(ClientMetricsManager theirs, Client client, String description) {
+        private void getSubscriptions(
+                ClientMetricsManager theirs, Client client, String description) {
             var expected =
                     theirs.processGetTelemetrySubscriptionRequest(
                                     new Builder(
@@ -234,7 +235,8 @@ class ClientMetricsAgreeWithKafkaTest {
             }
         }
 
-        private short push(ClientMetricsManager theirs, Client client, Random random, String description) {
+        private short push(
+                ClientMetricsManager theirs, Client client, Random random, String description) {
             int payload = random.nextInt(payloads.size());
             byte[] metrics = payloads.get(payload);
             // Use the payload's actual codec, or occasionally gzip by mistake.

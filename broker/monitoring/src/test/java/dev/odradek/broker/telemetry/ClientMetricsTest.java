@@ -1,7 +1,7 @@
 package dev.odradek.broker.telemetry;
 
-import static dev.odradek.broker.telemetry.TestPushes.deltaSum;
 import static dev.odradek.broker.telemetry.TestPushes.compressed;
+import static dev.odradek.broker.telemetry.TestPushes.deltaSum;
 import static dev.odradek.broker.telemetry.TestPushes.gauge;
 import static dev.odradek.broker.telemetry.TestPushes.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,7 +42,9 @@ class ClientMetricsTest {
                         fixture.clock, new Random(1), BYTES_MAX, valueBytes, () -> receivers);
         fixture.subscribe(created, "all", Map.of());
         fixture.subscribe(
-                created, "all", Map.of("metrics", "*", "interval.ms", Integer.toString(INTERVAL_MS)));
+                created,
+                "all",
+                Map.of("metrics", "*", "interval.ms", Integer.toString(INTERVAL_MS)));
         return created;
     }
 
@@ -109,7 +111,8 @@ class ClientMetricsTest {
                         new ClientMetric(client, "total", attributes, true, 6),
                         new ClientMetric(client, "now", attributes, false, 3));
         assertThat(clients.counts())
-                .containsExactly(new ClientMetrics.Counts(subscription.clientInstanceId(), 0, 3, 0, 0, 0));
+                .containsExactly(
+                        new ClientMetrics.Counts(subscription.clientInstanceId(), 0, 3, 0, 0, 0));
     }
 
     @Test
@@ -145,7 +148,9 @@ class ClientMetricsTest {
         var subscription = getSubscriptions(context, Uuid.ZERO);
         ConnectionState second = fixture.connection("h:1-h:3-loop-1");
         fixture.tasks.runForMs(INTERVAL_MS);
-        var again = getSubscriptions(TestPushes.request(second, "app"), subscription.clientInstanceId());
+        var again =
+                getSubscriptions(
+                        TestPushes.request(second, "app"), subscription.clientInstanceId());
         connection.closed();
 
         assertThat(again.subscriptionId()).isEqualTo(subscription.subscriptionId());
@@ -232,7 +237,8 @@ class ClientMetricsTest {
         for (int i = 0; i < 100; i++) {
             var subscription = getSubscriptions(context, Uuid.ZERO);
             ids.add(subscription.clientInstanceId());
-            assertThat(push(subscription, metrics(gauge("a", 1), gauge("b", 1)))).isEqualTo(ErrorCode.NONE);
+            assertThat(push(subscription, metrics(gauge("a", 1), gauge("b", 1))))
+                    .isEqualTo(ErrorCode.NONE);
         }
         List<Uuid> kept =
                 values().stream().map(each -> each.client().instanceId()).distinct().toList();
@@ -246,9 +252,11 @@ class ClientMetricsTest {
             greedy.add(gauge("metric-" + i, 1));
         }
         var subscription = getSubscriptions(context, Uuid.ZERO);
-        assertThat(push(subscription, metrics(greedy.toArray(Metric[]::new)))).isEqualTo(ErrorCode.NONE);
+        assertThat(push(subscription, metrics(greedy.toArray(Metric[]::new))))
+                .isEqualTo(ErrorCode.NONE);
         assertThat(values())
-                .filteredOn(each -> each.client().instanceId().equals(subscription.clientInstanceId()))
+                .filteredOn(
+                        each -> each.client().instanceId().equals(subscription.clientInstanceId()))
                 .hasSizeBetween(5, 25);
         assertThat(values()).hasSizeGreaterThan(25);
     }

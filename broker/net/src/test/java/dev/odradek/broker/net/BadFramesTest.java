@@ -63,7 +63,8 @@ class BadFramesTest {
         "6-byte varint in the header,      MALFORMED,       00000010 00030009 00000001 ffff 808080808001",
         "tag longer than the frame,        MALFORMED,       0000000d 00030009 00000001 ffff 01 00 7f",
         "the same tag twice,               MALFORMED,       0000000f 00030009 00000001 ffff 02 05 00 05 00",
-        "tags in descending order,         MALFORMED,       0000000f 00030009 00000001 ffff 02" + " 05 00 04 00",
+        "tags in descending order,         MALFORMED,       0000000f 00030009 00000001 ffff 02"
+                + " 05 00 04 00",
         "more tags than bytes,             MALFORMED,       0000000e 00030009 00000001 ffff ffff7f 00",
         "array of 2^31-1,                  MALFORMED,       0000000e 00030000 00000001 ffff 7fffffff",
         "array of -2,                      MALFORMED,       0000000e 00030001 00000001 ffff fffffffe",
@@ -120,7 +121,8 @@ class BadFramesTest {
             client.sendHex("06400000");
             clients.add(client);
         }
-        TestNode.await("all frames have started", () -> node.server.requestMemoryUsedBytes() >= 10 * 1024);
+        TestNode.await(
+                "all frames have started", () -> node.server.requestMemoryUsedBytes() >= 10 * 1024);
 
         assertThat(node.server.requestMemoryUsedBytes()).isEqualTo(10 * 1024);
         assertThat(node.allocator.metric().usedDirectMemory()).isLessThanOrEqualTo(10 * 1024);

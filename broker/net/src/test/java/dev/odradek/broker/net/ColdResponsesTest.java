@@ -87,7 +87,8 @@ class ColdResponsesTest {
         }
     }
 
-    private record TrackedFileRecords(FileLease lease, int position, int sizeBytes, AtomicInteger held)
+    private record TrackedFileRecords(
+            FileLease lease, int position, int sizeBytes, AtomicInteger held)
             implements FileRecords {
         @Override
         public void release() {
@@ -149,7 +150,9 @@ class ColdResponsesTest {
         assertArrives(client, 1, 0, 1_000_000);
         long waits = node.coldReads.waits();
         try (var file = disk.mount().open(FILE, Disk.Access.READ)) {
-            TestNode.await("the next range is in the page cache", () -> file.isResident(1_000_000, 2_000_000));
+            TestNode.await(
+                    "the next range is in the page cache",
+                    () -> file.isResident(1_000_000, 2_000_000));
         }
 
         client.send(Apis.FETCH, 12, 2, fetch(1_000_000, 1_000_000));

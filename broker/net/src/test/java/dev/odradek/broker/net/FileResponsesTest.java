@@ -120,7 +120,9 @@ class FileResponsesTest {
             clients.add(node.slowClient());
             clients.getLast().send(Apis.FETCH, 12, 1, new FetchRequest());
         }
-        TestNode.await("all responses are parked", () -> node.server.parkedResponseBytes() > 10 * 500 * 35);
+        TestNode.await(
+                "all responses are parked",
+                () -> node.server.parkedResponseBytes() > 10 * 500 * 35);
         node.server.sweep();
 
         assertThat(node.allocator.metric().usedDirectMemory()).isLessThan(10 * 32 * 1024);
@@ -178,7 +180,8 @@ class FileResponsesTest {
         }
     }
 
-    private record TrackedFileRecords(FileLease lease, int position, int sizeBytes, AtomicInteger held)
+    private record TrackedFileRecords(
+            FileLease lease, int position, int sizeBytes, AtomicInteger held)
             implements FileRecords {
         @Override
         public void release() {

@@ -121,7 +121,9 @@ class ListenersTest {
                                         Clock.system()))
                         .isInstanceOf(BindFailedException.class)
                         .hasMessage(
-                                "listener A failed to bind to 127.0.0.1:%d: the port is already" + " in use; stop the process that uses it (see `ss" + " -ltnp sport = :%d`) or change `listeners`",
+                                "listener A failed to bind to 127.0.0.1:%d: the port is already"
+                                        + " in use; stop the process that uses it (see `ss"
+                                        + " -ltnp sport = :%d`) or change `listeners`",
                                 port, port);
             }
         }
@@ -138,7 +140,8 @@ class ListenersTest {
     void reportsUnresolvableHost() {
         assertThatThrownBy(() -> open(listener("no-such-host.invalid", 0)))
                 .isInstanceOf(BindFailedException.class)
-                .hasMessageContaining("no-such-host.invalid:0: the host name could not be resolved");
+                .hasMessageContaining(
+                        "no-such-host.invalid:0: the host name could not be resolved");
     }
 
     @Test

@@ -74,7 +74,8 @@ class PipelineTest {
 
     /// A Produce handler that retains request frames and supplies its own response for unexpected
     /// failures.
-    private final class StubProduceHandler implements RequestHandler<ProduceRequest, ProduceResponse> {
+    private final class StubProduceHandler
+            implements RequestHandler<ProduceRequest, ProduceResponse> {
         @Override
         public Api<ProduceRequest, ProduceResponse> api() {
             return Apis.PRODUCE;
@@ -208,7 +209,9 @@ class PipelineTest {
         for (int id = 0; id < sent; id++) {
             client.send(Apis.METADATA, 9, id, new MetadataRequest());
         }
-        TestNode.await("the maximum number of requests is outstanding", () -> waiting.size() == RequestFlow.MAX_OUTSTANDING);
+        TestNode.await(
+                "the maximum number of requests is outstanding",
+                () -> waiting.size() == RequestFlow.MAX_OUTSTANDING);
         node.server.sweep();
         node.server.sweep();
         assertThat(waiting).hasSize(RequestFlow.MAX_OUTSTANDING);
@@ -241,7 +244,9 @@ class PipelineTest {
         client.send(Apis.PRODUCE, 9, 2, produceRequest(1, second));
         TestNode.await("the first request has started", () -> !produced.isEmpty());
         long bothBytes = DirectMemory.footprint(100_000) + DirectMemory.footprint(30_000);
-        TestNode.await("memory is reserved for both requests", () -> node.server.requestMemoryUsedBytes() == bothBytes);
+        TestNode.await(
+                "memory is reserved for both requests",
+                () -> node.server.requestMemoryUsedBytes() == bothBytes);
         assertThat(produced).hasSize(1);
         assertThat(ByteBufUtil.getBytes(produced.getFirst().records())).isEqualTo(first);
 

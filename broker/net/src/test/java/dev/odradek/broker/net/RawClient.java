@@ -94,7 +94,10 @@ public final class RawClient implements AutoCloseable {
         var header = ResponseFrames.readHeader(reader, api, (short) version);
         if (header.correlationId() != correlationId) {
             throw new AssertionError(
-                    "Response has correlation ID " + header.correlationId() + " instead of " + correlationId);
+                    "Response has correlation ID "
+                            + header.correlationId()
+                            + " instead of "
+                            + correlationId);
         }
         return api.readResponse(reader, (short) version);
     }

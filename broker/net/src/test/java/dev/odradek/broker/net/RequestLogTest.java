@@ -119,7 +119,8 @@ class RequestLogTest {
             assertThat(warnings.lines().getFirst())
                     .startsWith("Slow request: METADATA v9 from client \"raw\" (User:ANONYMOUS, ")
                     .endsWith(
-                            " listener CLIENTS) took 1500 ms: 1500 ms waiting for other nodes" + " or threads");
+                            " listener CLIENTS) took 1500 ms: 1500 ms waiting for other nodes"
+                                    + " or threads");
             assertThat(warnings.lines().getLast()).endsWith("(similar messages suppressed: 2)");
         }
     }

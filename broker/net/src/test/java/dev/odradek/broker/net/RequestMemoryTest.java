@@ -101,14 +101,18 @@ class RequestMemoryTest {
     private RawClient holder() throws IOException {
         RawClient client = node.client();
         client.send(Arrays.copyOf(FRAME, PREFIX_BYTES));
-        TestNode.await("the request holds memory", () -> node.server.requestMemoryUsedBytes() >= FRAME.length);
+        TestNode.await(
+                "the request holds memory",
+                () -> node.server.requestMemoryUsedBytes() >= FRAME.length);
         return client;
     }
 
     private RawClient waiter(int position) throws IOException {
         RawClient client = node.client();
         client.send(Arrays.copyOf(FRAME, PREFIX_BYTES));
-        TestNode.await("the request waits for memory", () -> node.server.requestMemoryWaitingCount() == position);
+        TestNode.await(
+                "the request waits for memory",
+                () -> node.server.requestMemoryWaitingCount() == position);
         return client;
     }
 

@@ -176,8 +176,7 @@ class PluginsTest {
                     client.quota.callback.class | org.example.UserClasses$Echo | must implement org.apache.kafka.server.quota.ClientQuotaCallback
                     security.providers          | org.example.UserClasses$Echo | must implement org.apache.kafka.common.security.auth.SecurityProviderCreator
                     """)
-    void rejectsUnusableSecurityClass(
-            String setting, String named, String problem) {
+    void rejectsUnusableSecurityClass(String setting, String named, String problem) {
         BrokerConfig config = with(setting, named);
 
         assertThatThrownBy(
@@ -245,7 +244,9 @@ class PluginsTest {
 
         assertThatThrownBy(() -> loader.adapters(named))
                 .hasMessage(
-                        "create.topic.policy.class.name=com.example.Policy needs Apache Kafka's" + " jars, which have not been downloaded yet: run" + " bin/kafka-topics.sh --version once, then restart");
+                        "create.topic.policy.class.name=com.example.Policy needs Apache Kafka's"
+                                + " jars, which have not been downloaded yet: run"
+                                + " bin/kafka-topics.sh --version once, then restart");
     }
 
     private Map<String, String> read(String text) throws IOException {
@@ -274,6 +275,8 @@ class PluginsTest {
         assertThatThrownBy(() -> read("a=${e:broken:k}"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageStartingWith(
-                        "config.providers.e.class=org.example.UserClasses$Echo failed to" + " resolve k from broken: java.lang.IllegalStateException: out" + " of order, at ");
+                        "config.providers.e.class=org.example.UserClasses$Echo failed to"
+                                + " resolve k from broken: java.lang.IllegalStateException: out"
+                                + " of order, at ");
     }
 }

@@ -30,8 +30,8 @@ class ServerPropertiesTest {
         BrokerConfig config = BrokerConfig.of(read(file, List.of(), Map.of()));
 
         assertThat(config.startupWarnings())
-                .allSatisfy(
-                        line -> assertThat(line).startsWith("Ignoring settings that are not implemented"));
+                .allSatisfy(line ->
+                        assertThat(line).startsWith("Ignoring settings that are not implemented"));
         assertThat(config.isController()).isEqualTo(!sample.equals("broker"));
     }
 

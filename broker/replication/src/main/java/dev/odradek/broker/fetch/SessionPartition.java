@@ -46,9 +46,8 @@ final class SessionPartition {
             ReadBound bound) {
 
         /// Whether the partition is still in this state.
-        @SuppressWarnings(
-                "ReferenceEquality") // Every change creates a new object, and equals() is
-                                     // expensive.
+        @SuppressWarnings("ReferenceEquality") // Every change creates a new object, and equals() is
+        // expensive.
         boolean isCurrent() {
             return source.leadership() == leadership
                     && source.log() == log

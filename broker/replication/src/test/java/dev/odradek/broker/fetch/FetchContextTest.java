@@ -141,7 +141,8 @@ class FetchContextTest {
 
     @Test
     void rejectsInvalidSessionIdEpochOrTopicIdMode() {
-        assertThat(error(respond(request(0, 5, 0)))).isEqualTo(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+        assertThat(error(respond(request(0, 5, 0))))
+                .isEqualTo(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
         assertThat(error(respond(request(99, 1)))).isEqualTo(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
         int id = respond(request(0, 0, 0)).sessionId();
         assertThat(error(respond(request(id, 2)))).isEqualTo(ErrorCode.INVALID_FETCH_SESSION_EPOCH);

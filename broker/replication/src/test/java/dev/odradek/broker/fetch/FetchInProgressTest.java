@@ -208,7 +208,8 @@ class FetchInProgressTest {
         assertThat(waiting.waiting().partitions()).isZero();
         assertThat(waiting.consumerExpirations().count()).isZero();
         assertThat(meters.traffic(Traffic.FETCH_REQUESTS).count()).isEqualTo(1);
-        assertThat(meters.traffic(Traffic.BYTES_OUT).count()).isEqualTo(bytes(responses.getFirst()));
+        assertThat(meters.traffic(Traffic.BYTES_OUT).count())
+                .isEqualTo(bytes(responses.getFirst()));
         assertThat(meters.traffic(Traffic.REPLICATION_BYTES_OUT).count()).isZero();
 
         fetch(0, 1, 1, 500, -1);
@@ -290,7 +291,9 @@ class FetchInProgressTest {
                         ErrorCode.OFFSET_OUT_OF_RANGE,
                         ErrorCode.UNKNOWN_LEADER_EPOCH,
                         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-        assertThat(responses).extracting(response -> data(response).lastStableOffset()).containsOnly(-1L);
+        assertThat(responses)
+                .extracting(response -> data(response).lastStableOffset())
+                .containsOnly(-1L);
     }
 
     /// Otherwise a client with stale metadata would retry in a tight loop.

@@ -200,7 +200,9 @@ class QuietPartitionsTest {
         append(1);
         tasks.runDue();
 
-        assertThat(returnedPartitions()).extracting(PartitionData::partitionIndex).containsExactly(1);
+        assertThat(returnedPartitions())
+                .extracting(PartitionData::partitionIndex)
+                .containsExactly(1);
         assertThat(lookedUp).containsOnly(1);
     }
 
@@ -211,7 +213,9 @@ class QuietPartitionsTest {
 
         fetch(500, request(Map.of()));
 
-        assertThat(returnedPartitions()).extracting(PartitionData::partitionIndex).containsExactly(2);
+        assertThat(returnedPartitions())
+                .extracting(PartitionData::partitionIndex)
+                .containsExactly(2);
     }
 
     @Test
@@ -220,7 +224,9 @@ class QuietPartitionsTest {
         for (long offset = 0; offset < 5; offset++) {
             append(0);
             fetch(500, request(Map.of(0, offset)));
-            assertThat(returnedPartitions()).extracting(PartitionData::highWatermark).containsExactly(offset + 1);
+            assertThat(returnedPartitions())
+                    .extracting(PartitionData::highWatermark)
+                    .containsExactly(offset + 1);
             responses.forEach(QuietPartitionsTest::release);
             responses.clear();
         }
@@ -230,7 +236,9 @@ class QuietPartitionsTest {
         append(0);
         tasks.runDue();
 
-        assertThat(returnedPartitions()).extracting(PartitionData::highWatermark).containsExactly(6L);
+        assertThat(returnedPartitions())
+                .extracting(PartitionData::highWatermark)
+                .containsExactly(6L);
     }
 
     @Test
@@ -278,7 +286,9 @@ class QuietPartitionsTest {
         partitions.get(1).log().deleteRecordsBefore(1);
         fetch(0, request(Map.of()));
 
-        assertThat(returnedPartitions()).extracting(PartitionData::logStartOffset).containsExactly(1L);
+        assertThat(returnedPartitions())
+                .extracting(PartitionData::logStartOffset)
+                .containsExactly(1L);
     }
 
     @Test
@@ -321,7 +331,9 @@ class QuietPartitionsTest {
         tasks.runForMs(500);
 
         // The append is not lost: the fetch reads once more when its max wait expires.
-        assertThat(returnedPartitions()).extracting(PartitionData::partitionIndex).containsExactly(0);
+        assertThat(returnedPartitions())
+                .extracting(PartitionData::partitionIndex)
+                .containsExactly(0);
     }
 
     /// Appends from another thread at varying points between fetches and during the wait. The max

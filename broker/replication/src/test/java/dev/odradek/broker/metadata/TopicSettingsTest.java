@@ -115,7 +115,8 @@ class TopicSettingsTest {
     }
 
     static Stream<Case> cases() {
-        Probe big = (test, at, change) -> test.appendAfterChange(at, change, batch(500, 2 * KIBIBYTE));
+        Probe big =
+                (test, at, change) -> test.appendAfterChange(at, change, batch(500, 2 * KIBIBYTE));
         Probe old = (test, at, change) -> test.appendAfterChange(at, change, batch(500, 10));
         Probe young = (test, at, change) -> test.appendAfterChange(at, change, batch(5_000, 10));
         Probe threeOf600KiB =
@@ -174,7 +175,8 @@ class TopicSettingsTest {
                 changes(
                         "max.decompressed.message.bytes",
                         "1000",
-                        (test, at, change) -> test.appendAfterChange(at, change, gzipped(2 * KIBIBYTE)),
+                        (test, at, change) ->
+                                test.appendAfterChange(at, change, gzipped(2 * KIBIBYTE)),
                         "taken",
                         "INVALID_RECORD"),
                 changes(

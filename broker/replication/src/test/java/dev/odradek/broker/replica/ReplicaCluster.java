@@ -225,9 +225,11 @@ final class ReplicaCluster {
         result.accept(response);
     }
 
-    private AlterPartitionResponse.PartitionData alter(AlterPartitionRequest.PartitionData requested) {
+    private AlterPartitionResponse.PartitionData alter(
+            AlterPartitionRequest.PartitionData requested) {
         var result =
-                new AlterPartitionResponse.PartitionData().partitionIndex(requested.partitionIndex());
+                new AlterPartitionResponse.PartitionData()
+                        .partitionIndex(requested.partitionIndex());
         PartitionRegistration known = registration(requested.partitionIndex());
         if (known.leaderEpoch() != requested.leaderEpoch()) {
             return result.errorCode(ErrorCode.FENCED_LEADER_EPOCH.code());

@@ -208,7 +208,8 @@ class GroupCoordinatorTest {
         failover("g", 1_000_000);
 
         var commits = commit(commitRequest("g", 1, 6));
-        var heartbeats = submit(Apis.HEARTBEAT, 4, new HeartbeatRequest().groupId("g").memberId("m"));
+        var heartbeats =
+                submit(Apis.HEARTBEAT, 4, new HeartbeatRequest().groupId("g").memberId("m"));
         tasks.runUntil(() -> !commits.isEmpty() && !heartbeats.isEmpty(), 10);
 
         assertThat(error(commits.getFirst()))
@@ -383,7 +384,10 @@ class GroupCoordinatorTest {
 
         switch (cause) {
             case "group deleted" ->
-                    submit(Apis.DELETE_GROUPS, 2, new DeleteGroupsRequest().groupsNames(List.of("g")));
+                    submit(
+                            Apis.DELETE_GROUPS,
+                            2,
+                            new DeleteGroupsRequest().groupsNames(List.of("g")));
             case "topic deleted" -> groups.onTopicsDeleted(Map.of("t", new Uuid(1, 2)));
             default -> tasks.runForMs(600_001);
         }
@@ -559,7 +563,8 @@ class GroupCoordinatorTest {
         int epoch = joined.getFirst().memberEpoch();
         var unchanged =
                 new ConsumerGroupHeartbeatRequest().groupId("g").memberId("m").memberEpoch(epoch);
-        List<ConsumerGroupHeartbeatResponse> first = submit(Apis.CONSUMER_GROUP_HEARTBEAT, 1, unchanged);
+        List<ConsumerGroupHeartbeatResponse> first =
+                submit(Apis.CONSUMER_GROUP_HEARTBEAT, 1, unchanged);
         assertThat(first).as("the first heartbeat goes to the shard").isEmpty();
         tasks.runForMs(40_000);
         assertThat(first).hasSize(1);
@@ -569,7 +574,8 @@ class GroupCoordinatorTest {
         tasks.runForMs(44_999);
         assertThat(submit(Apis.CONSUMER_GROUP_HEARTBEAT, 1, unchanged)).isEqualTo(first);
         tasks.runForMs(45_000);
-        List<ConsumerGroupHeartbeatResponse> late = submit(Apis.CONSUMER_GROUP_HEARTBEAT, 1, unchanged);
+        List<ConsumerGroupHeartbeatResponse> late =
+                submit(Apis.CONSUMER_GROUP_HEARTBEAT, 1, unchanged);
         tasks.runDue();
         assertThat(late)
                 .extracting(ConsumerGroupHeartbeatResponse::errorCode)

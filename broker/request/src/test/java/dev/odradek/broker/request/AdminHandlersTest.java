@@ -354,7 +354,8 @@ class AdminHandlersTest {
                             "max.connection.creation.rate",
                             "listener.name.elsewhere.max.connections")) {
                 assertThat(validationError(resource, name, "1")).isNull();
-                assertThat(validationError(resource, name, "0")).contains("no client could connect");
+                assertThat(validationError(resource, name, "0"))
+                        .contains("no client could connect");
             }
         }
     }

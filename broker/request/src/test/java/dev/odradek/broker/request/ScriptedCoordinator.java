@@ -93,7 +93,8 @@ public final class ScriptedCoordinator implements AddPartitionsToTxnSender.Local
     public AddPartitionsToTxnTransaction respond(ErrorCode error) {
         PendingRequest pending = waiting.remove();
         var result =
-                new AddPartitionsToTxnResult().transactionalId(pending.transaction.transactionalId());
+                new AddPartitionsToTxnResult()
+                        .transactionalId(pending.transaction.transactionalId());
         pending.transaction
                 .topics()
                 .forEach(topic -> {

@@ -59,7 +59,9 @@ class PeerLoginTest {
     }
 
     private void negotiateVersions() {
-        peers.last().negotiateVersions(9, Apis.BROKER_HEARTBEAT, Apis.SASL_HANDSHAKE, Apis.SASL_AUTHENTICATE);
+        peers.last()
+                .negotiateVersions(
+                        9, Apis.BROKER_HEARTBEAT, Apis.SASL_HANDSHAKE, Apis.SASL_AUTHENTICATE);
         tasks.runDue();
     }
 

@@ -73,7 +73,8 @@ final class FakeShareStates implements ShareStates {
                                                 .deliveryState(record.state())
                                                 .deliveryCount(record.deliveryCount())));
             }
-            var topicResult = new ReadShareGroupStateResponse.ReadStateResult().topicId(topic.topicId());
+            var topicResult =
+                    new ReadShareGroupStateResponse.ReadStateResult().topicId(topic.topicId());
             topicResult.partitions().add(result);
             var response = new ReadShareGroupStateResponse();
             response.results().add(topicResult);
@@ -93,7 +94,8 @@ final class FakeShareStates implements ShareStates {
             }
             var topicResult =
                     new WriteShareGroupStateResponse.WriteStateResult().topicId(topic.topicId());
-            topicResult.partitions()
+            topicResult
+                    .partitions()
                     .add(
                             new WriteShareGroupStateResponse.PartitionResult()
                                     .partition(requested.partition())
@@ -132,7 +134,8 @@ final class FakeShareStates implements ShareStates {
 
     @Override
     public void delete(
-            DeleteShareGroupStateRequest request, Consumer<DeleteShareGroupStateResponse> callback) {
+            DeleteShareGroupStateRequest request,
+            Consumer<DeleteShareGroupStateResponse> callback) {
         throw new UnsupportedOperationException();
     }
 

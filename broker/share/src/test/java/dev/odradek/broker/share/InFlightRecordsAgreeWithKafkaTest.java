@@ -201,7 +201,8 @@ class InFlightRecordsAgreeWithKafkaTest {
             }
             trace.add("  gets " + expected);
             assertThat(acquired).as("acquired").isEqualTo(expected);
-            acquired.forEach(each -> delivered.add(new Delivery(member, each.first(), each.last())));
+            acquired.forEach(
+                    each -> delivered.add(new Delivery(member, each.first(), each.last())));
         }
 
         private List<Range> kafkasAcquire(

@@ -148,6 +148,8 @@ class InFlightRecordsTest {
 
         assertThatThrownBy(() -> InFlightRecords.load(0, overlapping))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("State batch for offsets 5 to 12 is invalid; expected a range starting" + " at or after 10");
+                .hasMessage(
+                        "State batch for offsets 5 to 12 is invalid; expected a range starting"
+                                + " at or after 10");
     }
 }

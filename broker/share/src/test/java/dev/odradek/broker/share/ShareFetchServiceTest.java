@@ -192,7 +192,8 @@ class ShareFetchServiceTest {
         assertThat(metrics.names(PARTITION_METRICS)).hasSize(6);
         assertThat(metrics.value(partitionMetric("InFlightMessageCount"))).isEqualTo(3);
         assertThat(metrics.value(partitionMetric("InFlightBatchCount"))).isEqualTo(1);
-        assertThat(metrics.read(partitionMetric("InFlightBatchMessageCount"), "Max")).isEqualTo(3.0);
+        assertThat(metrics.read(partitionMetric("InFlightBatchMessageCount"), "Max"))
+                .isEqualTo(3.0);
         assertThat(metrics.count(partitionMetric("FetchLockTimeMs"))).isEqualTo(1L);
 
         member.acknowledge(0, 0, ACCEPT);
@@ -321,12 +322,14 @@ class ShareFetchServiceTest {
         ShareMember member = member("m1");
         complete(member.fetch(fetchRequest(10, 0)));
         append(batch("new"));
-        assertThat(acquired(complete(member.fetch(fetchRequest(10, 500))))).containsExactly("1-1/1");
+        assertThat(acquired(complete(member.fetch(fetchRequest(10, 500)))))
+                .containsExactly("1-1/1");
 
         partition.apply(registration(2, 1, List.of(BROKER, 2), List.of(2)));
         partition.apply(registration(BROKER, 2, List.of(BROKER), List.of(BROKER)));
 
-        assertThat(acquired(complete(member("m2").fetch(fetchRequest(10, 500))))).containsExactly("1-1/1");
+        assertThat(acquired(complete(member("m2").fetch(fetchRequest(10, 500)))))
+                .containsExactly("1-1/1");
     }
 
     @Test
@@ -363,7 +366,8 @@ class ShareFetchServiceTest {
 
         assertThat(data(complete(member.fetch(fetchRequest(10, 500)))).errorCode())
                 .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER.code());
-        assertThat(acquired(complete(member.fetch(fetchRequest(10, 500))))).containsExactly(expected);
+        assertThat(acquired(complete(member.fetch(fetchRequest(10, 500)))))
+                .containsExactly(expected);
     }
 
     @Test
@@ -380,7 +384,8 @@ class ShareFetchServiceTest {
 
         assertThat(data(complete(member.fetch(fetchRequest(10, 500)))).errorCode())
                 .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER.code());
-        assertThat(acquired(complete(member.fetch(fetchRequest(10, 500))))).containsExactly("1-1/1");
+        assertThat(acquired(complete(member.fetch(fetchRequest(10, 500)))))
+                .containsExactly("1-1/1");
     }
 
     @Test
@@ -390,7 +395,8 @@ class ShareFetchServiceTest {
         complete(member("m1").fetch(fetchRequest(1, 500)));
         coordinatorError = ErrorCode.COORDINATOR_NOT_AVAILABLE;
 
-        assertThat(acquired(complete(member("m2").fetch(fetchRequest(1, 500))))).containsExactly("1-1/1");
+        assertThat(acquired(complete(member("m2").fetch(fetchRequest(1, 500)))))
+                .containsExactly("1-1/1");
     }
 
     @Test
@@ -523,7 +529,9 @@ class ShareFetchServiceTest {
         append(batch("c"));
 
         ShareFetchResponse next =
-                complete(member.fetch(fetchRequest(10, 500), ShareMember.batch(0, 1, ACCEPT, RELEASE)));
+                complete(
+                        member.fetch(
+                                fetchRequest(10, 500), ShareMember.batch(0, 1, ACCEPT, RELEASE)));
 
         assertThat(data(next).acknowledgeErrorCode()).isZero();
         assertThat(acquired(next)).containsExactly("1-1/2", "2-2/1");
@@ -566,7 +574,8 @@ class ShareFetchServiceTest {
         partition.deleteRecordsBefore(2, _ -> {});
         append(batch("c"));
 
-        assertThat(acquired(complete(member.fetch(fetchRequest(10, 500))))).containsExactly("2-2/1");
+        assertThat(acquired(complete(member.fetch(fetchRequest(10, 500)))))
+                .containsExactly("2-2/1");
         var late = member.acknowledge(0, 0, ACCEPT);
         tasks.runDue();
         assertThat(error(late.response())).isEqualTo(ErrorCode.NONE);
@@ -632,7 +641,8 @@ class ShareFetchServiceTest {
 
         assertThat(data(fetch.response()).errorCode())
                 .isEqualTo(ErrorCode.OFFSET_NOT_AVAILABLE.code());
-        assertThat(acquired(complete(member.fetch(fetchRequest(10, 500))))).containsExactly("0-0/1");
+        assertThat(acquired(complete(member.fetch(fetchRequest(10, 500)))))
+                .containsExactly("0-0/1");
     }
 
     /// An authorization whose decision is pending until it has been requested asynchronously.
@@ -656,8 +666,7 @@ class ShareFetchServiceTest {
         }
 
         @Override
-        public void authorizeAsync(
-                List<FetchKey> partitions, boolean isFollower, Runnable onDone) {
+        public void authorizeAsync(List<FetchKey> partitions, boolean isFollower, Runnable onDone) {
             completions.accept(() -> {
                 isKnown = true;
                 onDone.run();
@@ -673,7 +682,8 @@ class ShareFetchServiceTest {
     @Test
     void acquiresNothingIfDisconnectedDuringAuthorization() {
         append(batch("a"));
-        ShareMember member = member("m1").with(new DeferredAuthorization(ErrorCode.NONE, held::add));
+        ShareMember member =
+                member("m1").with(new DeferredAuthorization(ErrorCode.NONE, held::add));
         var fetch = member.fetch(fetchRequest(10, 500));
         tasks.runDue();
 
@@ -691,7 +701,9 @@ class ShareFetchServiceTest {
         append(batch("a"));
         ShareMember member =
                 member("m1")
-                        .with(new DeferredAuthorization(ErrorCode.TOPIC_AUTHORIZATION_FAILED, Runnable::run));
+                        .with(
+                                new DeferredAuthorization(
+                                        ErrorCode.TOPIC_AUTHORIZATION_FAILED, Runnable::run));
 
         ShareFetchResponse fetched = complete(member.fetch(fetchRequest(10, 500)));
         var acknowledged = member.acknowledge(0, 0, ACCEPT);
@@ -738,7 +750,8 @@ class ShareFetchServiceTest {
         config =
                 new ShareFetchConfig(LOCK_MS, 5, 2_000, "by_duration:P1000000000000D", false, true);
 
-        assertThat(acquired(complete(member("m1").fetch(fetchRequest(10, 500))))).containsExactly("0-0/1");
+        assertThat(acquired(complete(member("m1").fetch(fetchRequest(10, 500)))))
+                .containsExactly("0-0/1");
     }
 
     @Test

@@ -89,7 +89,9 @@ final class ShareGroupSchedule {
                                 tasks.queue("timers", 10_000),
                                 new DirectoryPools(tasks, 1),
                                 new FakeShareStates(
-                                        pendingAck -> coordinator.schedule(random.nextInt(50), pendingAck),
+                                        pendingAck ->
+                                                coordinator.schedule(
+                                                        random.nextInt(50), pendingAck),
                                         () ->
                                                 !faultsStopped && random.nextInt(10) == 0
                                                         ? ErrorCode.NOT_COORDINATOR
@@ -119,7 +121,10 @@ final class ShareGroupSchedule {
                 tasks.runForMs(WAIT_MS / 5);
             }
             ViolationException.check(
-                    isDone(), ShareInvariant.NOTHING_SKIPPED.toString(), "%s never finishes consuming", history);
+                    isDone(),
+                    ShareInvariant.NOTHING_SKIPPED.toString(),
+                    "%s never finishes consuming",
+                    history);
         } finally {
             logs.close();
         }
@@ -158,7 +163,9 @@ final class ShareGroupSchedule {
     /// Advances the log start offset slightly into the records that the group is processing.
     private void deleteRecords() {
         long offset =
-                Math.min(history.firstUnsettled() + random.nextInt(6), partition.log().highWatermark());
+                Math.min(
+                        history.firstUnsettled() + random.nextInt(6),
+                        partition.log().highWatermark());
         history.deletedBefore(offset);
         partition.deleteRecordsBefore(offset, _ -> {});
     }
@@ -251,8 +258,7 @@ final class ShareGroupSchedule {
     /// Records an acknowledgement whose outcome is unknown, for example after a leader change.
     private void maybeSettled(MemberState state) {
         if (state.type != Acknowledgement.RELEASE) {
-            history.maybeSettled(
-                    state.acknowledged.firstOffset(), state.acknowledged.lastOffset());
+            history.maybeSettled(state.acknowledged.firstOffset(), state.acknowledged.lastOffset());
         }
     }
 

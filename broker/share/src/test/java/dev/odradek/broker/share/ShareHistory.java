@@ -127,13 +127,18 @@ public final class ShareHistory {
     public void delivered(Exchange by, long first, long last, int deliveries) {
         for (long offset = first; offset <= last; offset++) {
             RecordHistory record = records.computeIfAbsent(offset, _ -> new RecordHistory());
-            check(!by.follows(record.settled), ShareInvariant.SETTLED_STAYS, offset, "was delivered again");
+            check(
+                    !by.follows(record.settled),
+                    ShareInvariant.SETTLED_STAYS,
+                    offset,
+                    "was delivered again");
             int before = by.follows(record.released) ? record.deliveriesKept : 0;
             check(
                     deliveries > before && deliveries <= deliveriesMax,
                     ShareInvariant.DELIVERY_LIMIT,
                     offset,
-                    "was delivered with count %d after count %d (limit %d)".formatted(deliveries, before, deliveriesMax));
+                    "was delivered with count %d after count %d (limit %d)"
+                            .formatted(deliveries, before, deliveriesMax));
             Exchange holder = record.holder;
             if (holder != null
                     && by.hasLeaderOf(holder)
@@ -247,7 +252,8 @@ public final class ShareHistory {
 
     private void check(boolean holds, ShareInvariant invariant, long offset, String what) {
         if (!holds) {
-            throw new ViolationException(invariant.toString(), "%s: record %d %s", name, offset, what);
+            throw new ViolationException(
+                    invariant.toString(), "%s: record %d %s", name, offset, what);
         }
     }
 

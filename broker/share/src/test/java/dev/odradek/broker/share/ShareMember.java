@@ -141,8 +141,9 @@ final class ShareMember {
                         .isRenewAck(batch.acknowledgeTypes().contains(Acknowledgement.RENEW));
         request.topics().add(topic);
         var pending = new Pending<ShareAcknowledgeResponse>();
-        loop.execute(
-                () -> service.acknowledge(context(), request, GROUP, id, authorization, pending::complete));
+        loop.execute(() ->
+                service.acknowledge(
+                        context(), request, GROUP, id, authorization, pending::complete));
         return pending;
     }
 

@@ -129,7 +129,8 @@ public final class FlinkCopy {
         COORDINATOR.setFilter(entry -> {
             if (entry.getMessage().startsWith("Triggering checkpoint")) {
                 checkpointHasRecords = hasCopied;
-            } else if (checkpointHasRecords && entry.getMessage().startsWith("Completed checkpoint")) {
+            } else if (checkpointHasRecords
+                    && entry.getMessage().startsWith("Completed checkpoint")) {
                 Runtime.getRuntime().halt(KILLED_EXIT_STATUS);
             }
             return true;

@@ -13,7 +13,8 @@ class PluginIT {
     void appliesCustomCreateTopicPolicy() {
         try (TestCluster cluster =
                 TestCluster.builder()
-                        .property("create.topic.policy.class.name", OrdersOnlyPolicy.class.getName())
+                        .property(
+                                "create.topic.policy.class.name", OrdersOnlyPolicy.class.getName())
                         .topic(Orders.TOPIC, 1)
                         .start()) {
             assertThatThrownBy(() -> cluster.createTopic("refunds", 1))

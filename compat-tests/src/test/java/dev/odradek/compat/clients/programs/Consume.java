@@ -40,11 +40,14 @@ public final class Consume implements Function<Properties, Map<String, String>> 
         long read = 0;
         try (var consumer =
                 new KafkaConsumer<byte[], byte[]>(
-                        clientProperties, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+                        clientProperties,
+                        new ByteArrayDeserializer(),
+                        new ByteArrayDeserializer())) {
             consumer.subscribe(java.util.List.of(topic));
             while (read < count) {
                 if (System.nanoTime() > deadline) {
-                    throw new IllegalStateException("Timed out after reading " + read + " of " + count + " records");
+                    throw new IllegalStateException(
+                            "Timed out after reading " + read + " of " + count + " records");
                 }
                 for (ConsumerRecord<byte[], byte[]> entry : consumer.poll(Duration.ofMillis(500))) {
                     check(entry, next, partitions);

@@ -67,7 +67,8 @@ public final class Copy implements Function<Properties, Map<String, String>> {
             consumer.assign(partitions);
             while (copied < count || endsInTransaction) {
                 if (System.nanoTime() > deadline) {
-                    throw new IllegalStateException("Timed out after copying " + copied + " of " + count + " records");
+                    throw new IllegalStateException(
+                            "Timed out after copying " + copied + " of " + count + " records");
                 }
                 ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofMillis(500));
                 if (records.isEmpty()) {

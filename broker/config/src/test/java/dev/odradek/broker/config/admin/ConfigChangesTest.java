@@ -155,7 +155,8 @@ class ConfigChangesTest {
         assertRejected(
                 broker("", "max.connections", "0"),
                 42,
-                "Invalid max.connections 0: must be at least 1, or no client could connect, not" + " even to undo the change");
+                "Invalid max.connections 0: must be at least 1, or no client could connect, not"
+                        + " even to undo the change");
     }
 
     @Test
@@ -221,8 +222,11 @@ class ConfigChangesTest {
 
         assertThat(changed.dynamicWarnings())
                 .containsExactly(
-                        "listener.name.plaintext.message.max.bytes=7 has no effect: it cannot" + " be set per listener; set message.max.bytes instead",
-                        "num.network.threads=4 has no effect: it is only read from the" + " properties file at startup; set it there and restart the" + " node",
+                        "listener.name.plaintext.message.max.bytes=7 has no effect: it cannot"
+                                + " be set per listener; set message.max.bytes instead",
+                        "num.network.threads=4 has no effect: it is only read from the"
+                                + " properties file at startup; set it there and restart the"
+                                + " node",
                         "remote.log.reader.threads=9 has no effect: tiered storage is not supported");
     }
 

@@ -68,13 +68,25 @@ class ConfigEntriesAgreeWithKafkaTest {
     @Test
     void describesBrokerWithDynamicConfig() {
         assertThat(ours(ConfigEntries.ofBroker(changed)))
-                .isEqualTo(theirs(ConfigResource.Type.BROKER, "1", CLUSTER_DEFAULTS, BROKER_OVERRIDES, Map.of()));
+                .isEqualTo(
+                        theirs(
+                                ConfigResource.Type.BROKER,
+                                "1",
+                                CLUSTER_DEFAULTS,
+                                BROKER_OVERRIDES,
+                                Map.of()));
     }
 
     @Test
     void describesClusterDefaults() {
         assertThat(ours(ConfigEntries.ofClusterDefault(changed)))
-                .isEqualTo(theirs(ConfigResource.Type.BROKER, "", CLUSTER_DEFAULTS, BROKER_OVERRIDES, Map.of()));
+                .isEqualTo(
+                        theirs(
+                                ConfigResource.Type.BROKER,
+                                "",
+                                CLUSTER_DEFAULTS,
+                                BROKER_OVERRIDES,
+                                Map.of()));
     }
 
     @Test
@@ -91,7 +103,13 @@ class ConfigEntriesAgreeWithKafkaTest {
             assertThat(ours(ConfigEntries.ofTopic(fromFile, own)))
                     .isEqualTo(theirs(ConfigResource.Type.TOPIC, "t", Map.of(), Map.of(), own));
             assertThat(ours(ConfigEntries.ofTopic(changed, own)))
-                    .isEqualTo(theirs(ConfigResource.Type.TOPIC, "t", CLUSTER_DEFAULTS, BROKER_OVERRIDES, own));
+                    .isEqualTo(
+                            theirs(
+                                    ConfigResource.Type.TOPIC,
+                                    "t",
+                                    CLUSTER_DEFAULTS,
+                                    BROKER_OVERRIDES,
+                                    own));
         }
     }
 
@@ -104,14 +122,26 @@ class ConfigEntriesAgreeWithKafkaTest {
                         "share.auto.offset.reset",
                         "earliest");
         assertThat(ours(ConfigEntries.ofGroup(changed, own)))
-                .isEqualTo(theirs(ConfigResource.Type.GROUP, "g", CLUSTER_DEFAULTS, BROKER_OVERRIDES, own));
+                .isEqualTo(
+                        theirs(
+                                ConfigResource.Type.GROUP,
+                                "g",
+                                CLUSTER_DEFAULTS,
+                                BROKER_OVERRIDES,
+                                own));
     }
 
     @Test
     void describesClientMetricsSubscription() {
         Map<String, String> own = Map.of("metrics", "a.,b.", "interval.ms", "1000");
         assertThat(ours(ConfigEntries.ofClientMetrics(changed, own)))
-                .isEqualTo(theirs(ConfigResource.Type.CLIENT_METRICS, "m", CLUSTER_DEFAULTS, BROKER_OVERRIDES, own));
+                .isEqualTo(
+                        theirs(
+                                ConfigResource.Type.CLIENT_METRICS,
+                                "m",
+                                CLUSTER_DEFAULTS,
+                                BROKER_OVERRIDES,
+                                own));
     }
 
     private static Map<String, String> ours(List<ConfigEntry> entries) {

@@ -19,7 +19,8 @@ import org.pcollections.TreePMap;
 class CreatedTopicConfigsAgreeWithKafkaTest {
     private static final Map<String, String> CLUSTER_DEFAULTS =
             Map.of("log.retention.ms", "86400000", "log.cleanup.policy", "compact,delete");
-    private static final Map<String, String> BROKER_OVERRIDES = Map.of("log.segment.bytes", "2097152");
+    private static final Map<String, String> BROKER_OVERRIDES =
+            Map.of("log.segment.bytes", "2097152");
 
     private final Map<String, String> file = StartTest.minimal();
 
@@ -42,11 +43,16 @@ class CreatedTopicConfigsAgreeWithKafkaTest {
 
     @Test
     void matchesKafkaWithTopicOverrides() {
-        assertMatchesKafka(CLUSTER_DEFAULTS, BROKER_OVERRIDES, Map.of("retention.ms", "5000", "internal.segment.bytes", "9"));
+        assertMatchesKafka(
+                CLUSTER_DEFAULTS,
+                BROKER_OVERRIDES,
+                Map.of("retention.ms", "5000", "internal.segment.bytes", "9"));
     }
 
     private void assertMatchesKafka(
-            Map<String, String> clusterDefaults, Map<String, String> brokerOverrides, Map<String, String> own) {
+            Map<String, String> clusterDefaults,
+            Map<String, String> brokerOverrides,
+            Map<String, String> own) {
         var config = BrokerConfig.of(file);
         var configs =
                 new ConfigsImage(

@@ -108,7 +108,14 @@ class SettingsAgreeWithKafkaTest {
                 boolean theirs = kafkaAccepts(key, text);
                 boolean ours = odradekAccepts(setting, text);
                 if (theirs != ours) {
-                    differences.add(key.name + "=" + text + ": Kafka accepts " + theirs + ", Odradek accepts " + ours);
+                    differences.add(
+                            key.name
+                                    + "="
+                                    + text
+                                    + ": Kafka accepts "
+                                    + theirs
+                                    + ", Odradek accepts "
+                                    + ours);
                 }
             }
         }

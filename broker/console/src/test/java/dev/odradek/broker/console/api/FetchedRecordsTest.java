@@ -95,6 +95,7 @@ class FetchedRecordsTest {
         }
         assertThatThrownBy(() -> read.add(broken))
                 .isInstanceOf(ConsoleException.class)
-                .hasMessageContaining("The batch at offset 7 of partition 3 of t cannot be displayed");
+                .hasMessageContaining(
+                        "The batch at offset 7 of partition 3 of t cannot be displayed");
     }
 }

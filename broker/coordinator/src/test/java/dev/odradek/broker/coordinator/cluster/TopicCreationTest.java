@@ -48,7 +48,8 @@ class TopicCreationTest {
         creation.create(Set.of("a"));
         assertThat(requests).hasSize(1);
         assertThat(requests.getFirst().topics().getFirst().numPartitions()).isEqualTo(-1);
-        assertThat(requests.getFirst().topics().getFirst().replicationFactor()).isEqualTo((short) -1);
+        assertThat(requests.getFirst().topics().getFirst().replicationFactor())
+                .isEqualTo((short) -1);
 
         var rejected =
                 new CreateTopicsResponse.CreatableTopicResult()

@@ -229,7 +229,8 @@ class MetricsTextTest {
                             .redirectInput(file.toFile())
                             .redirectErrorStream(true)
                             .start();
-            String toolOutput = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            String toolOutput =
+                    new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
             // Promtool objects to some metric names, but it reports those with a different exit
             // status.

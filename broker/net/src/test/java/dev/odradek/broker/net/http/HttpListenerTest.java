@@ -204,7 +204,8 @@ class HttpListenerTest {
         "PUT /post, Content-Length: 5, 413",
         "DELETE /post, X: y, 405",
     })
-    void rejectsOversizedOrUnsupportedBody(String line, String header, String status) throws IOException {
+    void rejectsOversizedOrUnsupportedBody(String line, String header, String status)
+            throws IOException {
         assertThat(
                         exchange(
                                 line
@@ -225,7 +226,8 @@ class HttpListenerTest {
                 open.add(socket);
                 socket.getOutputStream().write((head + "x").getBytes(StandardCharsets.ISO_8859_1));
             }
-            TestNode.await("the body memory is exhausted", () -> respondsWith(head, "HTTP/1.1 503"));
+            TestNode.await(
+                    "the body memory is exhausted", () -> respondsWith(head, "HTTP/1.1 503"));
         } finally {
             for (Socket each : open) {
                 each.close();

@@ -6,8 +6,8 @@ import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.net.NetworkConfig;
 import dev.odradek.broker.net.RawClient;
-import dev.odradek.broker.net.TestNode;
 import dev.odradek.broker.net.StubHandler;
+import dev.odradek.broker.net.TestNode;
 import dev.odradek.wire.message.ApiVersionsRequest;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.MetadataRequest;
@@ -65,7 +65,8 @@ class ConnectionLimitsTest {
             RawClient client = node.client();
             roundTrip(client);
             client.sendHex("00000064");
-            TestNode.await("the size prefix has arrived", () -> node.server.requestMemoryUsedBytes() > 0);
+            TestNode.await(
+                    "the size prefix has arrived", () -> node.server.requestMemoryUsedBytes() > 0);
             int seconds = 0;
             while (node.closed(CloseReason.TOO_SLOW) == 0) {
                 client.send(new byte[1]);
@@ -81,7 +82,9 @@ class ConnectionLimitsTest {
 
     @Test
     void connectionsAboveLimitWaitForFreeSlot() throws IOException {
-        var limits = new ConnectionLimits(2, UNLIMITED, Map.of(), UNLIMITED, UNLIMITED, Map.of(), Map.of());
+        var limits =
+                new ConnectionLimits(
+                        2, UNLIMITED, Map.of(), UNLIMITED, UNLIMITED, Map.of(), Map.of());
         try (var node = new TestNode(NetworkConfig.defaults(), limits, METADATA)) {
             RawClient first = node.client();
             RawClient second = node.client();
@@ -100,7 +103,9 @@ class ConnectionLimitsTest {
 
     @Test
     void interBrokerConnectionEvictsLongestIdleClient() throws IOException {
-        var limits = new ConnectionLimits(2, UNLIMITED, Map.of(), UNLIMITED, UNLIMITED, Map.of(), Map.of());
+        var limits =
+                new ConnectionLimits(
+                        2, UNLIMITED, Map.of(), UNLIMITED, UNLIMITED, Map.of(), Map.of());
         try (var node = new TestNode(NetworkConfig.defaults(), limits, METADATA)) {
             RawClient older = node.client();
             roundTrip(older);
@@ -118,7 +123,9 @@ class ConnectionLimitsTest {
 
     @Test
     void clientsDoNotDisplaceControllerConnections() throws IOException {
-        var limits = new ConnectionLimits(1, UNLIMITED, Map.of(), UNLIMITED, UNLIMITED, Map.of(), Map.of());
+        var limits =
+                new ConnectionLimits(
+                        1, UNLIMITED, Map.of(), UNLIMITED, UNLIMITED, Map.of(), Map.of());
         try (var node = new TestNode(NetworkConfig.defaults(), limits, METADATA)) {
             RawClient controller = node.client("CONTROLLER");
             controllerRoundTrip(controller);
@@ -160,7 +167,9 @@ class ConnectionLimitsTest {
     @Test
     void enforcesPerAddressLimit() throws IOException {
         InetAddress here = InetAddress.getByName("127.0.0.1");
-        var limits = new ConnectionLimits(UNLIMITED, 0, Map.of(here, 2), UNLIMITED, UNLIMITED, Map.of(), Map.of());
+        var limits =
+                new ConnectionLimits(
+                        UNLIMITED, 0, Map.of(here, 2), UNLIMITED, UNLIMITED, Map.of(), Map.of());
         try (var node = new TestNode(NetworkConfig.defaults(), limits, METADATA)) {
             RawClient first = node.client();
             roundTrip(first);
@@ -176,7 +185,9 @@ class ConnectionLimitsTest {
 
     @Test
     void closesConnectionsAbovePerAddressRate() throws IOException {
-        var limits = new ConnectionLimits(UNLIMITED, UNLIMITED, Map.of(), UNLIMITED, 2, Map.of(), Map.of());
+        var limits =
+                new ConnectionLimits(
+                        UNLIMITED, UNLIMITED, Map.of(), UNLIMITED, 2, Map.of(), Map.of());
         try (var node = new TestNode(NetworkConfig.defaults(), limits, METADATA)) {
             roundTrip(node.client());
             roundTrip(node.client());
@@ -189,7 +200,9 @@ class ConnectionLimitsTest {
 
     @Test
     void delaysAcceptToEnforceCreationRate() throws IOException {
-        var limits = new ConnectionLimits(UNLIMITED, UNLIMITED, Map.of(), 2, UNLIMITED, Map.of(), Map.of());
+        var limits =
+                new ConnectionLimits(
+                        UNLIMITED, UNLIMITED, Map.of(), 2, UNLIMITED, Map.of(), Map.of());
         try (var node = new TestNode(NetworkConfig.defaults(), limits, METADATA)) {
             roundTrip(node.client());
             roundTrip(node.client());

@@ -7,8 +7,8 @@ import dev.odradek.base.task.BlockingCall;
 import dev.odradek.base.task.LoopThread;
 import dev.odradek.broker.dispatch.Responder;
 import dev.odradek.broker.net.RawClient;
-import dev.odradek.broker.net.TestNode;
 import dev.odradek.broker.net.StubHandler;
+import dev.odradek.broker.net.TestNode;
 import dev.odradek.wire.message.Apis;
 import dev.odradek.wire.message.ListOffsetsRequest;
 import dev.odradek.wire.message.ListOffsetsResponse;
@@ -100,8 +100,7 @@ class DetachingLoopTest {
 
     @ParameterizedTest
     @MethodSource("transports")
-    void substitutesRunLoopUntilOriginalThreadReturns(IoHandlerFactory io)
-            throws Exception {
+    void substitutesRunLoopUntilOriginalThreadReturns(IoHandlerFactory io) throws Exception {
         DetachingLoop loop = loop(io);
         Thread home = threadOf(loop);
 
@@ -124,8 +123,7 @@ class DetachingLoopTest {
 
     @ParameterizedTest
     @MethodSource("transports")
-    void shutdownCompletesWhenBlockedCallReturns(IoHandlerFactory io)
-            throws Exception {
+    void shutdownCompletesWhenBlockedCallReturns(IoHandlerFactory io) throws Exception {
         DetachingLoop loop = loop(io);
         Call call = start(loop);
         call.overdue.get(WAIT_SECONDS, SECONDS);

@@ -97,7 +97,8 @@ class SocketPeersTest {
     private Opened connect(String host, int port) {
         var recorded = new RecordingPeerEvents(loop());
         return new Opened(
-                node.server.peers().connect(new PeerAddress(host, port), loop(), recorded), recorded);
+                node.server.peers().connect(new PeerAddress(host, port), loop(), recorded),
+                recorded);
     }
 
     private void send(Opened opened, ByteBuf frame) {
@@ -114,7 +115,8 @@ class SocketPeersTest {
                 send(opened, Unpooled.wrappedBuffer(request, 4, request.length - 4));
             }
 
-            TestNode.await("three responses have arrived", () -> opened.recorded().frames.size() == 3);
+            TestNode.await(
+                    "three responses have arrived", () -> opened.recorded().frames.size() == 3);
 
             assertThat(opened.recorded().events.getFirst()).isEqualTo("open");
             assertThat(opened.recorded().frames)
@@ -140,7 +142,8 @@ class SocketPeersTest {
                                 ByteBufUtil.getBytes(
                                         Unpooled.buffer().writeInt(LARGE_BYTES).writeBytes(large)));
             }
-            TestNode.await("two responses have arrived", () -> opened.recorded().frames.size() == 2);
+            TestNode.await(
+                    "two responses have arrived", () -> opened.recorded().frames.size() == 2);
 
             assertThat(Arrays.equals(received, large)).isTrue();
             assertThat(opened.recorded().frames).allMatch(frame -> Arrays.equals(frame, large));
@@ -173,7 +176,8 @@ class SocketPeersTest {
         var opened = connect("127.0.0.1", other.getLocalPort());
 
         try (Socket remote = other.accept()) {
-            remote.getOutputStream().write(new byte[] {0, 0, 0, 1, 9, -1, -1, -1, -1, 0, 0, 0, 1, 9});
+            remote.getOutputStream()
+                    .write(new byte[] {0, 0, 0, 1, 9, -1, -1, -1, -1, 0, 0, 0, 1, 9});
 
             opened.recorded().await("RESET");
             assertThat(opened.recorded().events).containsExactly("open", "frame of 1", "RESET");
@@ -189,7 +193,8 @@ class SocketPeersTest {
             remote.getOutputStream().write(new byte[] {0x3F, 0, 0, 0, 1});
             opened.recorded().await("open");
             TestNode.await(
-                    "the start of the frame has arrived", () -> node.allocator.metric().usedDirectMemory() > 0);
+                    "the start of the frame has arrived",
+                    () -> node.allocator.metric().usedDirectMemory() > 0);
 
             assertThat(node.allocator.metric().usedDirectMemory()).isLessThan(1024 * 1024);
         }

@@ -41,7 +41,8 @@ class AlertMappingTrustManagerTest {
                 .isInstanceOfSatisfying(
                         OpenSslCertificateException.class,
                         trustFailure ->
-                                assertThat(trustFailure.errorCode()).isEqualTo(SUBJECT_ISSUER_MISMATCH));
+                                assertThat(trustFailure.errorCode())
+                                        .isEqualTo(SUBJECT_ISSUER_MISMATCH));
     }
 
     @Test

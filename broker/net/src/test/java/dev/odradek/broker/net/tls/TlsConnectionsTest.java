@@ -15,8 +15,8 @@ import dev.odradek.broker.dispatch.CloseReason;
 import dev.odradek.broker.dispatch.ListenerRole;
 import dev.odradek.broker.net.NetworkConfig;
 import dev.odradek.broker.net.RawClient;
-import dev.odradek.broker.net.TestNode;
 import dev.odradek.broker.net.StubHandler;
+import dev.odradek.broker.net.TestNode;
 import dev.odradek.broker.net.listener.ConnectionLimits;
 import dev.odradek.broker.net.listener.ListenerBinding;
 import dev.odradek.broker.security.tls.TestAuthority;
@@ -240,7 +240,8 @@ class TlsConnectionsTest {
         assertRejected(client(new TestAuthority("CN=Somebody").issue("CN=Alice,O=x")), protocol);
         assertRejected(client(authority.issue("O=nameless")), protocol);
         assertThat(principal).hasValue("");
-        TestNode.await("all failures are counted", () -> node.closed(CloseReason.AUTHENTICATION) == 3);
+        TestNode.await(
+                "all failures are counted", () -> node.closed(CloseReason.AUTHENTICATION) == 3);
     }
 
     private void assertRejected(SSLContext context, String protocol) throws IOException {
@@ -271,7 +272,8 @@ class TlsConnectionsTest {
             client.send(bytes);
             assertThat(client.endsWithin(1_000)).isTrue();
         }
-        TestNode.await("all failures are counted", () -> node.closed(CloseReason.AUTHENTICATION) == 3);
+        TestNode.await(
+                "all failures are counted", () -> node.closed(CloseReason.AUTHENTICATION) == 3);
     }
 
     private static final class RecordingPeerEvents implements PeerEvents {
@@ -297,10 +299,13 @@ class TlsConnectionsTest {
         var peers = node.server.peers(engines);
         TaskQueue loop = peers.loops().getLast();
         var recorded = new RecordingPeerEvents();
-        var connection = peers.connect(new PeerAddress(host, node.server.port("SSL")), loop, recorded);
+        var connection =
+                peers.connect(new PeerAddress(host, node.server.port("SSL")), loop, recorded);
         byte[] request = RawClient.frame(Apis.API_VERSIONS, 0, 5, new ApiVersionsRequest());
         loop.execute(() -> connection.send(Unpooled.wrappedBuffer(request, 4, request.length - 4)));
-        TestNode.await("a response or a disconnect follows " + recorded.events, () -> recorded.events.size() >= 2);
+        TestNode.await(
+                "a response or a disconnect follows " + recorded.events,
+                () -> recorded.events.size() >= 2);
         loop.execute(connection::close);
         return recorded;
     }
@@ -320,6 +325,7 @@ class TlsConnectionsTest {
 
         assertThat(sendToPeer(engines(), "localhost").events).containsExactly("open", "RESET");
         TlsEngines withoutHostnameCheck = engines("ssl.endpoint.identification.algorithm", "");
-        assertThat(sendToPeer(withoutHostnameCheck, "localhost").events).containsExactly("open", "frame 5");
+        assertThat(sendToPeer(withoutHostnameCheck, "localhost").events)
+                .containsExactly("open", "frame 5");
     }
 }

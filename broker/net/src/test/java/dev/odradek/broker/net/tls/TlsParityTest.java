@@ -142,7 +142,8 @@ class TlsParityTest {
     @Test
     void neitherEngineReachesAnUntrustedNode() throws Exception {
         try (var ordinary = TlsParity.of(authority, TestKey.P_256, "none");
-                var untrusted = TlsParity.of(new TestAuthority("CN=Other"), TestKey.P_256, "none")) {
+                var untrusted =
+                        TlsParity.of(new TestAuthority("CN=Other"), TestKey.P_256, "none")) {
             for (int attempt = 0; attempt < 3; attempt++) {
                 assertThat(ordinary.listener.reaches(untrusted.listener)).isFalse();
             }

@@ -102,7 +102,8 @@ class KafkaReportersTest {
 
         @Override
         public void reconfigure(Map<String, ?> configs) {
-            EVENTS.add(getClass().getSimpleName() + " reconfigured with " + configs.get("my.words"));
+            EVENTS.add(
+                    getClass().getSimpleName() + " reconfigured with " + configs.get("my.words"));
         }
 
         @Override
@@ -127,7 +128,9 @@ class KafkaReportersTest {
         @Override
         public void init(VerifiableProperties settings) {
             EVENTS.add(
-                    "Older polls every " + settings.getProperty("kafka.metrics.polling.interval.secs") + " s");
+                    "Older polls every "
+                            + settings.getProperty("kafka.metrics.polling.interval.secs")
+                            + " s");
         }
     }
 
@@ -299,7 +302,9 @@ class KafkaReportersTest {
                     }
                 };
         var busyAdapters = new KafkaAdapters();
-        busyAdapters.reporters(new ReportedNode("c1", metrics, clock, tasks.queue("other", 10), busyTasks))
+        busyAdapters
+                .reporters(
+                        new ReportedNode("c1", metrics, clock, tasks.queue("other", 10), busyTasks))
                 .start(reporters(RecordingReporter.class));
 
         busy.set(true);
@@ -336,7 +341,8 @@ class KafkaReportersTest {
                         "my.words",
                         "hello"));
         tasks.runForMs(2_000);
-        assertThat(EVENTS).containsExactly("RecordingReporter reconfigured with hello", "Another started");
+        assertThat(EVENTS)
+                .containsExactly("RecordingReporter reconfigured with hello", "Another started");
         assertThat(known(Another.class)).isEqualTo(known(RecordingReporter.class)).hasSize(1);
 
         EVENTS.clear();

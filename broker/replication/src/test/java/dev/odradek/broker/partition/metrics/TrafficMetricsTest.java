@@ -101,7 +101,9 @@ final class TrafficMetricsTest {
         assertThat(reader.count(ALL + "InvalidMessageCrcRecordsPerSec")).isEqualTo(1L);
         assertThat(reader.count(ALL + "InvalidOffsetOrSequenceRecordsPerSec")).isEqualTo(1L);
         assertThat(count("TotalProduceRequestsPerSec")).isEqualTo(2);
-        assertThat(count("FailedProduceRequestsPerSec")).as("excludes the corrupt batch").isEqualTo(1);
+        assertThat(count("FailedProduceRequestsPerSec"))
+                .as("excludes the corrupt batch")
+                .isEqualTo(1);
         assertThat(reader.count(ALL + "MessagesInPerSec")).isEqualTo(0L);
     }
 

@@ -164,7 +164,8 @@ class TransactionalProduceTest {
         "12, UNKNOWN_SERVER_ERROR, NOT_ENOUGH_REPLICAS",
         "9, CONCURRENT_TRANSACTIONS, NOT_ENOUGH_REPLICAS"
     })
-    void doesNotAppendWhenCoordinatorRejects(int version, ErrorCode coordinatorError, ErrorCode clientError) {
+    void doesNotAppendWhenCoordinatorRejects(
+            int version, ErrorCode coordinatorError, ErrorCode clientError) {
         var reply = send(version, 0, 0);
 
         respond(coordinatorError);

@@ -85,7 +85,10 @@ class DelegationTokenHandlersTest {
     }
 
     private DescribeDelegationTokenResponse describe(
-            Principal principal, int version, @Nullable TokenSecret secret, String @Nullable ... owners) {
+            Principal principal,
+            int version,
+            @Nullable TokenSecret secret,
+            String @Nullable ... owners) {
         var request = new DescribeDelegationTokenRequest().owners(null);
         if (owners != null) {
             request.owners(new ArrayList<>());

@@ -190,6 +190,7 @@ class DescribeShareGroupOffsetsHandlerTest {
     void returnsUnsupportedVersionIfShareGroupsAreDisabled() {
         isEnabled = false;
 
-        assertThat(ErrorCode.of(describe(null).errorCode())).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+        assertThat(ErrorCode.of(describe(null).errorCode()))
+                .isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
     }
 }

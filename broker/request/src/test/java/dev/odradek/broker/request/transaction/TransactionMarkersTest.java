@@ -221,9 +221,17 @@ class TransactionMarkersTest {
                 .containsExactly(ErrorCode.INVALID_PRODUCER_EPOCH);
         // With transaction version 2, a marker carries the next producer epoch.
         begin(PRODUCER, 3);
-        assertThat(errors(write(marker(PRODUCER, 3, true, partition(0)).transactionVersion((byte) 2))))
+        assertThat(
+                        errors(
+                                write(
+                                        marker(PRODUCER, 3, true, partition(0))
+                                                .transactionVersion((byte) 2))))
                 .containsExactly(ErrorCode.INVALID_PRODUCER_EPOCH);
-        assertThat(errors(write(marker(PRODUCER, 4, true, partition(0)).transactionVersion((byte) 2))))
+        assertThat(
+                        errors(
+                                write(
+                                        marker(PRODUCER, 4, true, partition(0))
+                                                .transactionVersion((byte) 2))))
                 .containsExactly(ErrorCode.NONE);
     }
 
@@ -243,7 +251,8 @@ class TransactionMarkersTest {
         assertThat(errors(again)).containsExactly(ErrorCode.NONE);
     }
 
-    private CapturingResponder<TxnOffsetCommitResponse> commit(int version, int epoch, long offset) {
+    private CapturingResponder<TxnOffsetCommitResponse> commit(
+            int version, int epoch, long offset) {
         var request =
                 new TxnOffsetCommitRequest()
                         .transactionalId("payments")
@@ -267,7 +276,8 @@ class TransactionMarkersTest {
         tasks.runDue();
     }
 
-    private static ErrorCode error(CapturingResponder<TxnOffsetCommitResponse> reply, String topic) {
+    private static ErrorCode error(
+            CapturingResponder<TxnOffsetCommitResponse> reply, String topic) {
         return reply.get().topics().stream()
                 .filter(each -> each.name().equals(topic))
                 .map(each -> ErrorCode.of(each.partitions().getFirst().errorCode()))
@@ -344,7 +354,8 @@ class TransactionMarkersTest {
     @Test
     void failedRequestReturnsRetriableError() {
         var request =
-                new WriteTxnMarkersRequest().markers(List.of(marker(PRODUCER, 0, true, partition(0))));
+                new WriteTxnMarkersRequest()
+                        .markers(List.of(marker(PRODUCER, 0, true, partition(0))));
 
         var failure = markers.failure(request, (short) 2);
 

@@ -52,8 +52,7 @@ final class RecordRules {
                                 checked.topicName(PRODUCE_IDS_SINCE, topic.topicId(), topic.name()),
                         ProduceResponse::responses));
         // A fetch session reads partitions that its request does not name, so FetchAccess checks
-        // each
-        // partition when it is read.
+        // each partition when it is read.
         table.broker(
                 Apis.FETCH,
                 when("consumer", elsewhere(READ, TOPIC, Effect.EACH)),

@@ -202,7 +202,7 @@ public record TlsSettings(BrokerConfig config, String listener) {
         } catch (GeneralSecurityException _) {
             throw invalid(
                     SslSettings.SSL_PROTOCOL,
-                    "this JVM does not support the protocol; the common value is" + " TLSv1.3");
+                    "this JVM does not support the protocol; the common value is TLSv1.3");
         }
     }
 

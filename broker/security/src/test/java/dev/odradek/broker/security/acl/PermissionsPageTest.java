@@ -2,9 +2,9 @@ package dev.odradek.broker.security.acl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.odradek.metadata.ResourceType;
-import dev.odradek.metadata.AclOperation;
 import dev.odradek.broker.dispatch.ListenerRole;
+import dev.odradek.metadata.AclOperation;
+import dev.odradek.metadata.ResourceType;
 import dev.odradek.wire.ApiKey;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -72,7 +72,9 @@ class StandardAuthorizerAgreesWithKafkaTest {
             }
         }
 
-        assertThat(allowed).as("both allowed and denied decisions").isBetween(queries / 10, queries * 9 / 10);
+        assertThat(allowed)
+                .as("both allowed and denied decisions")
+                .isBetween(queries / 10, queries * 9 / 10);
     }
 
     private static <T> T oneOf(List<T> all, Random random) {
@@ -207,7 +209,9 @@ class StandardAuthorizerAgreesWithKafkaTest {
                             theirs.authorize(context, List.of(toKafka)).getFirst()
                                     == AuthorizationResult.ALLOWED);
             assertThat(ours.allowsAny(client, action.operation(), action.resource()))
-                    .as("seed %d: %s any resource for %s with ACLs %s", seed, client, action, entries.values())
+                    .as(
+                            "seed %d: %s any resource for %s with ACLs %s",
+                            seed, client, action, entries.values())
                     .isEqualTo(
                             theirs.authorizeByResourceType(context, operation, type)
                                     == AuthorizationResult.ALLOWED);

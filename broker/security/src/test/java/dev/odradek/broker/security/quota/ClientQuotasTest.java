@@ -72,7 +72,9 @@ class ClientQuotasTest {
     /// Produces indefinitely, honoring the throttle time of each response.
     private void produceContinuously(String clientId) {
         bytes += BATCH_BYTES;
-        clients.schedule(ROUND_TRIP_MS + produce(clientId, BATCH_BYTES), () -> produceContinuously(clientId));
+        clients.schedule(
+                ROUND_TRIP_MS + produce(clientId, BATCH_BYTES),
+                () -> produceContinuously(clientId));
     }
 
     private void fetchContinuously(String clientId, int batchBytes) {
@@ -94,7 +96,8 @@ class ClientQuotasTest {
         var topic = new ShareFetchResponse.ShareFetchableTopicResponse();
         topic.partitions().add(new ShareFetchResponse.PartitionData().records(records));
         var response = new ShareFetchResponse().responses(List.of(topic));
-        clients.schedule(ROUND_TRIP_MS + charge.completed(response), () -> shareFetchContinuously(clientId));
+        clients.schedule(
+                ROUND_TRIP_MS + charge.completed(response), () -> shareFetchContinuously(clientId));
     }
 
     @Test

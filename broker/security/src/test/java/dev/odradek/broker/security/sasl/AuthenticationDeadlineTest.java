@@ -14,7 +14,8 @@ class AuthenticationDeadlineTest {
 
     @Test
     void excludesPausedTimeFromDeadline() {
-        var deadline = new AuthenticationDeadline(tasks.queue("loop", 1), clock, 30, () -> expirations++);
+        var deadline =
+                new AuthenticationDeadline(tasks.queue("loop", 1), clock, 30, () -> expirations++);
         deadline.resume();
         tasks.runForMs(10);
         deadline.resume();

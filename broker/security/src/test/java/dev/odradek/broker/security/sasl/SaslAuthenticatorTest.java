@@ -271,7 +271,10 @@ class SaslAuthenticatorTest {
         tasks.runForMs(DELAY_MS);
 
         assertThat(slot.hasNoResponse).isTrue();
-        assertThat(events).singleElement().asString().startsWith("rejected: PLAIN authentication failed");
+        assertThat(events)
+                .singleElement()
+                .asString()
+                .startsWith("rejected: PLAIN authentication failed");
     }
 
     @Test
@@ -289,7 +292,9 @@ class SaslAuthenticatorTest {
         assertThat(rejected.errorMessage())
                 .isEqualTo("Authentication failed: Invalid username or password");
         assertThat(events)
-                .containsExactly("rejected: PLAIN authentication failed: invalid password for user" + " \"alice\"");
+                .containsExactly(
+                        "rejected: PLAIN authentication failed: invalid password for user"
+                                + " \"alice\"");
         assertThat(connection.principal()).isEqualTo(Principal.ANONYMOUS);
     }
 
@@ -406,7 +411,8 @@ class SaslAuthenticatorTest {
         authenticate("\0alice\0wrong");
 
         assertThat(reported)
-                .containsExactly(mechanism + " authentication failed: invalid password for user \"alice\"");
+                .containsExactly(
+                        mechanism + " authentication failed: invalid password for user \"alice\"");
         assertThat(events).isEmpty();
     }
 
@@ -516,7 +522,9 @@ class SaslAuthenticatorTest {
             authenticate(ALICE);
             assertThat(sendMetadata().isIntercepted).isFalse();
         }
-        assertThat(handshake(1, "PLAIN").isIntercepted).as("a handshake within a second of the last one").isFalse();
+        assertThat(handshake(1, "PLAIN").isIntercepted)
+                .as("a handshake within a second of the last one")
+                .isFalse();
     }
 
     @Test

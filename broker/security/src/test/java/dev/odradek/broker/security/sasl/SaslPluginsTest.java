@@ -89,7 +89,11 @@ class SaslPluginsTest {
 
     @Test
     void leavesCustomTlsEnginesToKafka() {
-        assertThat(delegated(plugins("OAUTHBEARER", "ssl.engine.factory.class=com.example.Engines")))
+        assertThat(
+                        delegated(
+                                plugins(
+                                        "OAUTHBEARER",
+                                        "ssl.engine.factory.class=com.example.Engines")))
                 .isEqualTo("server client");
     }
 

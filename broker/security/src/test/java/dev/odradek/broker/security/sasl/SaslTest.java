@@ -200,7 +200,8 @@ class SaslTest {
         String own = enabledMechanism("PLAIN").workers().name();
 
         settings.put(
-                LISTENER_PREFIX + "plain.sasl.server.callback.handler.class", "com.example.Handler");
+                LISTENER_PREFIX + "plain.sasl.server.callback.handler.class",
+                "com.example.Handler");
         assertThat(enabledMechanism("PLAIN").workers().name()).isNotEqualTo(own);
 
         settings.clear();

@@ -71,7 +71,9 @@ class PrincipalMappingTest {
     void principalNamesMatchKafka(String rules) {
         var mapping = new PrincipalMapping(rules);
         for (String subject : SUBJECTS) {
-            assertThat(mapping.name(subject)).as(subject).isEqualTo(kafkaPrincipalName(rules, subject));
+            assertThat(mapping.name(subject))
+                    .as(subject)
+                    .isEqualTo(kafkaPrincipalName(rules, subject));
         }
     }
 
@@ -87,7 +89,9 @@ class PrincipalMappingTest {
             }
             String rules = text.toString();
             PrincipalMapping mapping = accepted(rules);
-            assertThat(mapping != null).as("seed %d: %s", seed, rules).isEqualTo(kafkaAccepts(rules));
+            assertThat(mapping != null)
+                    .as("seed %d: %s", seed, rules)
+                    .isEqualTo(kafkaAccepts(rules));
             for (String subject : SUBJECTS) {
                 String name = mapping == null ? null : kafkaPrincipalName(rules, subject);
                 // Kafka throws for some references to nonexistent groups.

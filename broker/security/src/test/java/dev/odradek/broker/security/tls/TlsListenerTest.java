@@ -39,9 +39,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests the loading of each store type, the errors for invalid stores, and reloading at run time.
 class TlsListenerTest {
     private static final String SECRET = "open sesame";
-    private static final TlsCredentials.Use SERVER_ONLY = new TlsCredentials.Use(true, false, false);
-    private static final TlsCredentials.Use INTER_BROKER =
-            new TlsCredentials.Use(true, true, true);
+    private static final TlsCredentials.Use SERVER_ONLY =
+            new TlsCredentials.Use(true, false, false);
+    private static final TlsCredentials.Use INTER_BROKER = new TlsCredentials.Use(true, true, true);
 
     private final TestAuthority authority = new TestAuthority("CN=Authority");
     private final TestAuthority.Issued node = authority.issue("CN=node1,O=Odradek");
@@ -232,7 +232,8 @@ class TlsListenerTest {
     @Test
     void reportsStoreErrorsInOneLine() throws IOException {
         assertRejected(Map.of(), "ssl.keystore.location", "it is not set");
-        assertRejected(stores("JKS"), "ssl.keystore.location=" + file("node"), "the file does not exist");
+        assertRejected(
+                stores("JKS"), "ssl.keystore.location=" + file("node"), "the file does not exist");
         Map<String, String> ssl = writeStores("PKCS12");
         ssl.put("ssl.keystore.password", "wrong");
         assertRejected(ssl, "ssl.keystore.location", "ssl.keystore.password is incorrect");
@@ -273,7 +274,8 @@ class TlsListenerTest {
         Map<String, String> without =
                 inlinePem(node.keyPem(), node.certificatePem(), authority.pem());
         without.remove("ssl.keystore.certificate.chain");
-        assertRejected(without, "ssl.keystore.key", "ssl.keystore.certificate.chain must also be set");
+        assertRejected(
+                without, "ssl.keystore.key", "ssl.keystore.certificate.chain must also be set");
     }
 
     @Test
@@ -367,7 +369,9 @@ class TlsListenerTest {
         ssl.put("listener.name.ssl.ssl.keystore.location", file("own").toString());
 
         assertRejected(
-                ssl, "listener.name.ssl.ssl.keystore.location=" + file("own"), "the file does not exist");
+                ssl,
+                "listener.name.ssl.ssl.keystore.location=" + file("own"),
+                "the file does not exist");
 
         TestAuthority.Issued own = authority.issue("CN=own");
         own.write(file("own"), "PKCS12", SECRET);

@@ -112,7 +112,8 @@ class GssapiSetupTest {
         assertSetupFails()
                 .hasMessageContaining("Listener CLIENTS with GSSAPI failed to log in to Kerberos")
                 .hasMessageContaining("as kafka/node1@HOME")
-                .hasMessageContaining("the keytab " + directory.resolve("node.keytab") + " does not exist")
+                .hasMessageContaining(
+                        "the keytab " + directory.resolve("node.keytab") + " does not exist")
                 .hasMessageContaining("correct the keyTab option");
     }
 
@@ -132,7 +133,8 @@ class GssapiSetupTest {
     @Test
     void loginModuleRequiresKeytabOrTicketCache() {
         options.keySet().removeAll(List.of("useKeyTab", "storeKey", "keyTab", "isInitiator"));
-        assertSetupFails().hasMessageContaining("neither useKeyTab=true nor useTicketCache=true: add one");
+        assertSetupFails()
+                .hasMessageContaining("neither useKeyTab=true nor useTicketCache=true: add one");
 
         options.put("useTicketCache", "true");
         options.put("ticketCache", directory.resolve("cache").toString());
@@ -143,12 +145,17 @@ class GssapiSetupTest {
     void rejectsMissingOrUnreadableKerberosConfig() throws IOException {
         System.setProperty(CONF, directory.resolve("none.conf").toString());
         assertSetupFails()
-                .hasMessageContaining("The Kerberos configuration file " + directory.resolve("none.conf") + " does not exist")
+                .hasMessageContaining(
+                        "The Kerberos configuration file "
+                                + directory.resolve("none.conf")
+                                + " does not exist")
                 .hasMessageContaining("correct the system property " + CONF);
 
         System.setProperty(CONF, Files.createDirectory(directory.resolve("folder")).toString());
         assertSetupFails()
-                .hasMessageContaining("Failed to read the Kerberos configuration file " + directory.resolve("folder"))
+                .hasMessageContaining(
+                        "Failed to read the Kerberos configuration file "
+                                + directory.resolve("folder"))
                 .hasMessageContaining("make it readable by the user that runs this node");
     }
 }

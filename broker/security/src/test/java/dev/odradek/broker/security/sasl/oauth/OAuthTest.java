@@ -186,7 +186,9 @@ class OAuthTest {
                 other.substring(0, other.lastIndexOf('.'))
                         + genuine.substring(genuine.lastIndexOf('.'));
 
-        assertThat(outcome(server(), forged)).startsWith(INVALID_TOKEN).contains("signature is invalid");
+        assertThat(outcome(server(), forged))
+                .startsWith(INVALID_TOKEN)
+                .contains("signature is invalid");
         for (String algorithm : new String[] {"none", "HS256", "ES256"}) {
             assertThat(outcome(server(), signed(algorithm, "rsa", CLAIMS)))
                     .as(algorithm)
@@ -240,7 +242,9 @@ class OAuthTest {
         assertThat(outcome(server, token)).isEqualTo("User:alice");
 
         Files.writeString(file, "no keys");
-        assertThat(outcome(server, token)).as("the previous keys stay in effect").isEqualTo("User:alice");
+        assertThat(outcome(server, token))
+                .as("the previous keys stay in effect")
+                .isEqualTo("User:alice");
     }
 
     @Test

@@ -11,8 +11,8 @@ import dev.odradek.broker.peer.PeerAuthenticator.Step;
 import dev.odradek.broker.security.sasl.SaslNode;
 import dev.odradek.broker.security.sasl.mechanism.ClientMechanism;
 import dev.odradek.broker.security.sasl.mechanism.JaasEntry;
-import dev.odradek.broker.security.sasl.oauth.TokenProvider.Response;
 import dev.odradek.broker.security.sasl.oauth.TokenProvider.Request;
+import dev.odradek.broker.security.sasl.oauth.TokenProvider.Response;
 import dev.odradek.sim.SimClock;
 import dev.odradek.sim.SimTasks;
 import java.io.IOException;
@@ -199,7 +199,8 @@ class TokenSetupTest {
     private void assertNoToken(ClientMechanism client, String... fragments) {
         assertThat(authenticate(client))
                 .isInstanceOfSatisfying(
-                        Step.Fail.class, failure -> assertThat(failure.reason()).contains(fragments));
+                        Step.Fail.class,
+                        failure -> assertThat(failure.reason()).contains(fragments));
     }
 
     @Test

@@ -72,7 +72,8 @@ class DelegationTokenCredentialsTest {
     private static Outcome authenticate(
             ScramServer server, ScramMechanism mechanism, String password, String tokenAuth)
             throws Exception {
-        var client = new ScramSaslClient(toKafka(mechanism), credentialsHandler(password, tokenAuth));
+        var client =
+                new ScramSaslClient(toKafka(mechanism), credentialsHandler(password, tokenAuth));
         ServerExchange exchange = server.begin();
         Outcome outcome = exchange.next(client.evaluateChallenge(new byte[0]));
         while (outcome instanceof Challenge(byte[] token)) {

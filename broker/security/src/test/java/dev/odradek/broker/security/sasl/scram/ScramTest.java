@@ -234,7 +234,8 @@ class ScramTest {
                             Map.of(),
                             callbacks -> {
                                 if (((NameCallback) callbacks[0]).getDefaultName().equals(name)) {
-                                    ((ScramCredentialCallback) callbacks[1]).scramCredential(credential);
+                                    ((ScramCredentialCallback) callbacks[1])
+                                            .scramCredential(credential);
                                 }
                             });
             ClientMechanism.Exchange client =
