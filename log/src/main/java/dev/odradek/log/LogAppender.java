@@ -67,8 +67,8 @@ final class LogAppender {
                             original.timestampMs(),
                             state.startOffset);
                 }
-                case ProducerDecision.Rejected(var refusal) -> {
-                    return new AppendOutcome.Rejected(refusal.error(), refusal.detail());
+                case ProducerDecision.Rejected(var rejection) -> {
+                    return new AppendOutcome.Rejected(rejection.error(), rejection.detail());
                 }
             }
         }

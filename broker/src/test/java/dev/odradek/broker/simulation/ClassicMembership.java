@@ -73,7 +73,7 @@ final class ClassicMembership implements GroupMember.Membership {
 
     @Override
     public void leave() {
-        member.ask(
+        member.sendToCoordinator(
                 new CoordinatorCall<>(
                         Apis.LEAVE_GROUP,
                         () ->
@@ -87,7 +87,7 @@ final class ClassicMembership implements GroupMember.Membership {
     private void join() {
         member.revoke(member.held());
         generation = NO_GENERATION;
-        member.ask(
+        member.sendToCoordinator(
                 new CoordinatorCall<>(
                         Apis.JOIN_GROUP, this::joinRequest, JoinGroupResponse::errorCode),
                 (error, response) -> {
@@ -135,7 +135,7 @@ final class ClassicMembership implements GroupMember.Membership {
     private void sync(JoinGroupResponse joined) {
         List<SyncGroupRequestAssignment> assignments =
                 isLeader && !joined.skipAssignment() ? assign(joined.members()) : List.of();
-        member.ask(
+        member.sendToCoordinator(
                 new CoordinatorCall<>(
                         Apis.SYNC_GROUP,
                         () -> {
@@ -205,7 +205,7 @@ final class ClassicMembership implements GroupMember.Membership {
     }
 
     private void heartbeat() {
-        member.ask(
+        member.sendToCoordinator(
                 new CoordinatorCall<>(
                         Apis.HEARTBEAT,
                         () -> {

@@ -131,7 +131,7 @@ final class GroupMember {
     }
 
     /// Sends a request to the coordinator, retrying until there is a final response.
-    <Q extends Message, R extends Message> void ask(
+    <Q extends Message, R extends Message> void sendToCoordinator(
             CoordinatorCall<Q, R> request, BiConsumer<ErrorCode, R> onResponse) {
         coordinators.send(
                 new Key(CoordinatorType.GROUP, groupId()),
@@ -196,7 +196,7 @@ final class GroupMember {
 
     private void fetchPosition(TopicPartition partition) {
         long before = history.committed(partition);
-        ask(
+        sendToCoordinator(
                 new CoordinatorCall<>(
                         Apis.OFFSET_FETCH, () -> offsetFetch(partition), GroupMember::errorOf),
                 (error, response) -> {
@@ -257,7 +257,7 @@ final class GroupMember {
         private final Map<TopicPartition, Long> before = new TreeMap<>();
 
         void send() {
-            ask(
+            sendToCoordinator(
                     new CoordinatorCall<>(Apis.OFFSET_COMMIT, this::request, Commit::errorOf),
                     (error, _) -> {
                         if (error == ErrorCode.NONE) {

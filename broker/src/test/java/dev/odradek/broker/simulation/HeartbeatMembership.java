@@ -58,7 +58,7 @@ final class HeartbeatMembership implements GroupMember.Membership {
     @Override
     public void leave() {
         epoch = LEAVING;
-        member.ask(
+        member.sendToCoordinator(
                 new CoordinatorCall<>(
                         Apis.CONSUMER_GROUP_HEARTBEAT,
                         this::baseRequest,
@@ -74,7 +74,7 @@ final class HeartbeatMembership implements GroupMember.Membership {
     }
 
     private void heartbeat() {
-        member.ask(
+        member.sendToCoordinator(
                 new CoordinatorCall<>(
                         Apis.CONSUMER_GROUP_HEARTBEAT,
                         this::request,

@@ -72,7 +72,7 @@ final class ShareMembership implements GroupMember.Membership {
     public void leave() {
         fetchers.values().forEach(ShareFetcher::leave);
         epoch = LEAVING;
-        member.ask(heartbeatRequest(), (_, _) -> {});
+        member.sendToCoordinator(heartbeatRequest(), (_, _) -> {});
     }
 
     private CoordinatorCall<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>
@@ -94,7 +94,7 @@ final class ShareMembership implements GroupMember.Membership {
     }
 
     private void heartbeat() {
-        member.ask(heartbeatRequest(), this::onResponse);
+        member.sendToCoordinator(heartbeatRequest(), this::onResponse);
     }
 
     private void onResponse(ErrorCode error, ShareGroupHeartbeatResponse response) {

@@ -94,7 +94,7 @@ final class StreamsMembership implements GroupMember.Membership {
     private void send(
             Supplier<StreamsGroupHeartbeatRequest> request,
             BiConsumer<ErrorCode, StreamsGroupHeartbeatResponse> onResponse) {
-        member.ask(
+        member.sendToCoordinator(
                 new CoordinatorCall<>(
                         Apis.STREAMS_GROUP_HEARTBEAT,
                         request,

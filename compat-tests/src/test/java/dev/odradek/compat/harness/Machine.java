@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /// A machine of its own as far as processes go, with somebody at its shell: scripts that stop every
 /// node find only those that were started here. Files and ports are those of the whole machine.
 public final class Machine implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     private final Child shell;
     private int typed;
@@ -41,7 +41,7 @@ public final class Machine implements AutoCloseable {
         Pattern end = Pattern.compile("\n?<command " + ++typed + " ended with (\\d+)>\n");
         shell.type("{\n" + commands + "\n} </dev/null");
         shell.type("printf '\\n<command " + typed + " ended with %s>\\n' $?");
-        shell.awaitOutput(commands, out -> end.matcher(out).find(from), PATIENCE);
+        shell.awaitOutput(commands, out -> end.matcher(out).find(from), TIMEOUT);
         String out = shell.out();
         Matcher found = end.matcher(out);
         if (!found.find(from)) {

@@ -188,8 +188,8 @@ public final class AddPartitionsToTxnSender {
         private static void onOutcome(
                 List<PendingRequest> sent, PeerOutcome<AddPartitionsToTxnResponse> outcome) {
             switch (outcome) {
-                case PeerOutcome.Responded<AddPartitionsToTxnResponse> answered ->
-                        complete(sent, answered.response());
+                case PeerOutcome.Responded<AddPartitionsToTxnResponse> responded ->
+                        complete(sent, responded.response());
                 // The coordinator does not support broker requests, so skip verification.
                 case PeerOutcome.Unsupported<AddPartitionsToTxnResponse> _ ->
                         sent.forEach(pending -> pending.onComplete().accept(Map.of()));

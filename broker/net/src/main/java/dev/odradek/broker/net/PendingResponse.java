@@ -282,8 +282,8 @@ final class PendingResponse implements ResponseSlot {
     }
 
     @Override
-    public void respond(OutgoingResponse answer) {
-        complete(new Outcome.Responded(answer));
+    public void respond(OutgoingResponse outgoing) {
+        complete(new Outcome.Responded(outgoing));
     }
 
     @Override

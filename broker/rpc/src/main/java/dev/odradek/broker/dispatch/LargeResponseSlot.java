@@ -33,9 +33,9 @@ final class LargeResponseSlot implements ResponseSlot {
     }
 
     @Override
-    public void respond(OutgoingResponse answer) {
-        answer.encodeAhead();
-        slot.respond(answer);
+    public void respond(OutgoingResponse response) {
+        response.encodeAhead();
+        slot.respond(response);
         finish();
     }
 

@@ -6,7 +6,7 @@ import dev.odradek.base.time.Clock;
 import java.util.PriorityQueue;
 
 /// Builds and encodes large responses on workers, a bounded number at a time. The others wait as
-/// requests, which take little memory. See [Reply#build].
+/// requests, which take little memory. See [Responder#build].
 ///
 /// Smaller responses overtake larger ones, but only those that have waited for less than ten
 /// seconds.

@@ -473,15 +473,15 @@ final class PipelinedChannel implements PeerChannel {
 
         @Override
         public <Q extends Message, R extends Message> void sendSasl(
-                Api<Q, R> api, Q request, Consumer<R> onAnswer) {
+                Api<Q, R> api, Q request, Consumer<R> onResult) {
             if (negotiated == null) {
                 return;
             }
             Consumer<PeerOutcome<R>> onDone =
                     outcome -> {
                         switch (outcome) {
-                            case PeerOutcome.Responded<R> answered ->
-                                    onAnswer.accept(answered.response());
+                            case PeerOutcome.Responded<R> responded ->
+                                    onResult.accept(responded.response());
                             case PeerOutcome.Unsupported<R> _ ->
                                     runIfOpen(() ->
                                             onAuthenticationFailed(

@@ -50,9 +50,9 @@ final class HandlerCall<R extends Message> implements ResponseSlot {
     }
 
     @Override
-    public void respond(OutgoingResponse answer) {
-        if (!pending.complete(() -> read(answer))) {
-            answer.discard(UnpooledByteBufAllocator.DEFAULT);
+    public void respond(OutgoingResponse outgoing) {
+        if (!pending.complete(() -> read(outgoing))) {
+            outgoing.discard(UnpooledByteBufAllocator.DEFAULT);
         }
     }
 
@@ -74,10 +74,10 @@ final class HandlerCall<R extends Message> implements ResponseSlot {
         pending.completeExceptionally(ConsoleException.of(error, message));
     }
 
-    private R read(OutgoingResponse answer) {
+    private R read(OutgoingResponse outgoing) {
         ByteBuf frame;
         try {
-            frame = InMemoryResponse.read(answer);
+            frame = InMemoryResponse.read(outgoing);
         } catch (IOException e) {
             throw ConsoleException.of(
                     ErrorCode.KAFKA_STORAGE_ERROR, "Could not read records: " + e.getMessage());

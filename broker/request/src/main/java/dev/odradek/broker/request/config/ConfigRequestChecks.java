@@ -95,8 +95,8 @@ final class ConfigRequestChecks {
         }
         return switch (outcome) {
             case ChangeOutcome.Accepted _ -> ApiError.NONE;
-            case ChangeOutcome.Rejected refused ->
-                    new ApiError(ErrorCode.of(refused.errorCode()), refused.message());
+            case ChangeOutcome.Rejected rejection ->
+                    new ApiError(ErrorCode.of(rejection.errorCode()), rejection.message());
         };
     }
 }

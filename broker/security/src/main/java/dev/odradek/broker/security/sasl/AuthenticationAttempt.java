@@ -95,8 +95,8 @@ final class AuthenticationAttempt {
             ResponseSlot slot,
             Consumer<ServerExchange.Outcome> onResult) {
         String failure =
-                result instanceof ServerExchange.Rejected refused
-                        ? refused.reason()
+                result instanceof ServerExchange.Rejected rejection
+                        ? rejection.reason()
                         : pendingFailure();
         if (connection.isOpen()) {
             isEvaluating = false;

@@ -97,8 +97,8 @@ public final class PasswordLogin {
         ServerExchange.Outcome result = exchange(connection, credentials);
         if (!(result instanceof ServerExchange.Accepted accepted)) {
             return new Rejected(
-                    result instanceof ServerExchange.Rejected refused
-                            ? refused.reason()
+                    result instanceof ServerExchange.Rejected rejection
+                            ? rejection.reason()
                             : "the SASL exchange did not complete");
         }
         Principal principal = accepted.principal();
