@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// A machine with one node of a cluster, installed as a page of the manual says it. Every other
-/// node is a service.
+/// A machine with one node of a cluster, installed as the manual describes. Nodes with even IDs run
+/// as systemd services.
 ///
-/// @param names what has another name here than on the page
+/// @param names replacements for the paths and addresses on the page
 public record Host(Member member, Machine machine, Map<String, String> names)
         implements AutoCloseable {
     private static final String UNIT =
@@ -29,9 +29,9 @@ public record Host(Member member, Machine machine, Map<String, String> names)
             TimeoutStopSec=6min
             """;
 
-    /// Stands in for systemd, which a test cannot run: it checks the unit with systemd's own tool,
-    /// starts the last command of unit and drop-ins, and wants the status after SIGTERM that the
-    /// unit calls a success.
+    /// A stand-in for systemd, which a test cannot run. It verifies the unit with
+    /// `systemd-analyze`, runs the last `ExecStart` of the unit and its drop-ins, and requires that
+    /// the exit status after SIGTERM is the unit's `SuccessExitStatus`.
     private static final String SYSTEMCTL =
             """
             systemctl() {
@@ -57,9 +57,9 @@ public record Host(Member member, Machine machine, Map<String, String> names)
             }
             """;
 
-    /// Installs both brokers on the machine of a node that was formatted; nothing is started.
+    /// Installs Kafka and Odradek on the machine of a formatted node, and starts neither.
     ///
-    /// @param brokers all their addresses
+    /// @param brokers the addresses of all brokers
     public static Host of(Member member, String brokers) throws IOException {
         Path home = member.node().directory();
         Requirement.program("systemd-analyze", "systemd");
@@ -83,7 +83,7 @@ public record Host(Member member, Machine machine, Map<String, String> names)
         return host;
     }
 
-    /// Kafka's script is not among its jars.
+    /// Returns a substitute for Kafka's start script, which is not published with its jars.
     private static String kafkaServerStart(Member member) {
         List<String> command = member.node().server(Kind.KAFKA);
         String java =
@@ -114,12 +114,12 @@ public record Host(Member member, Machine machine, Map<String, String> names)
         return here;
     }
 
-    /// Whether systemd starts its node.
+    /// Whether systemd starts this host's node.
     public boolean isService() {
         return member.id() % 2 == 0;
     }
 
-    /// As the node was started before anybody thought of Odradek; does not wait.
+    /// Starts the Kafka node that will be replaced, without waiting for it.
     public void startKafka() {
         follow(
                 List.of(
@@ -129,7 +129,7 @@ public record Host(Member member, Machine machine, Map<String, String> names)
                                         + " /etc/kafka/server.properties"));
     }
 
-    /// Does what blocks of a page say, see [Page#follow].
+    /// Runs command blocks of a page; see [Page#follow].
     public void follow(List<String> blocks) {
         blocks.forEach(block -> Page.follow(here(block), machine));
     }
@@ -141,10 +141,13 @@ public record Host(Member member, Machine machine, Map<String, String> names)
                         .formatted(line));
     }
 
-    /// Fails unless a node of that kind runs.
+    /// Asserts that exactly one node runs on this host, and that it is of the given kind.
     public void isServedBy(Kind kind) {
         String command = machine.type("pgrep -fa kafka.Kafka").output().strip();
-        assertThat(command).as("what runs on the machine of %s", this).isNotEmpty().hasLineCount(1);
+        assertThat(command)
+                .as("node processes on the machine of %s", this)
+                .isNotEmpty()
+                .hasLineCount(1);
         assertThat(command.contains("odradek.home")).as(command).isEqualTo(kind == Kind.ODRADEK);
     }
 

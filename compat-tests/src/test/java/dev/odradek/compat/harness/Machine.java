@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A machine of its own as far as processes go, with somebody at its shell: scripts that stop every
-/// node find only those that were started here. Files and ports are those of the whole machine.
+/// A shell in its own process namespace, so that scripts that stop every node find only the nodes
+/// that were started in it. Files and ports are shared with the real machine.
 public final class Machine implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
@@ -19,7 +19,7 @@ public final class Machine implements AutoCloseable {
         this.shell = shell;
     }
 
-    /// @param directory where the shell begins, and its output is kept
+    /// @param directory the shell's working directory, which also receives its output
     public static Machine start(Path directory, Map<String, String> environment) {
         Requirement.program("mount", "mount");
         var command = new ArrayList<>(Namespaces.processes(directory));
@@ -33,9 +33,9 @@ public final class Machine implements AutoCloseable {
         return machine;
     }
 
-    /// Types commands, which may set variables for those that follow, and waits for the last one.
+    /// Runs commands and waits for the last one. Variables that they set remain for later calls.
     ///
-    /// @return its exit status, and all that they printed
+    /// @return the exit status of the last command, and the output of all
     public StockTool.Result type(String commands) {
         int from = shell.out().length();
         Pattern end = Pattern.compile("\n?<command " + ++typed + " ended with (\\d+)>\n");
@@ -45,18 +45,19 @@ public final class Machine implements AutoCloseable {
         String out = shell.out();
         Matcher found = end.matcher(out);
         if (!found.find(from)) {
-            throw new AssertionError("the end of " + commands + " is gone\n" + shell.printed());
+            throw new AssertionError(
+                    "the end marker of " + commands + " is missing\n" + shell.printed());
         }
         return new StockTool.Result(
                 Integer.parseInt(found.group(1)), out.substring(from, found.start()));
     }
 
-    /// The same for commands of which each must succeed: the first that fails ends the shell.
+    /// Like [#type], but the first command that fails exits the shell and fails the test.
     public void succeeds(String commands) {
         type("set -e\n" + commands + "\nset +e");
     }
 
-    /// Ends all processes that were started here.
+    /// Stops all processes that were started in this shell.
     @Override
     public void close() {
         shell.close();

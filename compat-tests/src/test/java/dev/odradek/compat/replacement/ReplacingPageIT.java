@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// An operator replaces the nodes of a live Apache Kafka cluster as `docs/operating/replacing.md`
-/// says, and goes back: with the commands of the page, its paths and addresses apart. Each node has
-/// a machine and two log directories of its own, and every other one is a service.
+/// Replaces the nodes of a live Apache Kafka cluster and reverts to Kafka, with the commands of
+/// `docs/operating/replacing.md`. Only paths and addresses are substituted. Each node has its own
+/// machine and two log directories, and every other node is a systemd service.
 ///
-/// Stock clients live through all of it: producers, a reader, a classic consumer group, and one
-/// that makes topics and changes settings. The seed draws how the controllers know each other;
-/// `-Dodradek.compat.all=true` for each way, with controllers apart from brokers too.
+/// Stock clients run throughout: producers, a consumer, a classic consumer group, and an admin
+/// client that creates topics and changes configs. The seed selects static or dynamic voters;
+/// `-Dodradek.compat.all=true` runs every variant, also with separate controllers.
 @Tag("long")
 class ReplacingPageIT {
     private static final long SEED = Long.getLong("seed", 1);
@@ -43,7 +43,7 @@ class ReplacingPageIT {
 
     @ParameterizedTest
     @MethodSource("shapes")
-    void theCommandsOfThePageReplaceALiveClusterAndGoBack(Shape shape) throws IOException {
+    void replacesALiveClusterAndRevertsToKafka(Shape shape) throws IOException {
         System.out.println("replacing the nodes of " + shape + " with -Dseed=" + SEED);
         Page page = Page.read("operating/replacing.md");
         assertThat(page.headings())
@@ -76,7 +76,7 @@ class ReplacingPageIT {
                     traffic.finish()
                             .addTo(
                                     new Figures("replaced by the manual", shape.toString())
-                                            .row("topics made, settings changed", made))
+                                            .row("topics created, configs changed", made))
                             .print();
                 }
             }
@@ -85,8 +85,8 @@ class ReplacingPageIT {
         }
     }
 
-    /// As the page says it on the first machine; elsewhere, in a short run, the clients ask the
-    /// same for a tenth of the processor time.
+    /// Uses the page's commands on the first machine. In a short run, the other machines use the
+    /// admin client, which needs a tenth of the CPU time.
     private static void awaitCaughtUp(Host host, Kind kind, Page page, Traffic traffic) {
         if (ALL || host.member().id() == 1) {
             host.follow(page.blocks(WAIT));

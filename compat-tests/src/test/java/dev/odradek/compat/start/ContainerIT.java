@@ -27,8 +27,7 @@ class ContainerIT {
     private static final int STOP_S = 60;
 
     @Test
-    void aNodeInAContainerServesFromTheLinesThatTestcontainersAwaitsUntilDockerStopsIt()
-            throws IOException {
+    void logsTheLinesThatTestcontainersAwaitsAndStopsCleanly() throws IOException {
         try (Node node = Node.create("container", Map.of()).format(Node.Kind.ODRADEK);
                 GenericContainer<?> container = container(node)) {
             container.start();

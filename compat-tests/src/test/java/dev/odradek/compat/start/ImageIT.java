@@ -25,7 +25,8 @@ import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.kafka.ConfluentKafkaContainer;
 import org.testcontainers.kafka.KafkaContainer;
 
-/// The container image, started as harnesses and people start those of Apache Kafka and Confluent.
+/// Starts the container image in the ways that test harnesses and users start the images of Apache
+/// Kafka and Confluent.
 @Tag("long")
 class ImageIT {
     private static final Duration START = Duration.ofSeconds(60);
@@ -58,7 +59,7 @@ class ImageIT {
     }
 
     @Test
-    void theJavaModuleForApacheKafkaStartsIt() {
+    void startsWithTheKafkaModuleOfTestcontainers() {
         try (var kafka = new KafkaContainer(Image.as("apache/kafka"))) {
             kafka.start();
 
@@ -68,7 +69,7 @@ class ImageIT {
     }
 
     @Test
-    void theJavaModuleForConfluentsImageStartsIt() {
+    void startsWithTheConfluentModuleOfTestcontainers() {
         try (var kafka = new ConfluentKafkaContainer(Image.as("confluentinc/cp-kafka"))) {
             kafka.start();
 
@@ -78,7 +79,7 @@ class ImageIT {
 
     @ParameterizedTest
     @EnumSource
-    void modulesForOtherLanguagesStartIt(Harness harness) {
+    void startsWithTestcontainersForOtherLanguages(Harness harness) {
         try (GenericContainer<?> kafka = harness.container(Image.as("confluentinc/cp-kafka"))) {
             kafka.start();
 
@@ -86,10 +87,10 @@ class ImageIT {
         }
     }
 
-    /// As platforms run it that trust nobody: any user, and nothing to write to but the volumes.
-    /// The levels need a logging configuration, and so log4j.
+    /// Runs as on restricted platforms: an arbitrary user, and only the volumes are writable.
+    /// Setting logger levels makes the node load Log4j.
     @Test
-    void anyUserRunsItWithoutAWritableRootUntilItIsToldToStop() throws Exception {
+    void runsAsAnyUserWithAReadOnlyRoot() throws Exception {
         try (GenericContainer<?> kafka =
                 container(
                                 Map.of(
@@ -113,21 +114,21 @@ class ImageIT {
             DockerClient engine = kafka.getDockerClient();
             engine.stopContainerCmd(kafka.getContainerId()).withTimeout(STOP_S).exec();
             assertThat(kafka.getLogs())
-                    .doesNotContain("WARN", "ERROR", "led by broker 1")
+                    .doesNotContain("WARN", "ERROR", "leader changed to broker 1")
                     .endsWith("INFO Stopped (dev.odradek.broker.Main)\n");
         }
     }
 
     @Test
-    void whatKeepsItFromStartingIsOneLine() throws Exception {
+    void startupErrorsAreOneLine() throws Exception {
         try (GenericContainer<?> kafka = container(Map.of()).withCommand("sleep", "infinity")) {
             kafka.start();
 
-            assertThat(lastWords(kafka, "KAFKA_LOG_RETENTION_HOURS=x"))
+            assertThat(startupError(kafka, "KAFKA_LOG_RETENTION_HOURS=x"))
                     .contains("Invalid value x for configuration log.retention.hours: must be a");
-            assertThat(lastWords(kafka, "KAFKA_LOG_DIRS=/root/data"))
-                    .contains("Cannot format /root/data: permission denied; let the user who");
-            assertThat(lastWords(kafka, "KAFKA_SSL_KEYSTORE_FILENAME=k.p12"))
+            assertThat(startupError(kafka, "KAFKA_LOG_DIRS=/root/data"))
+                    .contains("Cannot format /root/data: permission denied; grant write access");
+            assertThat(startupError(kafka, "KAFKA_SSL_KEYSTORE_FILENAME=k.p12"))
                     .startsWith("KAFKA_SSL_KEYSTORE_FILENAME names /etc/kafka/secrets/k.p12, ");
 
             kafka.getDockerClient()
@@ -135,13 +136,15 @@ class ImageIT {
                     .withMemory(64L << 20)
                     .withMemorySwap(64L << 20)
                     .exec();
-            assertThat(lastWords(kafka, "KAFKA_NODE_ID=1"))
-                    .startsWith("This container may use 64 MiB of memory, a node needs 160: ");
+            assertThat(startupError(kafka, "KAFKA_NODE_ID=1"))
+                    .startsWith(
+                            "The container's memory limit is 64 MiB, but a node requires at"
+                                    + " least 160 MiB: ");
         }
     }
 
-    /// What a start says that fails.
-    private static String lastWords(GenericContainer<?> container, String variable)
+    /// Returns the output of a startup that fails because of `variable`.
+    private static String startupError(GenericContainer<?> container, String variable)
             throws IOException, InterruptedException {
         ExecResult ended = container.execInContainer("/etc/kafka/docker/run", variable);
         String output = ended.getStdout() + ended.getStderr();
@@ -150,7 +153,7 @@ class ImageIT {
         return output;
     }
 
-    /// One node that is a cluster by itself, as its variables describe it.
+    /// Returns a single-node cluster that is configured by environment variables.
     private static GenericContainer<?> container(Map<String, String> variables) {
         return new GenericContainer<>(Image.as("apache/kafka"))
                 .withEnv("KAFKA_NODE_ID", "1")

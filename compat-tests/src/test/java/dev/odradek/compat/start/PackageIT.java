@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.testcontainers.containers.Container.ExecResult;
 import org.testcontainers.containers.GenericContainer;
 
-/// What `mvn package` makes, in a container that has a JDK, a minimal Debian and nothing else: no
-/// Maven and no network.
+/// Tests the archive and the Debian package in a container that has only a JDK and a minimal
+/// Debian, without Maven or a network.
 @Tag("long")
 class PackageIT {
     private static final String PACKAGES = "/packages";
@@ -43,11 +43,11 @@ class PackageIT {
         }
     }
 
-    /// As a service may: nothing to write to beside its files, no home, hardly any environment.
+    /// Runs like a restricted service: a read-only installation, no home directory and a minimal
+    /// environment.
     @Test
-    void theArchiveServesAUserWhoMayOnlyReadIt() throws Exception {
-        String own =
-                "using /tmp/odradek-65534/data, for nothing can be written to /a box/odradek-0.1.0\n";
+    void runsFromAReadOnlyArchive() throws Exception {
+        String own = "Using /tmp/odradek-65534/data because /a box/odradek-0.1.0 is not writable\n";
         try (GenericContainer<?> machine = machine()) {
             machine.start();
             run(machine, "mkdir '/a box' && tar xzf /packages/*.tgz -C '/a box'");
@@ -66,7 +66,7 @@ class PackageIT {
     }
 
     @Test
-    void theDebianPackageKeepsRecordsWhenItIsUpgradedAndRemoved() throws Exception {
+    void debianPackageKeepsRecordsAcrossUpgradeAndRemoval() throws Exception {
         String start = "runuser -u odradek -- env LOG_DIR=/var/log/odradek " + execStart();
         String daemon = start.replace("start.sh ", "start.sh -daemon ");
         String consume =
@@ -91,7 +91,7 @@ class PackageIT {
                     "dpkg-deb -R /packages/*.deb /tmp/next && sed -i 's/^Version: .*/&.1/'"
                             + " /tmp/next/DEBIAN/control && dpkg-deb -Znone -b /tmp/next /tmp/next.deb");
             assertThat(run(machine, "dpkg -i /tmp/next.deb"))
-                    .contains("A running Odradek goes on with its old version");
+                    .contains("A running node keeps the old version");
             assertThat(run(machine, consume)).isEqualTo("hello\n");
             run(machine, "kafka-server-stop.sh && while pgrep -f kafka.Kafka; do sleep 0.1; done");
             run(machine, daemon);
@@ -99,7 +99,7 @@ class PackageIT {
 
             run(machine, "kafka-server-stop.sh");
             assertThat(run(machine, commands("Remove the package")))
-                    .contains("stay in /var/lib/odradek");
+                    .contains("remains in /var/lib/odradek");
             assertThat(run(machine, "ls -d /usr/lib/odradek /usr/bin/kafka-* || true")).isEmpty();
             assertThat(run(machine, "ls /var/lib/odradek/data")).contains("first-0");
             assertThat(run(machine, "tail -n 1 /etc/odradek/server.properties"))
@@ -116,7 +116,7 @@ class PackageIT {
                         String.join("", Page.read("operating/install.md").blocks(heading)));
     }
 
-    /// What systemd starts.
+    /// Returns the unit's start command.
     private static String execStart() throws IOException {
         Path unit = Home.checkout().resolve("package/debian/odradek.service");
         return Files.readString(unit)
@@ -127,7 +127,7 @@ class PackageIT {
                 .orElseThrow();
     }
 
-    /// On a network of its own, so that the ports are those that people type.
+    /// Returns a container with its own network, so that the manual's ports can be used unchanged.
     private static GenericContainer<?> machine() {
         Path packages = Home.checkout().resolve("package/target");
         return Debian.container(Debian.bind(packages, PACKAGES, AccessMode.ro))
