@@ -129,7 +129,7 @@ class ImageIT {
             assertThat(startupError(kafka, "KAFKA_LOG_DIRS=/root/data"))
                     .contains("Cannot format /root/data: permission denied; grant write access");
             assertThat(startupError(kafka, "KAFKA_SSL_KEYSTORE_FILENAME=k.p12"))
-                    .startsWith("KAFKA_SSL_KEYSTORE_FILENAME names /etc/kafka/secrets/k.p12, ");
+                    .startsWith("KAFKA_SSL_KEYSTORE_FILENAME refers to /etc/kafka/secrets/k.p12, ");
 
             kafka.getDockerClient()
                     .updateContainerCmd(kafka.getContainerId())

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -115,7 +116,8 @@ class ManualExamplesTest {
     private static String clientProblem(String name, String value) {
         for (ConfigDef client : List.of(ProducerConfig.configDef(), ConsumerConfig.configDef())) {
             if (client.names().contains(name)) {
-                var result = client.validateAll(Map.of(name, value)).get(name);
+                var result =
+                        Objects.requireNonNull(client.validateAll(Map.of(name, value)).get(name));
                 return result.errorMessages().isEmpty() ? "" : "has an invalid value";
             }
         }
