@@ -215,7 +215,8 @@ public final class Main {
             disk.delete(Path.of(marker));
         } catch (IOException e) {
             log.warn(
-                    "Failed to delete {}, so the start script will return later: {}",
+                    "Failed to delete the startup marker {}, so kafka-server-start.sh -daemon"
+                            + " will wait for its timeout. The node is not affected: {}",
                     marker,
                     e.toString());
         }

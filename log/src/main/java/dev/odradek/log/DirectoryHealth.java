@@ -173,8 +173,8 @@ public final class DirectoryHealth {
                 }
             } catch (IOException e) {
                 log.warn(
-                        "Could not write the page cache mark of {}; all unflushed data will be"
-                                + " verified after a crash: {}",
+                        "Failed to write the recovery hint file of {}; after a process crash,"
+                                + " startup will verify all unflushed data and take longer: {}",
                         path,
                         e.toString());
             }

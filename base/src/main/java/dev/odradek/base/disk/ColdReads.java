@@ -237,7 +237,10 @@ public final class ColdReads implements AutoCloseable {
                 started = submit(this::work);
             } catch (OutOfMemoryError e) {
                 // The OS cannot create a thread now. The running workers take over this task.
-                log.warn("Failed to start an additional cold read thread: {}", e.getMessage());
+                log.warn(
+                        "Failed to start another thread for reads that miss the page cache; they"
+                                + " will wait for the existing threads: {}",
+                        e.getMessage());
             } finally {
                 if (!started) {
                     running(running - 1);

@@ -100,8 +100,8 @@ final class LinuxSync implements FileSystemFlush {
             if (reportsAllErrors) {
                 log.warn(
                         "A write to the file system of {} failed (errno {}). Until the next"
-                                + " restart, files are flushed individually to detect whether"
-                                + " any of this node's files are affected",
+                                + " restart, files are flushed individually to detect whether any"
+                                + " of this node's files are affected",
                         directory,
                         error);
             }

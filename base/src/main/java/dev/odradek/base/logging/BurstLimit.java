@@ -38,7 +38,11 @@ final class BurstLimit implements LogLimit {
 
     private synchronized void endPeriod() {
         if (demoted > 0) {
-            log.info("{} more {} in {} s", demoted, events, PERIOD_MS / 1000);
+            log.info(
+                    "Suppressed {} messages about {} in the last {} s; they are logged at DEBUG",
+                    demoted,
+                    events,
+                    PERIOD_MS / 1000);
         }
         // A burst usually continues, so the next period is summarized from its start.
         isBurst = count > MESSAGES_MAX;

@@ -61,7 +61,8 @@ public final class RateLimitedLog {
     /// Logs up to ten messages in five seconds, regardless of keys. During a burst, such as a
     /// failover, it logs their number every five seconds at INFO, and the messages at DEBUG.
     ///
-    /// @param events completes the summary, as in "420 more changes of leaders"
+    /// @param events the subject of the messages, as in "Suppressed 420 messages about leader
+    ///   changes"
     public static RateLimitedLog forBursts(Logger log, Scheduler scheduler, String events) {
         return new RateLimitedLog(log, new BurstLimit(log, scheduler, events));
     }

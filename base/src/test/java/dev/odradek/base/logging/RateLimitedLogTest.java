@@ -128,16 +128,22 @@ class RateLimitedLogTest {
         logChanges(log, 5_000);
         assertThat(recorded.take(Level.INFO)).hasSize(BurstLimit.MESSAGES_MAX);
         timers.remove().run();
-        assertThat(recorded.take(Level.INFO)).containsExactly("4990 more changes in 5 s");
+        assertThat(recorded.take(Level.INFO))
+                .containsExactly(
+                        "Suppressed 4990 messages about changes in the last 5 s; they are logged at DEBUG");
 
         logChanges(log, 300);
         assertThat(recorded.take(Level.DEBUG)).hasSize(300);
         timers.remove().run();
-        assertThat(recorded.take(Level.INFO)).containsExactly("300 more changes in 5 s");
+        assertThat(recorded.take(Level.INFO))
+                .containsExactly(
+                        "Suppressed 300 messages about changes in the last 5 s; they are logged at DEBUG");
 
         logChanges(log, 2);
         timers.remove().run();
-        assertThat(recorded.take(Level.INFO)).containsExactly("2 more changes in 5 s");
+        assertThat(recorded.take(Level.INFO))
+                .containsExactly(
+                        "Suppressed 2 messages about changes in the last 5 s; they are logged at DEBUG");
 
         logChanges(log, 1);
         assertThat(recorded.take(Level.INFO)).containsExactly("change 0");

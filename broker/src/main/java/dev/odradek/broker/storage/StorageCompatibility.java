@@ -94,7 +94,11 @@ public final class StorageCompatibility {
                 }
             } catch (IOException e) {
                 // Log loading will take the directory offline.
-                log.warn("Failed to search {} for tiered logs: {}", directory, e.toString());
+                log.warn(
+                        "Failed to search {} for logs that use tiered storage, skipping this"
+                                + " check: {}",
+                        directory,
+                        e.toString());
             }
         }
     }

@@ -463,7 +463,8 @@ public final class LogCleaner implements AutoCloseable {
                     stats);
             if (stats.keylessRecords() > 0) {
                 log.warn(
-                        "Found {} records without a key while compacting {}",
+                        "Found {} records without a key while compacting {}; compaction discards"
+                                + " such records",
                         stats.keylessRecords(),
                         partition);
             }

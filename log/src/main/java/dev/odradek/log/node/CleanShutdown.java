@@ -80,7 +80,8 @@ final class CleanShutdown {
             }
         } catch (IOException e) {
             log.warn(
-                    "Could not summarize {}; the next startup will load it from its files: {}",
+                    "Failed to record the state of {} for a fast startup; the next startup will"
+                            + " load it from its files: {}",
                     each,
                     e.toString());
         }
@@ -105,7 +106,8 @@ final class CleanShutdown {
             return true;
         } catch (IOException e) {
             log.warn(
-                    "Failed to flush the file system of {}, closing its logs individually: {}",
+                    "Failed to flush the file system of {} at shutdown, flushing each log"
+                            + " separately: {}",
                     directory,
                     e.toString());
             return false;
@@ -125,7 +127,10 @@ final class CleanShutdown {
             step.accept(each);
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
             // The directory must not be marked as cleanly shut down.
-            log.error("Failed to close {}: {}", each, e.toString());
+            log.error(
+                    "Failed to close {}; the next startup will recover its log directory: {}",
+                    each,
+                    e.toString());
             failed.add(each.directory());
         }
     }

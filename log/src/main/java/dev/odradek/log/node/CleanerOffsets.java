@@ -153,7 +153,7 @@ final class CleanerOffsets implements CleanerCheckpoints {
             // The stale offset is harmless: it is either beyond the new log's end offset, or it
             // leaves some records uncleaned.
             log.warn(
-                    "Failed to write {}: {}",
+                    "Failed to write {}; the cleaner may repeat some work after a restart: {}",
                     directory.path().resolve(OffsetCheckpoint.CLEANER.fileName()),
                     e.toString());
         }

@@ -39,7 +39,11 @@ final class DirectorySpace {
             last = new DiskSpace(disk.totalBytes(path), disk.usableBytes(path));
         } catch (IOException e) {
             last = DiskSpace.UNKNOWN;
-            log.warn("Failed to read the size of the file system of {}: {}", path, e.toString());
+            log.warn(
+                    "Failed to read the size of the file system of {}, reporting it as unknown:"
+                            + " {}",
+                    path,
+                    e.toString());
         }
     }
 

@@ -325,8 +325,9 @@ final class FutureLogs {
             renames.deleteLater(0, dropped);
         } catch (LogFailureException e) {
             log.warn(
-                    "Failed to delete a future log; the next startup will find it and retry the"
-                            + " move: {}",
+                    "Failed to delete the future log {} of a failed replica move; the next"
+                            + " startup will retry the move: {}",
+                    future.directory(),
                     e.toString());
         }
     }

@@ -276,12 +276,12 @@ public final class LogDirectories {
         if (last != null && held.isEmpty()) {
             throw last;
         }
-        unusable.values()
-                .forEach(reason ->
-                        log.error(
-                                "Log directory is offline, continuing with the other"
-                                        + " directories: {}",
-                                reason));
+        unusable.forEach((path, reason) ->
+                log.error(
+                        "Log directory {} is offline, continuing with the other"
+                                + " directories: {}",
+                        path,
+                        reason));
         return unusable;
     }
 

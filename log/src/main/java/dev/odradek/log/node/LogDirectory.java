@@ -303,7 +303,10 @@ final class LogDirectory {
             }
             return offsets;
         } catch (CorruptCheckpointException e) {
-            log.warn("Ignoring corrupt checkpoint file: {}", e.getMessage());
+            log.warn(
+                    "Ignoring corrupt checkpoint file {}, as if it were empty: {}",
+                    path.resolve(checkpoint.fileName()),
+                    e.getMessage());
             return Map.of();
         }
     }

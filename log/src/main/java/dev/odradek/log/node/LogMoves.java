@@ -110,7 +110,11 @@ public final class LogMoves {
             }
             return ErrorCode.NONE;
         } catch (LogFailureException e) {
-            log.warn("Failed to start moving {} to {}: {}", partition, destination, e.toString());
+            log.warn(
+                    "Failed to start moving {} to {}, returning KAFKA_STORAGE_ERROR: {}",
+                    partition,
+                    destination,
+                    e.toString());
             return ErrorCode.KAFKA_STORAGE_ERROR;
         }
     }
@@ -130,7 +134,11 @@ public final class LogMoves {
         try (var _ = directories.lock(partition)) {
             resumeLocked(partition);
         } catch (LogFailureException e) {
-            log.error("Failed to resume the replica move of {}: {}", partition, e.toString());
+            log.error(
+                    "Failed to resume the replica move of {}, which stays in its current"
+                            + " directory: {}",
+                    partition,
+                    e.toString());
         }
     }
 

@@ -73,10 +73,10 @@ final class PartitionRenames {
 
     private void renameByCopy(Path from, Path to, boolean keepContent) throws IOException {
         log.info(
-                "Cannot rename {}, as happens on overlayfs for directories from a container"
-                        + " image; it is {} instead",
+                "The file system cannot rename partition directory {}, so it is {}. This is"
+                        + " expected for directories in a container image (overlayfs)",
                 from,
-                keepContent ? "copied" : "deleted immediately");
+                keepContent ? "copied to its new name" : "deleted without the usual delay");
         try {
             if (keepContent) {
                 var named = PartitionDirectoryName.parse(String.valueOf(from.getFileName()));

@@ -172,7 +172,8 @@ final class ProducerAppend {
     private @Nullable ProducerStateError reject(ErrorCode error, String detail) {
         if (origin == AppendOrigin.REPLICATION) {
             log.warn(
-                    "Accepting a replicated batch that failed producer state validation: {}",
+                    "A replicated batch failed producer state validation, and is appended because"
+                            + " the leader has accepted it: {}",
                     detail);
             return null;
         }

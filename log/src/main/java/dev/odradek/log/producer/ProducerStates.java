@@ -145,7 +145,8 @@ public final class ProducerStates {
                     applyToUpdate(batch, AppendOrigin.REPLICATION, 0, update);
             if (rejection != null) {
                 log.warn(
-                        "Producer state validation failed for a batch replayed from {}: {}",
+                        "A batch in {} failed producer state validation while the log was loaded,"
+                                + " and is kept: {}",
                         directory,
                         rejection.detail());
             }

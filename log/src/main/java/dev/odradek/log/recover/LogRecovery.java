@@ -496,8 +496,8 @@ public final class LogRecovery {
             epochsOnDisk = LeaderEpochs.of(EpochCheckpoint.read(disk, directory));
         } catch (CorruptCheckpointException e) {
             log.warn(
-                    "Rebuilding the leader epochs from the log because their checkpoint is"
-                            + " corrupt: {}",
+                    "The leader epoch checkpoint of {} is corrupt, rebuilding it from the log: {}",
+                    directory,
                     e.getMessage());
         }
         epochs = epochsOnDisk;

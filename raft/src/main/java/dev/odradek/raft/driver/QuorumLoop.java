@@ -243,7 +243,7 @@ final class QuorumLoop {
         } catch (MetadataFileException | UncheckedIOException e) {
             throw e;
         } catch (RuntimeException | LinkageError | VirtualMachineError bug) {
-            log.error("A listener failed to apply the metadata log", bug);
+            log.error("Failed to apply the metadata log, stopping this quorum replica", bug);
             fail(bug);
         }
     }

@@ -51,7 +51,7 @@ public final class MetadataChangeLogger implements MetadataPublisher.Subscriber 
         this.nodeId = nodeId;
         this.topics =
                 RateLimitedLog.forBursts(
-                        log, queue::schedule, "topics were created, deleted or expanded");
+                        log, queue::schedule, "created, deleted or expanded topics");
         this.settings = RateLimitedLog.forBursts(log, queue::schedule, "config changes");
         this.leaders = RateLimitedLog.forBursts(states, queue::schedule, "leader changes");
         this.isrs = RateLimitedLog.forBursts(log, queue::schedule, "ISR changes");

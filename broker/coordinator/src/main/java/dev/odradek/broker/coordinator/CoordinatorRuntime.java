@@ -89,9 +89,7 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
         threads.add(new ShardThreads(definition, 0, tasks, meters));
         eventLog =
                 RateLimitedLog.forBursts(
-                        LOG,
-                        threads.getFirst().queue(0)::schedule,
-                        "group members failed and were removed");
+                        LOG, threads.getFirst().queue(0)::schedule, "failed group members");
     }
 
     public CoordinatorType type() {

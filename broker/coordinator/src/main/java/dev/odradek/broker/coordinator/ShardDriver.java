@@ -277,7 +277,8 @@ final class ShardDriver<S extends CoordinatorShard> {
             long tookMs = (clock.nanoTime() - startNanos) / 1_000_000;
             enqueue(() -> loaded(loaded, tookMs));
         } catch (IOException | RuntimeException | LinkageError | VirtualMachineError e) {
-            failures.error("Failed to load " + name(), e);
+            failures.error(
+                    "Failed to load " + name() + "; its requests fail with NOT_COORDINATOR", e);
             enqueue(this::loadFailed);
         }
     }
@@ -409,7 +410,11 @@ final class ShardDriver<S extends CoordinatorShard> {
                 try {
                     log.deleteBefore(offset);
                 } catch (RuntimeException | LinkageError | VirtualMachineError e) {
-                    failures.error("Failed to delete redundant records of " + name(), e);
+                    failures.error(
+                            "Failed to delete records that snapshots have superseded in "
+                                    + name()
+                                    + "; they remain on disk",
+                            e);
                 }
             });
         }
@@ -496,7 +501,8 @@ final class ShardDriver<S extends CoordinatorShard> {
             default -> {
                 if (error != lastAppendError) {
                     LOG.warn(
-                            "Failed to append to {} partition {}: {}",
+                            "Failed to append to {} partition {}, so the requests that wrote the"
+                                    + " records fail: {}",
                             definition.name(),
                             log.partition(),
                             error);

@@ -62,7 +62,7 @@ final class ShareStateClient<Q extends Message, R extends Message, P, A> {
         this.routes = routes;
         timeoutLog =
                 RateLimitedLog.forBursts(
-                        log, routes.timers()::schedule, "share state requests timed out");
+                        log, routes.timers()::schedule, "share state requests that timed out");
     }
 
     /// @param then called once, on any thread, with the results in request order

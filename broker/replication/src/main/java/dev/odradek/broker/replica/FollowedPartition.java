@@ -242,10 +242,12 @@ final class FollowedPartition {
                         followed -> {
                             long end = followed.logEndOffset();
                             log.info(
-                                    "Fetch offset {} of partition {} is out of range; resetting"
-                                            + " it to the leader's range of {} to {}",
+                                    "Fetch offset {} of partition {} is out of range; truncating"
+                                            + " the log to offset {}, because the leader has"
+                                            + " offsets {} to {}",
                                     end,
                                     followed.topicPartition(),
+                                    Math.max(leaderStart, Math.min(end, leaderEnd)),
                                     leaderStart,
                                     leaderEnd);
                             if (end < leaderStart) {

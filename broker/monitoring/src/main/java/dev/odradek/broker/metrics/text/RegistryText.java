@@ -141,7 +141,8 @@ final class RegistryText {
         try {
             return metric.read(attribute);
         } catch (RuntimeException e) {
-            failures.error("Failed to read metric attribute " + attribute, e);
+            failures.error(
+                    "Failed to read metric attribute " + attribute + "; the scrape omits it", e);
             return null;
         }
     }

@@ -131,8 +131,8 @@ public final class DirectoryHandover implements Replicator {
         fetchers.apply();
         if (withdrawn.size() != before) {
             log.warn(
-                    "Replicas withdrawn from service on this broker: {} (previously {}). Full"
-                            + " or stalled log directories: {}",
+                    "{} replicas on this broker are offline (previously {}) until their log"
+                            + " directories are writable again. Full or stalled directories: {}",
                     withdrawn.size(),
                     before,
                     unusable);
