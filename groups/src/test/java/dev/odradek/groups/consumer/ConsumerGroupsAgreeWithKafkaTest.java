@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,7 @@ class ConsumerGroupsAgreeWithKafkaTest {
         private final ReplayedGroup theirs = new ReplayedGroup();
         private final List<Client> clients = new ArrayList<>();
         private final List<String> history = new ArrayList<>();
+        private final Set<String> regexSubscribers = new HashSet<>();
 
         /// All members use the same assignor, because Kafka breaks ties by hash table order.
         private final String assignor;
@@ -151,7 +153,11 @@ class ConsumerGroupsAgreeWithKafkaTest {
                 request.subscribedTopicNames(new ArrayList<>(names));
             }
             if (random.nextInt(25) == 0) {
-                request.subscribedTopicRegex(REGEXES[random.nextInt(REGEXES.length)]);
+                String regex = REGEXES[random.nextInt(REGEXES.length)];
+                if (!isSwitchToNoTopics(client, regex)) {
+                    request.subscribedTopicRegex(regex);
+                    regexSubscribers.add(client.memberId);
+                }
             }
             if (random.nextInt(25) == 0) {
                 request.serverAssignor(assignor);
@@ -171,6 +177,21 @@ class ConsumerGroupsAgreeWithKafkaTest {
                 request.topicPartitions(owned);
             }
             return request;
+        }
+
+        /// Whether the member might replace an expression with one that matches no topic. Kafka
+        /// then leaves the member's old partitions unassigned, and Odradek deliberately reassigns
+        /// them.
+        private boolean isSwitchToNoTopics(Client client, String regex) {
+            boolean mayHaveRegex =
+                    client.instanceId != null || regexSubscribers.contains(client.memberId);
+            return mayHaveRegex
+                    && !regex.isEmpty()
+                    && TopicRegexes.syntaxError(regex).isEmpty()
+                    && Stream.of(TOPICS)
+                            .noneMatch(topic ->
+                                    topic.matches(regex)
+                                            && !scenario.topics().view().idOf(topic).isZero());
         }
 
         private ConsumerGroupHeartbeatResponse sendToBoth(ConsumerGroupHeartbeatRequest request) {
