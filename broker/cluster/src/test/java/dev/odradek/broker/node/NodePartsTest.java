@@ -165,7 +165,9 @@ class NodePartsTest {
         assertThatIllegalStateException()
                 .isThrownBy(parts::handlers)
                 .withMessage(
-                        "Both Recorder and Rival serve " + ApiKey.FETCH + " on BROKER listeners");
+                        "Both Recorder and ConflictingPart serve "
+                                + ApiKey.FETCH
+                                + " on BROKER listeners");
     }
 
     @Test

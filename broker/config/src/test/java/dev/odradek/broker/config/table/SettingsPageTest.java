@@ -132,9 +132,7 @@ class SettingsPageTest {
         return switch (setting.supportLevel()) {
             case SUPPORTED, FOR_TLS_LISTENERS -> text;
             case READ_AT_STARTUP, FOR_SASL_LISTENERS ->
-                    isDynamic
-                            ? text + " **Read only from the properties file, at startup.**"
-                            : text;
+                    isDynamic ? text + " **A dynamic update has no effect.**" : text;
             case FOR_CONTROLLERS -> text + " Controllers only.";
             case NO_EFFECT -> "**No effect:** " + setting.noEffectReason() + ". In Kafka: " + text;
             case UNSUPPORTED ->

@@ -96,7 +96,7 @@ class GssapiSetupTest {
         assertSetupFails()
                 .hasMessageContaining(
                         "Invalid value kafka for configuration " + LISTENER_PREFIX + SERVICE)
-                .hasMessageContaining("serviceName=broker; remove one of them");
+                .hasMessageContaining("conflicts with serviceName=broker");
     }
 
     @Test
