@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// In any of these states the directory may also be stalled, until the disk responds again.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class DirectoryHealth {
     private static final Logger log = LoggerFactory.getLogger(DirectoryHealth.class);
     private static final long RETRY_MS = 100;
@@ -38,7 +38,7 @@ public final class DirectoryHealth {
     private final Path path;
     private final Path markDirectory;
     private final DiskActivity activity;
-    // Guards the page cache mark file. Leaf lock.
+    // Guards the [PageCacheMark] file. No other lock is taken while this one is held.
     private final Object markLock = new Object();
     private boolean distrusted;
     private volatile @Nullable String failure;
@@ -53,7 +53,8 @@ public final class DirectoryHealth {
         this(clock, disk, path, path);
     }
 
-    /// @param markDirectory the directory of the page cache mark, which the next startup reads
+    /// @param markDirectory the directory that holds the [PageCacheMark] file, which the next
+    ///   startup reads
     DirectoryHealth(Clock clock, Disk disk, Path path, Path markDirectory) {
         this.clock = clock;
         this.fullWarnings = RateLimitedLog.perInterval(log, clock, 1, WARNING_INTERVAL_MS);
@@ -92,7 +93,8 @@ public final class DirectoryHealth {
     /// Marks the directory as failed after an I/O error. Only the first reason is kept.
     public void failed(String reason) {
         if (recordFailure(reason)) {
-            // Write the mark first, because the listener may halt the process.
+            // Record the failure in the PageCacheMark file first, because the listener may halt the
+            // process.
             distrustPageCache();
             notifyListener();
         }
@@ -102,7 +104,8 @@ public final class DirectoryHealth {
     /// [#distrustPageCache] to run on a thread that may block.
     public void failStalled(String reason) {
         recordFailure(reason);
-        // Notify even after an earlier error, because that thread may be blocked writing the mark.
+        // Notify even if the directory has already failed, because the thread that hit the earlier
+        // error may be blocked writing the PageCacheMark file.
         notifyListener();
     }
 
@@ -155,9 +158,9 @@ public final class DirectoryHealth {
         }
     }
 
-    /// Writes the page cache mark, which the next startup uses if this process dies while the
-    /// kernel keeps running. Does nothing once the directory has failed, so that the next startup
-    /// sees the failure.
+    /// Writes the [PageCacheMark], which shortens recovery if this process dies while the kernel
+    /// keeps running. Does nothing once the directory has failed, so that the next startup sees the
+    /// failure.
     ///
     /// @param allFlushed whether all data has been flushed and nothing more will be written
     public void markPageCache(boolean allFlushed) {
@@ -203,8 +206,9 @@ public final class DirectoryHealth {
                         .formatted(path, operation));
     }
 
-    /// Whether the disk has been full and less than 1% of the file system has become free since.
-    /// One small successful append does not mean that the next will succeed.
+    /// Whether the disk filled up and its free space has stayed below 1% of the file system since.
+    /// Free space is measured because one small successful append does not mean that the next will
+    /// succeed.
     ///
     /// @param space measures the file system; called only after the disk has been full
     public boolean lacksSpace(Supplier<DiskSpace> space) {

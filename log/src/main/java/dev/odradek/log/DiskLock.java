@@ -4,7 +4,8 @@ import dev.odradek.base.task.LoopGuard;
 import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// A log lock that is held during I/O. The owner of an event loop may only call `tryLock`.
+/// A log lock that is held during I/O. Event loop threads must not block on it, so they may only
+/// call `tryLock`.
 @SuppressWarnings("serial") // Never serialized.
 final class DiskLock extends ReentrantLock {
     private final Path directory;

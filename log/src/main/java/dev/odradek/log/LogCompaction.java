@@ -159,8 +159,8 @@ final class LogCompaction implements CleanableLog {
         }
     }
 
-    /// Swaps the segments. The log's lock is held during the renames, because a reader that misses
-    /// a file waits on the lock, but not during the directory syncs.
+    /// Swaps the segments. The log's lock is held during the renames, because a reader that does
+    /// not find a file waits on that lock. The lock is released during the directory syncs.
     private void swap(Segment cleaned, List<Segment> replaced) throws IOException {
         var removed = new RemovedSegments(state);
         state.lock.lock();

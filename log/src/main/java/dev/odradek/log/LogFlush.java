@@ -38,20 +38,21 @@ final class LogFlush {
     private volatile long checkpointOffset;
     private volatile long flushedAtMs;
     private boolean closed;
-    // After an fsync has failed, later ones prove nothing: the kernel marks the pages that it could
-    // not write as clean.
+    // Whether an fsync has failed. Later fsyncs then prove nothing, because the kernel marks the
+    // pages that it could not write as clean.
     private volatile boolean failed;
     // Records below this offset must be durable before they count as committed. Decreases only on
     // truncation.
     private volatile long requiredOffset;
-    // Whether a required flush is in flight. Guarded by the log's lock.
+    // Whether a required flush, which records must wait for before they count as committed, is in
+    // flight. Guarded by the log's lock.
     private boolean requiredFlushInFlight;
     private volatile @Nullable Runnable onRequiredFlush;
     // Whether the scheduler has been notified of unflushed data. Guarded by the log's lock.
     private boolean schedulerNotified;
-    // The base offset of the newest segment whose directory entry is durable, and
-    // `state.truncations` at that time, because a truncation may create another segment with the
-    // same name.
+    // The base offset of the newest segment whose directory entry is durable, and the value of
+    // `state.truncations` when the entry was synced. The count is needed because a truncation may
+    // create another segment with the same name.
     private volatile long newestDurableName = NO_NAME;
     private volatile int truncationsAtDurableName;
     // Whether the partition directory, its `partition.metadata` and their directory entries are
@@ -91,8 +92,8 @@ final class LogFlush {
         return checkpointOffset;
     }
 
-    /// Keeps a flushed offset inside the active segment, even if the next segment starts at that
-    /// offset.
+    /// Returns the offset to checkpoint after a flush up to `flushedOffset`. It stays inside the
+    /// active segment, even if the next segment later starts exactly at `flushedOffset`.
     private static long heldBack(long flushedOffset, long activeBaseOffset) {
         return flushedOffset > activeBaseOffset ? flushedOffset - 1 : flushedOffset;
     }
@@ -178,8 +179,9 @@ final class LogFlush {
         flushStartPosition = state.end.position();
     }
 
-    /// Sets whether every flush must sync the directory. Otherwise a deleted segment that was never
-    /// flushed could reappear corrupt after a crash, and recovery would truncate the newer records.
+    /// Sets whether segments have been removed without a directory sync, in which case every flush
+    /// syncs the directory. Otherwise a deleted segment that was never flushed could reappear
+    /// corrupt after a crash, and recovery would truncate the newer records.
     void unsyncedRemovals(boolean exist) {
         hasUnsyncedRemovals = exist;
     }
@@ -198,8 +200,8 @@ final class LogFlush {
                 && state.environment.clock().monotonicMs() - flushedAtMs >= flushMs;
     }
 
-    /// Schedules a flush, which everything appended so far must wait for before it counts as
-    /// committed.
+    /// Schedules a required flush: the records appended so far do not count as committed until it
+    /// completes.
     private void requireFlush() {
         requiredOffset = state.end.offset();
         if (!requiredFlushInFlight) {

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /// | the same, partway through a truncation | this log rejects writes until it is reopened |
 /// | any other failure, or a failed fsync | the log directory fails, see [DirectoryHealth] |
 ///
-/// Threads: any.
+/// Thread-safe.
 final class LogHealth {
     private static final Logger log = LoggerFactory.getLogger(LogHealth.class);
 
@@ -145,7 +145,8 @@ final class LogHealth {
     LogFailureException failedToRead(String operation, IOException cause) {
         boolean corrupt = cause instanceof CorruptIndexException;
         if (!closed && !corrupt && DiskFailureKind.of(cause) == DiskFailureKind.BROKEN) {
-            // Failing the directory writes to it, so an event loop leaves the read to a worker.
+            // Marking the directory as failed writes a file, which may block. On an event loop this
+            // call throws, so that the read is retried on a worker thread.
             ResidentReads.checkMayBlock();
             handleDiskError(operation, cause);
         }

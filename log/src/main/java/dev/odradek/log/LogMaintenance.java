@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// To close many logs quickly, call [#writeForClose] on each, flush them all at once, then call
 /// [#forcedForClose], which leaves [#close] nothing to sync.
 ///
-/// Threads: any. The methods take the log's locks.
+/// Thread-safe: the methods take the log's locks themselves.
 public final class LogMaintenance {
     private final LogState state;
     private final ProducerStates producers;
@@ -213,7 +213,8 @@ public final class LogMaintenance {
         state.segmentsLock.lock();
         state.lock.lock();
         try {
-            // The log start offset is changed under the state lock only.
+            // Also take the monitor of `state.producers`, because the log start offset can be
+            // changed while holding only that monitor.
             synchronized (state.producers) {
                 state.health.freeze(frozen);
             }
@@ -224,7 +225,7 @@ public final class LogMaintenance {
     }
 
     /// Copies the producer state and leader epochs of a frozen log, including those of deleted
-    /// records. This log must have caught up with it. Only one such call may run at a time.
+    /// records. This log must have caught up with `frozen`. Only one such call may run at a time.
     public void copyStateFrom(PartitionLog frozen) {
         LogState source = frozen.maintenance().state;
         source.lock.lock();
@@ -370,7 +371,8 @@ public final class LogMaintenance {
         epochFile.close();
         flush.close();
         for (Segment segment : state.segments.all()) {
-            // A late read must not open another log's file of the same name.
+            // Retire the segment so that a late read cannot open another log's file of the same
+            // name.
             segment.retire();
             segment.file().forgetHandles();
         }
@@ -392,8 +394,8 @@ public final class LogMaintenance {
         }
     }
 
-    /// Returns a summary of the current content. The file stamps are not meaningful for files that
-    /// are still being written.
+    /// Returns a summary of the current content. The size and modification time recorded for a file
+    /// are not meaningful if the file is still being written.
     public LogSummary summarize() throws IOException {
         var segments = new ArrayList<SegmentSummary>();
         for (Segment segment : state.segments.all()) {

@@ -20,7 +20,7 @@ public interface LogScheduler {
         }
     }
 
-    /// Returns the lane through which event loops submit writes to the log's directory.
+    /// Returns the [WriteLane] through which event loops submit writes to the log's directory.
     default WriteLane writes() {
         throw new IllegalStateException(
                 "an event loop cannot write to a log outside the log directories");

@@ -13,13 +13,14 @@ import java.util.function.UnaryOperator;
 
 /// The state shared by the components of a log. There are two kinds of locks:
 ///
-/// - The write lock, [#lock], and [#segmentsLock] are held during I/O. Event loops never take them.
+/// - The write lock ([#lock]) and [#segmentsLock] are held during I/O. Event loops never wait for
+///   them.
 /// - The state lock, which is the monitor of [#producers], is never held during I/O. It guards the
 ///   producer state, the leader epochs, the log start offset and the high watermark. Any thread may
 ///   take it, after all other locks.
 ///
-/// Readers take neither. A reader must read `end` before `segments`, because an end is published
-/// after the segment that contains it.
+/// Readers take neither kind. A reader must read `end` before `segments`, because a new segment is
+/// added to `segments` before `end` points to it.
 final class LogState {
     /// The end of the log.
     ///
@@ -49,7 +50,8 @@ final class LogState {
     volatile End end;
     volatile long startOffset;
     volatile long highWatermark;
-    // -1 if no transaction is undecided.
+    // The first offset of the oldest transaction that is open or whose marker is not yet
+    // replicated, or -1 if there is none.
     volatile long firstUnstableOffset;
     // The last write time, in epoch ms, of the producer with the oldest open transaction, or -1 if
     // no transaction is open.
@@ -185,8 +187,8 @@ final class LogState {
     }
 
     LogOffsets offsets() {
-        // The read order matters: a transaction is published as open before the high watermark
-        // passes it.
+        // Read the high watermark before the first unstable offset, because a transaction is
+        // published as open before the high watermark passes it.
         long start = startOffset;
         long high = highWatermark;
         long unstable = firstUnstableOffset;

@@ -184,12 +184,14 @@ final class LogTrimmer {
 
     /// Removes all records and starts the log again at `offset`.
     void restartAt(long offset) throws IOException {
-        // Everything below `offset` will count as flushed, so the directory must be durable.
+        // Everything below `offset` will count as flushed, so the partition directory must be
+        // durable.
         flush.makeDirectoryDurable();
         List<Segment> dropped = state.segments.all();
         state.truncations++;
         TruncationMark.set(environment.disk(), state.directory);
-        // The first old segment may have the same name as the new one.
+        // Remove the old segments first, because one of them may have the same name as the new
+        // segment.
         removeFromTheEnd(dropped);
         producers.restartAt(offset);
         // No old segment may reappear next to the new one after a crash.

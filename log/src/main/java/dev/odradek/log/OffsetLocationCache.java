@@ -3,10 +3,11 @@ package dev.odradek.log;
 import dev.odradek.log.LogState.OffsetLocation;
 import org.jspecify.annotations.Nullable;
 
-/// Caches the file positions at which recent reads ended. The same readers continue there and other
-/// readers end there, so the cache saves a file lookup per offset.
+/// Caches the file positions at which recent reads ended. A reader's next read starts at such a
+/// position, and the reads of other readers often end there, so the cache saves a file lookup per
+/// offset.
 ///
-/// Threads: any. Concurrent additions may be lost.
+/// Thread-safe, but concurrent additions may be lost.
 final class OffsetLocationCache {
     private static final int COUNT_MAX = 8;
     private static final OffsetLocation[] NONE = {};

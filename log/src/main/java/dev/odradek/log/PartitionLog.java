@@ -32,10 +32,10 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// Thread-safe. Appends, rolls and truncations take the write lock, which is held during I/O, and
-/// must not be called by the owner of an event loop. Reads take no lock. The high watermark, log
-/// start offset, leader epochs and producer state remain available while a write is blocked; see
-/// [LogState]. Any method may throw [LogFailureException] if the disk fails; [LogHealth] describes
-/// the effect on later calls.
+/// must not be called on an event loop. Reads take no lock. The high watermark, log start offset,
+/// leader epochs and producer state remain available while a write is blocked; see [LogState]. Any
+/// method may throw [LogFailureException] if the disk fails; [LogHealth] describes the effect on
+/// later calls.
 public final class PartitionLog {
     private static final Logger log = LoggerFactory.getLogger(PartitionLog.class);
 
@@ -131,7 +131,7 @@ public final class PartitionLog {
         return maintenance;
     }
 
-    /// Returns the lane through which event loops submit writes to this log.
+    /// Returns the [WriteLane] through which event loops submit writes to this log.
     public WriteLane writes() {
         return state.environment.scheduler().writes();
     }
@@ -176,8 +176,9 @@ public final class PartitionLog {
         return state.epochs;
     }
 
-    /// Returns the offset up to which local durability allows records to count as committed: the
-    /// log end offset, unless `flush.messages` makes some records wait for a flush in flight.
+    /// Returns the offset up to which records may count as committed, as far as this replica's disk
+    /// is concerned. This is the log end offset, unless some records are waiting for a required
+    /// flush, such as one triggered by `flush.messages`.
     public long committableOffset() {
         return flush.committableOffset();
     }
@@ -200,9 +201,9 @@ public final class PartitionLog {
     }
 
     /// Returns the offset for `recovery-point-offset-checkpoint`. Recovery, here and in Apache
-    /// Kafka, trusts the indexes of all segments before the one that contains this offset. It is
-    /// therefore one below [#recoveryPoint] until the indexes of the last flushed record's segment
-    /// are durable.
+    /// Kafka, trusts the indexes of all segments before the one that contains this offset. The
+    /// offset therefore stays one below [#recoveryPoint] until the indexes of the segment that
+    /// holds the last flushed record are durable.
     public long checkpointOffset() {
         return flush.checkpointOffset();
     }
@@ -466,9 +467,10 @@ public final class PartitionLog {
         return changed;
     }
 
-    /// Called before a truncation, so that a crash during it leaves no invalid checkpoint, and
-    /// again after it, because a concurrent checkpoint may have written the old offsets. No lock
-    /// may be held, because the checkpoint writer inspects the logs.
+    /// Lowers the checkpointed offsets to `offset`. Called before a truncation, so that a crash
+    /// during the truncation leaves no invalid checkpoint. Called again afterwards, because a
+    /// concurrent checkpoint may have written the old offsets. The caller must hold no lock,
+    /// because the checkpoint writer inspects the logs.
     private void lowerCheckpoints(long offset) {
         try {
             checkpoints.truncated(offset);
@@ -484,7 +486,8 @@ public final class PartitionLog {
             state.truncating(true);
             state.health.checkWritable();
             if (offset >= state.end.offset()) {
-                // An epoch that started here without any records may have been superseded.
+                // Drop any epoch that starts at the log end offset: it has no records and may have
+                // been superseded.
                 trimmer.truncateEpochs(state.end.offset());
                 return false;
             }

@@ -63,7 +63,6 @@ final class RemovedSegments {
                 try {
                     state.environment.disk().delete(file);
                 } catch (IOException e) {
-                    // The next startup deletes the file.
                     log.warn(
                             "Failed to delete {}; it will be deleted at the next startup: {}",
                             file,

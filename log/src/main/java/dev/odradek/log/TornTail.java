@@ -8,14 +8,14 @@ import java.nio.file.NoSuchFileException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Removes the bytes that a failed write has left at the end of a segment. The append truncates the
-/// file, and a worker thread syncs it.
+/// Removes the bytes that a failed write has left at the end of a segment. The failed append
+/// truncates the file, and a worker thread syncs it.
 ///
-/// Until then a power failure could restore those bytes. Part of a batch is harmless, because
-/// recovery drops it. A whole batch could reappear in place of a later one, so in that case the log
-/// rejects appends until the truncation is durable.
+/// Until that sync, a power failure could restore the removed bytes. Part of a batch is harmless,
+/// because recovery drops it. A whole batch could reappear in place of a later one, so in that case
+/// the log rejects appends until the truncation is durable.
 ///
-/// Threads: under the log's lock, except for [#force].
+/// Callers must hold the log's lock, except for [#force].
 final class TornTail {
     private static final long RETRY_MS = 100;
 

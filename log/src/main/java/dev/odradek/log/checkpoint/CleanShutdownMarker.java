@@ -55,8 +55,8 @@ public final class CleanShutdownMarker {
         return content;
     }
 
-    /// Returns the stamp of the staged file, which does not change when the file becomes the
-    /// marker.
+    /// Returns the [FileStamp] of the staged file. Renaming the file to the marker does not change
+    /// the stamp.
     public static FileStamp staged(Disk disk, Path logDirectory) throws IOException {
         return disk.stamp(Disk.staged(logDirectory.resolve(FILE_NAME)));
     }
@@ -68,7 +68,7 @@ public final class CleanShutdownMarker {
         disk.syncDirectory(logDirectory);
     }
 
-    /// Returns the stamp of the marker, or null if there is no marker.
+    /// Returns the [FileStamp] of the marker, or null if there is no marker.
     public static @Nullable FileStamp stamp(Disk disk, Path logDirectory) throws IOException {
         return exists(disk, logDirectory) ? disk.stamp(logDirectory.resolve(FILE_NAME)) : null;
     }

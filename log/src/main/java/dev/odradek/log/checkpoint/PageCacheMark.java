@@ -9,13 +9,13 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /// The file `.odradek-page-cache` in a log directory. It records the kernel boot, mount, device and
-/// inode seen by the last process that used the directory. If they are unchanged, everything that
-/// process wrote is still readable even if it crashed, so recovery only checks the tails of the
-/// logs. Kafka ignores the file.
+/// inode (together the [Disk#incarnation]) seen by the last process that used the directory. If
+/// they are unchanged, everything that process wrote is still readable even if it crashed, so
+/// recovery only checks the tails of the logs. Kafka ignores the file.
 ///
-/// After a failed write, the file records the failure instead: the page cache may then hold data
-/// that is not on disk and that no sync would write. The process may also die before it can record
-/// this.
+/// After a failed write, the file records the failure instead, because the page cache may then hold
+/// data that is not on disk and that no sync would write. The process may also die before it can
+/// record the failure.
 ///
 /// The file need not be durable, because any crash that could lose it also invalidates its content.
 public final class PageCacheMark {
@@ -45,8 +45,8 @@ public final class PageCacheMark {
     }
 
     /// Whether the page cache may hold data whose writeback failed. This is ruled out only if
-    /// everything was flushed, or the kernel boot or the mount has changed. A corrupt mark, which
-    /// failing writes can cause, proves neither.
+    /// everything was flushed, or the kernel boot or the mount has changed. A missing or corrupt
+    /// file, which failing writes can cause, proves neither.
     public static boolean mayHideFailedWrites(Disk disk, Path directory) throws IOException {
         String recorded = content(disk, directory);
         if (recorded == null || !recorded.startsWith(INCARNATION)) {
@@ -56,8 +56,8 @@ public final class PageCacheMark {
         return now == null || now.equals(recorded);
     }
 
-    /// Records the current incarnation. An up-to-date mark is not rewritten, because a crash during
-    /// the rewrite would leave it untrusted.
+    /// Records the current [Disk#incarnation]. An up-to-date file is not rewritten, because a crash
+    /// during the rewrite would leave it invalid.
     public static void write(Disk disk, Path directory) throws IOException {
         if (isValid(disk, directory)) {
             return;

@@ -61,7 +61,8 @@ public final class PartitionMetadata {
         try (DiskFile file = disk.open(path, Disk.Access.CREATE)) {
             file.write(ByteBuffer.wrap(content(topicId)), 0);
         } catch (IOException e) {
-            // A partial file would prevent Apache Kafka from starting on the directory.
+            // Delete the partial file, because it would prevent Apache Kafka from starting on the
+            // directory.
             try {
                 disk.delete(path);
             } catch (IOException deleteFailure) {

@@ -9,8 +9,9 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /// The file `.odradek-broker-epoch` in a log directory, which holds the epoch of the broker's
-/// registration in decimal. After a crash of only the process, it lets the next process report its
-/// previous broker epoch, as after a clean shutdown. Kafka ignores the file.
+/// registration in decimal. If the process crashes while the kernel keeps running, the file lets
+/// the next process report the previous broker epoch, as after a clean shutdown. Kafka ignores the
+/// file.
 ///
 /// The file need not be durable, because it is used only together with a valid [PageCacheMark].
 public final class RegisteredEpoch {

@@ -2,8 +2,8 @@
 /// `partition.metadata`, `meta.properties` and `.kafka_cleanshutdown`. These match Apache Kafka's
 /// formats byte for byte and are replaced atomically.
 ///
-/// Threads: only values and stateless readers and writers. Callers ensure that each file has one
-/// writer at a time.
+/// The classes in this package are immutable values or stateless. Callers must ensure that each
+/// file has one writer at a time.
 @NullMarked
 package dev.odradek.log.checkpoint;
 

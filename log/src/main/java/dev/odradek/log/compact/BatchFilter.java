@@ -19,13 +19,13 @@ import java.util.Map;
 /// | --- | --- |
 /// | all, and no delete horizon has to be set | the unchanged batch |
 /// | some | the retained records, with the same offsets, producer, codec and leader epoch |
-/// | none, in the last batch of an active producer or of this cleaning | the batch header |
+/// | none, in the last batch of an active producer or of the cleanable range | the batch header |
 /// | none | nothing |
 ///
-/// A record is retained unless a later record has the same key, it has no key, it was aborted, or
-/// it is a tombstone whose delete horizon has passed. The first cleaning that retains a tombstone,
-/// or a marker whose transaction has no records left, sets the delete horizon of the batch to the
-/// current time plus `delete.retention.ms` (KIP-534).
+/// A record is removed if a later record has the same key, if it has no key, if its transaction was
+/// aborted, or if it is a tombstone whose delete horizon has passed. The first compaction run that
+/// retains a tombstone, or a marker whose transaction has no records left, sets the delete horizon
+/// of the batch to the current time plus `delete.retention.ms` (KIP-534).
 ///
 /// Source: Kafka 4.3.1 Cleaner.cleanInto, MemoryRecords.filterTo.
 final class BatchFilter implements AutoCloseable {
@@ -49,8 +49,8 @@ final class BatchFilter implements AutoCloseable {
     private int recordsKept;
     private boolean tombstonesKept;
 
-    /// @param latestOffset the last offset (inclusive) that the map covers
-    /// @param lastBatches the last batch of each producer, which must be retained
+    /// @param latestOffset the last offset (inclusive) that the offset map covers
+    /// @param lastBatches the last batch of each producer, whose header must be retained
     BatchFilter(
             CleaningPlan plan,
             long latestOffset,
@@ -135,8 +135,8 @@ final class BatchFilter implements AutoCloseable {
         if (recordsKept == 0) {
             keepHeaderIfNeeded(batch, target);
         } else if (needsHorizon) {
-            // Timestamp deltas are now relative to the horizon, so rebuild the batch from its first
-            // record.
+            // Timestamp deltas are relative to the delete horizon, so setting one means rebuilding
+            // the batch from its first record.
             try (RecordBatchBuilder withHorizon = rebuild(batch, target, newHorizonMs)) {
                 appendRetained(batch, withHorizon);
                 withHorizon.finish();

@@ -5,9 +5,10 @@ import java.util.List;
 
 /// A snapshot of the cleaner's state, for metrics.
 ///
-/// @param last the last completed cleaning of each slot
+/// @param last the statistics of the last completed compaction run of each cleaner thread
 /// @param dirtyRatioMax the highest dirty ratio when a log was last selected
-/// @param overdueMsMax the most by which any record exceeded `max.compaction.lag.ms` at that time
+/// @param overdueMsMax the longest time by which any record exceeded `max.compaction.lag.ms` when a
+///   log was last selected
 /// @param msSinceLastRun the time since the cleaner last looked for a log to clean
 /// @param uncleanable the logs marked as uncleanable
 public record CleanerStatus(
@@ -35,7 +36,7 @@ public record CleanerStatus(
         return (int) (100.0 * written / Math.max(1, read));
     }
 
-    /// Returns the duration of the longest cleaning, in seconds.
+    /// Returns the duration of the longest compaction run, in seconds.
     public int cleanSecondsMax() {
         return (int) (last.stream().mapToLong(CleaningStats::elapsedMs).max().orElse(0) / 1000);
     }

@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One cleaning pass over one log. It runs in steps, so that the caller can pause between them.
+/// One compaction run over one log. It proceeds in steps, so that the caller can pause between
+/// them.
 ///
-/// Not thread-safe: owned by the thread that runs the steps.
+/// Not thread-safe: used only by the thread that runs the steps.
 final class Cleaning implements AutoCloseable {
     private final CleaningPlan plan;
     private final int chunkBytes;
@@ -61,8 +62,8 @@ final class Cleaning implements AutoCloseable {
 
     /// Performs the next step.
     ///
-    /// @return false if the cleaning is complete
-    /// @throws CleaningAbortedException if the log has changed and the cleaning must start over
+    /// @return false if the compaction run is complete
+    /// @throws CleaningAbortedException if the log has changed and the run must start over
     /// @throws UncleanableLogException or another unchecked exception if the log cannot be cleaned
     boolean step() throws IOException {
         if (!plan.log().isUnchangedSince(plan.snapshot())) {
@@ -124,8 +125,9 @@ final class Cleaning implements AutoCloseable {
         long latest = scan.latestOffset();
         scan.close();
         keys = null;
-        // A record is removed because of a later record, a marker, or a later batch of its
-        // producer. Flush those first, so that a power failure cannot lose them after the removal.
+        // Compaction removes a record because of something later in the log: a record with the same
+        // key, a marker, or a batch of the same producer. Flush the log first, so that a power
+        // failure cannot lose that later data after the removal.
         Map<Long, LastBatch> lastBatches = plan.log().lastBatches();
         plan.log().makeDurable();
         cleanedUpTo = latest + 1;
@@ -140,7 +142,8 @@ final class Cleaning implements AutoCloseable {
 
     private void swap(GroupRewrite done) throws IOException {
         Segment cleaned = done.finish();
-        // The log now owns the segment: if the swap fails partway, it may be the only copy.
+        // Hand the cleaned segment over to the log first, so that close() does not delete it. If
+        // the swap fails partway, it may be the only copy of the records.
         done.handedOver(true);
         if (!plan.log().replace(plan.snapshot(), cleaned, done.group())) {
             done.handedOver(false);

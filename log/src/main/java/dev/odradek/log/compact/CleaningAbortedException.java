@@ -1,7 +1,7 @@
 package dev.odradek.log.compact;
 
-/// Thrown when the log changes during a cleaning or the cleaner shuts down. The partial result is
-/// discarded.
+/// Thrown when the log changes during a compaction run or the cleaner shuts down. The partial
+/// result is discarded.
 final class CleaningAbortedException extends RuntimeException {
     CleaningAbortedException(String reason) {
         super(reason, null, false, false);

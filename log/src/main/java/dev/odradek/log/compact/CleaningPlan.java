@@ -115,8 +115,8 @@ record CleaningPlan(
                 && (overdueMs > 0 || dirtyRatio() > rules.compaction().dirtyRatioMin());
     }
 
-    /// Returns the time, in epoch ms, after which a segment must have been modified to keep its
-    /// tombstones of magic 0 and 1.
+    /// Returns the delete horizon, in epoch ms, for tombstones of magic 0 and 1. A segment keeps
+    /// them only if it was modified after this time.
     long legacyHorizonMs() throws IOException {
         List<Segment> clean = snapshot.between(0, firstDirtyOffset);
         return clean.isEmpty()

@@ -1,6 +1,6 @@
 package dev.odradek.log.compact;
 
-/// The statistics of one cleaning. Written only by that cleaning and read after it has finished.
+/// The statistics of one compaction run. Written only by that run and read after it has finished.
 public final class CleaningStats {
     long scannedBytes;
     long readBytes;

@@ -2,11 +2,12 @@ package dev.odradek.log.compact;
 
 import io.netty.buffer.ByteBuf;
 
-/// SipHash-2-4 with 128-bit output and a secret key. A collision between two record keys would lose
-/// the records of one of them, and collisions cannot be constructed without the secret. See
-/// `docs/internals/decisions.md`.
+/// SipHash-2-4 with 128-bit output and a secret key. A keyed hash is used because a collision
+/// between two record keys would lose the records of one of them, and collisions cannot be
+/// constructed without the secret. See `docs/internals/decisions.md`.
 ///
-/// Owned by one cleaning. Source: Aumasson, Bernstein: SipHash, with the authors' 128-bit variant.
+/// Not thread-safe: each compaction run has its own instance. Source: Aumasson, Bernstein: SipHash,
+/// with the authors' 128-bit variant.
 final class KeyHash {
     private final long secret0;
     private final long secret1;

@@ -72,7 +72,8 @@ final class KeyScan implements AutoCloseable {
             scan.close();
             scan = null;
             segmentIndex++;
-            // There may be an offset gap at the end of the segment.
+            // Advance to just before the next segment, because there may be an offset gap at the
+            // end of this one.
             latestOffset =
                     segmentIndex < dirty.size()
                             ? dirty.get(segmentIndex).baseOffset() - 1

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Cleans compacted logs, dirtiest first, one log per thread. A log that cannot be cleaned is
-/// marked as uncleanable, reported once, and retried with exponential backoff, while the other logs
-/// continue to be cleaned.
+/// Compacts logs, dirtiest first, one log per thread. A log that cannot be cleaned is marked as
+/// uncleanable, reported once, and retried with exponential backoff, while the other logs continue
+/// to be cleaned.
 ///
 /// Logs in a stalled directory are skipped, and a thread that is blocked in such a directory is
 /// replaced.
@@ -51,7 +51,8 @@ public final class LogCleaner implements AutoCloseable {
     private final Set<TopicPartition> inProgress = ConcurrentHashMap.newKeySet();
     private final Map<TopicPartition, UncleanableLog> uncleanable = new ConcurrentHashMap<>();
     private volatile CleanerLimits limits = CleanerLimits.defaults();
-    // Includes stopped slots until they have aborted their cleaning.
+    // One slot per logical cleaner thread. A stopped slot stays in the list until it has aborted
+    // its compaction run.
     private final List<Slot> slots = new CopyOnWriteArrayList<>();
     // Held to stop and to replace slots, never during I/O.
     private final Object slotsLock = new Object();
@@ -60,7 +61,8 @@ public final class LogCleaner implements AutoCloseable {
     private volatile long overdueMsMax;
     private volatile long lastRunMs;
 
-    /// @param timer schedules pauses; its tasks only hand work to the cleaner threads
+    /// @param timer schedules backoff and throttle delays; its tasks only hand work to the cleaner
+    ///   threads
     /// @param random the source of the key hash secret, which must be unpredictable
     /// @param logs supplies all logs of the node
     public LogCleaner(
@@ -81,8 +83,8 @@ public final class LogCleaner implements AutoCloseable {
         this.lastRunMs = clock.monotonicMs();
     }
 
-    /// Starts or reconfigures the cleaner. Cleanings in progress start over. Returns once all
-    /// cleanings under the old settings have stopped, unless one is blocked in a stalled directory.
+    /// Starts or reconfigures the cleaner. Compaction runs in progress start over. Returns once all
+    /// runs under the old settings have stopped, unless a run is blocked in a stalled directory.
     public synchronized void start(CleanerLimits newLimits) {
         if (pool != null && newLimits.equals(limits)) {
             return;
@@ -98,7 +100,8 @@ public final class LogCleaner implements AutoCloseable {
             return;
         }
         if (pool == null) {
-            // The slots limit the number of threads.
+            // The pool is unbounded because the number of slots already limits the number of
+            // threads.
             pool = tasks.pool("log-cleaner", Integer.MAX_VALUE);
         }
         for (int i = 0; i < newLimits.threads(); i++) {
@@ -112,7 +115,8 @@ public final class LogCleaner implements AutoCloseable {
         slot.resume();
     }
 
-    /// Marks all slots as stopped. Each slot aborts its cleaning the next time it runs.
+    /// Marks all slots as stopped. Each slot aborts its compaction run the next time it is
+    /// executed.
     private void stopSlots() {
         synchronized (slotsLock) {
             slots.forEach(slot -> slot.stopped = true);
@@ -130,7 +134,7 @@ public final class LogCleaner implements AutoCloseable {
         if (stopped != null) {
             stopSlots();
             stopped.close();
-            // Abort the cleanings of slots that were paused.
+            // Abort the compaction runs of slots that were waiting out a throttle delay.
             slots.forEach(Slot::abandon);
             slots.clear();
             pool = null;
@@ -174,7 +178,7 @@ public final class LogCleaner implements AutoCloseable {
 
     /// Selects the dirtiest eligible log and starts cleaning it.
     ///
-    /// @return null if no cleaning was started
+    /// @return null if no compaction run was started
     private @Nullable Cleaning choose(Slot slot) {
         CleaningPlan chosen = claimDirtiest(slot);
         if (chosen == null) {
@@ -203,7 +207,8 @@ public final class LogCleaner implements AutoCloseable {
     private @Nullable CleaningPlan claimDirtiest(Slot slot) {
         for (CleaningPlan seen = dirtiest(slot); seen != null; seen = dirtiest(slot)) {
             if (inProgress.add(seen.log().topicPartition())) {
-                // Another slot may have cleaned the log while this slot examined the other logs.
+                // Plan again, because another slot may have cleaned the log while this slot
+                // examined the other logs.
                 CleaningPlan plan = planFor(slot, seen.log(), clock.wallMs());
                 if (plan != null && plan.needsCleaning()) {
                     return plan;
@@ -214,8 +219,8 @@ public final class LogCleaner implements AutoCloseable {
         return null;
     }
 
-    /// Ensures that the log has a cleaner checkpoint before its first swap. Recovery takes that
-    /// entry as evidence that offset gaps may be due to compaction.
+    /// Ensures that the log has an entry in `cleaner-offset-checkpoint` before its first segment
+    /// swap. Recovery takes that entry as evidence that offset gaps may be due to compaction.
     private void ensureCheckpointed(CleaningPlan chosen) throws IOException {
         if (checkpoints.cleanedUpTo(chosen.log().topicPartition()) == null) {
             checkpoints.cleaned(chosen.log(), chosen.snapshot(), chosen.firstDirtyOffset());
@@ -360,7 +365,7 @@ public final class LogCleaner implements AutoCloseable {
             }
         }
 
-        /// Runs on the timer.
+        /// Replaces this slot if it is blocked in a stalled log directory. Runs on the timer.
         private void checkForStall() {
             isWatched.set(false);
             synchronized (slotsLock) {
@@ -381,9 +386,9 @@ public final class LogCleaner implements AutoCloseable {
             }
         }
 
-        /// Cleans until a pause is due or the cleaner stops.
+        /// Cleans logs until throttling applies, nothing is left to clean, or the slot is stopped.
         ///
-        /// @return the pause in ms
+        /// @return the delay in ms before this slot should run again
         private long clean() {
             while (!stopped) {
                 if (cleaning == null && !begin()) {
@@ -480,7 +485,6 @@ public final class LogCleaner implements AutoCloseable {
                 try {
                     unfinished.close();
                 } catch (IOException e) {
-                    // The next startup deletes the remaining files.
                     log.warn(
                             "Failed to delete the temporary cleaner files of {}; they will be"
                                     + " deleted at the next startup: {}",

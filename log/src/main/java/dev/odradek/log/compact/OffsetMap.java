@@ -10,7 +10,8 @@ import java.lang.foreign.ValueLayout;
 /// slot: hash of the key, 16 bytes | offset + 1, 8 bytes; 0 for an empty slot
 /// ```
 ///
-/// Collisions are resolved by linear probing. Owned and closed by one cleaning.
+/// Collisions are resolved by linear probing. Not thread-safe: each compaction run creates and
+/// closes its own map.
 final class OffsetMap implements AutoCloseable {
     static final int SLOT_BYTES = 24;
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG;

@@ -8,8 +8,8 @@ import dev.odradek.wire.record.RecordBatchView;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Iterates over the complete batches of a sealed segment and verifies their CRCs. A rewritten
-/// batch gets a new CRC, which must not hide existing corruption.
+/// Iterates over the complete batches of a sealed segment and verifies their CRCs. The check is
+/// needed because a rewritten batch gets a new CRC, which would otherwise hide existing corruption.
 final class SegmentScan implements AutoCloseable {
     private final Segment segment;
     private final FileLease lease;

@@ -2,8 +2,9 @@ package dev.odradek.log.compact;
 
 import dev.odradek.base.time.RateLimiter;
 
-/// Limits the combined I/O rate of all cleanings, or of all replica moves between log directories.
-/// Each caller reports its bytes and is given a pause. Thread-safe.
+/// Limits the combined I/O rate of all log compaction, or of all replica moves between log
+/// directories. Each caller reports the bytes that it transferred and gets back the time to pause.
+/// Thread-safe.
 public final class Throttle {
     /// Shorter pauses are accumulated until they reach this length.
     private static final long PAUSE_MS_MIN = 10;

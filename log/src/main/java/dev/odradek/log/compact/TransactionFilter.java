@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class TransactionFilter {
     private static final int CONTROL_BYTES_MAX = 1024 * 1024;
 
-    /// The offset range for which aborted transactions are loaded at a time. Bounds heap use,
-    /// however many transactions were aborted.
+    /// The number of offsets for which aborted transactions are loaded at a time. This bounds heap
+    /// use, however many transactions were aborted.
     private static final int LOADED_OFFSETS = 20_000;
 
     private static final class OngoingAbort {
@@ -37,7 +37,7 @@ final class TransactionFilter {
     private final PriorityQueue<AbortedTransaction> upcoming =
             new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
     private final Map<Long, OngoingAbort> ongoingAborts = new HashMap<>();
-    // Producers with scanned batches in a transaction that is or will be committed.
+    // The IDs of producers that have scanned batches in a transaction that is or will be committed.
     private final Set<Long> ongoingCommits = new HashSet<>();
     private @Nullable AbortedTransaction kept;
     private long loadedUntil;
@@ -70,8 +70,8 @@ final class TransactionFilter {
         return true;
     }
 
-    /// Processes a control batch. Afterwards [#keptAborted] shows whether it ends an aborted
-    /// transaction that still had data.
+    /// Processes a control batch. Afterwards [#keptAborted] shows whether the marker ends an
+    /// aborted transaction that still had data.
     ///
     /// @param batch a complete batch
     /// @return whether the marker is no longer needed
@@ -81,7 +81,7 @@ final class TransactionFilter {
         ControlRecordType type;
         try (var cursor = new RecordCursor(CONTROL_BYTES_MAX)) {
             if (!cursor.open(batch).next()) {
-                // An earlier cleaning removed the control record.
+                // An earlier compaction run removed the control record.
                 return true;
             }
             type = ControlRecords.typeOf(cursor);

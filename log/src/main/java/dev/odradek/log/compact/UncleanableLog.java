@@ -2,7 +2,7 @@ package dev.odradek.log.compact;
 
 import dev.odradek.wire.TopicPartition;
 
-/// A log whose cleaning failed and will be retried later.
+/// A log whose compaction failed and will be retried later.
 ///
 /// @param reason a human-readable reason
 /// @param failures the number of consecutive failures

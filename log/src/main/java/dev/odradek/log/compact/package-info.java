@@ -10,12 +10,12 @@
 ///  3. replace each group of segments with its cleaned copy  [CleanableLog#replace]
 /// ```
 ///
-/// A cleaning runs without the log's lock, on inactive segments only. If those segments change, it
-/// finds out at the swap or earlier and discards its work. This package owns the `.cleaned` files
-/// and supplies the content of `cleaner-offset-checkpoint`.
+/// A compaction run works on inactive segments only, without the log's lock. If those segments
+/// change, the run detects this no later than the swap and discards its work. This package owns the
+/// `.cleaned` files and supplies the content of `cleaner-offset-checkpoint`.
 ///
-/// Threads: `log.cleaner.threads` threads named `log-cleaner`. Each cleaning is owned by one thread
-/// at a time.
+/// The cleaner has `log.cleaner.threads` threads named `log-cleaner`. Each compaction run is used
+/// by one thread at a time.
 @NullMarked
 package dev.odradek.log.compact;
 

@@ -70,9 +70,9 @@ public final class LeaderEpochs {
     }
 
     /// Reconciles the entries with a batch at `offset` written in `epoch`; the batch is
-    /// authoritative. Conflicting entries are left over from a truncation or an append that was
-    /// lost in a crash. They are removed together with all later entries, which later batches may
-    /// add again.
+    /// authoritative. An entry that conflicts with the batch is left over from a truncation or an
+    /// append that was lost in a crash. It is removed together with all later entries, which later
+    /// batches may add again.
     ///
     /// @return this instance if the entries already agree with the batch
     public LeaderEpochs confirm(int epoch, long offset) {

@@ -1,6 +1,6 @@
 /// The start offset of each leader epoch: the cache behind the file `leader-epoch-checkpoint`.
 ///
-/// Threads: written under the log's lock, read from any thread.
+/// The epochs are immutable values that any thread may read. A log replaces them under its lock.
 @NullMarked
 package dev.odradek.log.epoch;
 

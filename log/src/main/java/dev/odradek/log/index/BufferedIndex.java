@@ -16,10 +16,12 @@ import org.jspecify.annotations.Nullable;
 ///                                  |--------- on the heap ----------|
 /// ```
 ///
-/// Readers see one immutable [Tail], which every change replaces. Appends write past the bytes
-/// visible in it, and all other changes copy them, so lookups need no lock.
+/// Lookups need no lock, because they use an immutable [Tail], which every change replaces. An
+/// append writes only past the bytes that the current tail exposes, and no other change modifies
+/// the byte array in place.
 public abstract class BufferedIndex extends IndexFile {
-    /// The number of entries written together. At the default interval they cover at least 256 KiB.
+    /// The number of entries written together. With the default `index.interval.bytes`, they cover
+    /// at least 256 KiB of the log.
     static final int WRITE_ENTRIES = 64;
 
     private static final byte[] NO_BYTES = {};
@@ -32,7 +34,8 @@ public abstract class BufferedIndex extends IndexFile {
     private record Tail(byte[] bytes, int first, int count) {}
 
     private volatile Tail tail = EMPTY;
-    // Whether the file exists and ends with its last valid entry. Only the writer uses it.
+    // Whether the file exists and ends with its last valid entry. Only the writing thread uses this
+    // field.
     private boolean isTrimmed;
 
     BufferedIndex(HandleCache handles, Supplier<Path> file) {

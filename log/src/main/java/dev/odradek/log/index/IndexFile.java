@@ -13,8 +13,8 @@ public abstract class IndexFile {
     /// The number of entries per read.
     static final int READ_ENTRIES = 128;
 
-    /// The number of reads that a search positions by extrapolation before it falls back to
-    /// bisection.
+    /// The maximum number of reads whose position a search estimates from the keys it has seen.
+    /// Further reads use binary search.
     private static final int EXTRAPOLATIONS = 4;
 
     /// The value by which a search orders entries.
@@ -32,8 +32,8 @@ public abstract class IndexFile {
     // indexes.
     private final Supplier<Path> file;
     private volatile int entriesInFile;
-    // Whether the file may hold changes that are not durable. Initially true, because it is
-    // unknown.
+    // Whether the file may hold changes that are not durable. Initially true, because an earlier
+    // process may not have synced the file.
     private volatile boolean unforced = true;
     // Whether this process has made changes that are not yet durable.
     private volatile boolean changed;
@@ -129,7 +129,8 @@ public abstract class IndexFile {
         }
     }
 
-    /// Like [#force], for a file that was durable when it was opened.
+    /// Syncs the file only if this process has changed it. Use instead of [#force] for a file that
+    /// was durable when it was opened.
     public final void forceWritten() throws IOException {
         if (changed) {
             force();
@@ -177,9 +178,10 @@ public abstract class IndexFile {
         }
     }
 
-    /// Searches the first `count` entries of the file for the last whose key is at most `target`.
-    /// The search starts at the end, where most readers are. Keys tend to increase evenly, so each
-    /// block predicts the next one, and two or three reads usually suffice.
+    /// Searches the first `count` entries of the file for the last entry whose key is at most
+    /// `target`. The search starts at the end, because most readers are near the end of the log.
+    /// Keys tend to increase evenly, so the keys in each block predict which block to read next,
+    /// and two or three reads usually suffice.
     ///
     /// @return null if all keys are greater
     final @Nullable Found floorInFile(int count, long target, Key key) throws IOException {

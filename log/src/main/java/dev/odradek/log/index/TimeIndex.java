@@ -38,7 +38,8 @@ public final class TimeIndex extends BufferedIndex {
         return ENTRY_BYTES;
     }
 
-    /// Returns 0, because lookups by timestamp run on worker threads.
+    /// Keeps no written entries on the heap, because lookups by timestamp run on worker threads,
+    /// which may block on the file.
     @Override
     int retainedEntries() {
         return 0;

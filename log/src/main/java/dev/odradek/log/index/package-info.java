@@ -2,8 +2,7 @@
 /// transactions (`.txnindex`). Entries are read on demand through the handle cache. Only the newest
 /// entries of an active segment, at most 1.5 KiB, are on the heap.
 ///
-/// Threads: one writer at a time, under the log's write lock. Lookups take no lock and may run on
-/// any thread.
+/// Writers must hold the log's write lock. Lookups take no lock and may run on any thread.
 @NullMarked
 package dev.odradek.log.index;
 

@@ -4,38 +4,43 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The current flush window of one log directory. Background flushes are half a window apart.
+/// The current flush window of one log directory: the time within which appended records reach the
+/// disk. Background flushes run in rounds, half a window apart.
 ///
-/// The window grows, in doubling steps, to what the last round of flushes requires:
+/// The window doubles until the last round would have met two goals:
 ///
 /// - **Write amplification.** Flushing a log rewrites its last page and its inode, however little
 ///   was appended. This overhead should not exceed the bytes of the records plus a small allowance.
-///   It is estimated from the number of logs, so one round is enough to know it.
-/// - **Busy time.** The directory should spend at most a quarter of its time in rounds.
+///   The overhead is estimated from the number of logs, so a single round is enough to determine
+///   it.
+/// - **Busy time.** The directory should spend at most a quarter of its time flushing.
 ///
-/// A short burst or a single slow round changes nothing. The window shrinks when no round has
-/// required its length for [#HOLD_MS].
+/// A short burst or a single slow round changes nothing. The window shrinks once no round has
+/// needed the current length for [#HOLD_MS].
 ///
-/// Threads: one round at a time; [#lengthMs] from any thread.
+/// Not thread-safe: rounds must be reported one at a time. [#lengthMs] may be called from any
+/// thread.
 final class AdaptiveWindow {
     static final long HOLD_MS = 30_000;
 
-    /// The partly filled page, and the log's share of inode tables, bitmaps and the journal.
+    /// The estimated extra bytes written by flushing one log: its partly filled last page, and its
+    /// share of inode tables, bitmaps and the journal.
     static final long OVERHEAD_BYTES_PER_LOG = 8 * 1024;
 
     private static final Logger log = LoggerFactory.getLogger(AdaptiveWindow.class);
 
-    /// Overhead that is always acceptable: eight logs in each round of a one-second window.
+    /// The rate of write overhead that is always acceptable. It equals flushing eight logs in every
+    /// round of a one-second window.
     private static final double ALLOWED_BYTES_PER_MS = 8 * OVERHEAD_BYTES_PER_LOG / 500.0;
 
-    /// Excess overhead that is accepted before the window grows.
+    /// The write overhead above the acceptable rate that is tolerated before the window grows.
     private static final double BURST_BYTES = 4 << 20;
 
     private static final int BUSY_ROUNDS_MIN = 3;
     private static final int PAUSE_PER_BUSY_TIME = 3;
 
-    /// Flushes of this size are limited by bandwidth. A longer window would only make them
-    /// burstier.
+    /// A flush that writes this many bytes per log is limited by disk bandwidth, so a longer window
+    /// would only make the writes burstier.
     private static final double STREAMING_BYTES_PER_LOG = 4 << 20;
 
     private final Path directory;

@@ -93,8 +93,8 @@ final class CleanShutdown {
     /// @return false if the logs must be closed individually, which reveals the ones that failed
     private boolean forceTogether(Path directory, Collection<PartitionLog> dirty) {
         try {
-            // This flush writes most of the data, and shows whether the file system reports all
-            // failures.
+            // This first flush writes most of the data. It returns false unless a file system flush
+            // can be trusted to report every write failure.
             if (!fileSystem.flush()) {
                 return false;
             }

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The offset up to which each log is clean. It is kept in memory and in the
+/// The offset up to which each log has been compacted. It is kept in memory and in the
 /// `cleaner-offset-checkpoint` of the log's directory, which is written on every change.
 ///
-/// The monitor guards the offsets in memory. It is shared by all directories, so it is never held
-/// during a write; each directory's own monitor serializes the writes.
+/// This object's monitor guards the offsets in memory. All directories share that monitor, so it is
+/// never held while a file is written; each directory's own monitor serializes the writes.
 final class CleanerOffsets implements CleanerCheckpoints {
     private static final Logger log = LoggerFactory.getLogger(CleanerOffsets.class);
 
@@ -123,8 +123,8 @@ final class CleanerOffsets implements CleanerCheckpoints {
         write(directory);
     }
 
-    /// Durably records that a partial or complete copy of a log in `to` is as clean as the
-    /// original, so that its offset gaps are attributed to compaction.
+    /// Durably records the cleaner offset for a partial or complete copy of `original` in directory
+    /// `to`, so that recovery attributes the offset gaps in the copy to compaction.
     void copied(PartitionLog original, LogDirectory to, long offset) throws IOException {
         synchronized (this) {
             offsetsIn(to).put(original.topicPartition(), offset);

@@ -15,7 +15,7 @@ final class DirectoryMaintenance {
     private static final Logger log = LoggerFactory.getLogger(DirectoryMaintenance.class);
     private static final BugLog bugs = new BugLog(log);
 
-    // Delayed until after startup, which has more urgent work.
+    // The delay before the file system is watched for write errors. Startup has more urgent work.
     private static final long WATCH_DELAY_MS = 1_000;
 
     private final LogDirectory directory;

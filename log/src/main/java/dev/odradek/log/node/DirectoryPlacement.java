@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Tracks the log directories, and decides where a log is created or may be moved.
 ///
-/// Threads: any. The sets of online and cordoned directories may change between calls.
+/// Thread-safe. The sets of online and cordoned directories may change between calls.
 final class DirectoryPlacement {
     private static final int MAX_PREFERRED_DIRECTORIES = 10_000;
 
@@ -167,8 +167,8 @@ final class DirectoryPlacement {
             Predicate<LogDirectory> isResponsive) {
         List<LogDirectory> open =
                 online.stream().filter(each -> !cordoned.contains(each.path())).toList();
-        // The controller places no replicas on a node whose directories are all cordoned, but its
-        // view may have been stale.
+        // Fall back to cordoned directories. The controller places no replicas on a node whose
+        // directories are all cordoned, but it may have acted on stale metadata.
         List<LogDirectory> candidates = open.isEmpty() ? online : open;
         if (candidates.size() == 1) {
             return candidates.getFirst();

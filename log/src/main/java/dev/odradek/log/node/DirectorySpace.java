@@ -8,8 +8,9 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Measures the file system of a log directory. `statfs` can block like any other call, so a caller
-/// gets the previous result when the new one is late.
+/// Measures the total and usable space of a log directory's file system. `statfs` can block on a
+/// stalled disk, so the caller gets the previous result if the new measurement does not finish in
+/// time.
 ///
 /// Thread-safe.
 final class DirectorySpace {

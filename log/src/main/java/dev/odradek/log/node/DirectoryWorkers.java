@@ -11,25 +11,29 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/// The threads of one log directory. A slow or stalled disk can occupy only these.
+/// The thread pools of one log directory. A slow or stalled disk therefore blocks only the threads
+/// of its own directory.
 ///
 /// Each kind of work has its own pool, so that it never queues behind another kind:
 ///
 /// | pool | work |
 /// | --- | --- |
-/// | `log-write` | appends that have left their event loop |
+/// | `log-write` | appends that event loops have handed off |
 /// | `log-flush` | flushes that acknowledgements wait for |
 /// | `log-worker` | background flushes, retention, checkpoints, deletion |
 ///
 /// Threads start on demand and exit when idle. Thread-safe.
 final class DirectoryWorkers implements LogScheduler, AutoCloseable {
-    /// A flush uses no CPU while it waits, and a device can serve many flushes at once.
+    /// The flush pool is larger than the write pool, because a flush uses no CPU while it waits and
+    /// a device can serve many flushes at once.
     private static final int FLUSHES_PER_IO_THREAD = 8;
 
-    /// One long task, such as a background flush, must not hold up all others.
+    /// At least two threads, so that one long task, such as a background flush, does not hold up
+    /// all others.
     private static final int BACKGROUND_THREADS_MIN = 2;
 
-    /// Queued writes are in direct memory, which may be much smaller than a large heap.
+    /// Caps the write queue regardless of heap size, because queued writes are in direct memory,
+    /// which may be much smaller than a large heap.
     private static final long QUEUED_BYTES_MAX = 128L * 1024 * 1024;
 
     private final LogTimers timers;
@@ -38,7 +42,7 @@ final class DirectoryWorkers implements LogScheduler, AutoCloseable {
     private final WorkerPool flushers;
     private final WorkerPool background;
     private final WriteLane writes;
-    // Guarded by this.
+    // The logs written to since the last takeWritten(). Guarded by this.
     private Set<PartitionLog> written = new LinkedHashSet<>();
     private volatile boolean hasWritten;
     private volatile BooleanSupplier behind = () -> false;
@@ -64,8 +68,9 @@ final class DirectoryWorkers implements LogScheduler, AutoCloseable {
                         clock, writers::execute, queuedBytesMax(settings.directories().size()));
     }
 
-    /// Returns the write queue limit of one directory: a sixteenth of the maximum heap size, and at
-    /// most a quarter across all directories.
+    /// Returns the write queue limit of one directory: a sixteenth of the maximum heap size, but no
+    /// more than [#QUEUED_BYTES_MAX], and no more than a quarter of the heap for all directories
+    /// together.
     private static long queuedBytesMax(int directoryCount) {
         long share = Runtime.getRuntime().maxMemory() / Math.max(16, 4L * directoryCount);
         return Math.min(share, QUEUED_BYTES_MAX);
@@ -151,8 +156,8 @@ final class DirectoryWorkers implements LogScheduler, AutoCloseable {
         return taken;
     }
 
-    /// Waits for the submitted tasks. The append pool closes first, because appends submit the
-    /// other tasks.
+    /// Closes the pools and waits for the submitted tasks. The write pool closes first, because
+    /// appends submit tasks to the other pools.
     @Override
     public void close() {
         writers.close();

@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
 /// remove a tombstone that has not been copied yet, and the future log would keep the records that
 /// the tombstone deletes.
 ///
-/// Threads: every change except [#forget] runs under the partition's lock in [PartitionLocks].
+/// For every change except [#forget], the caller must hold the partition's lock in
+/// [PartitionLocks].
 final class FutureLogs {
     private static final Logger log = LoggerFactory.getLogger(FutureLogs.class);
 
@@ -89,7 +90,8 @@ final class FutureLogs {
         return found;
     }
 
-    /// Returns the config of a future log, which defers expensive work until the swap.
+    /// Returns the config of a future log. It ignores `flush.messages`, because the future log is
+    /// flushed before the swap, and deletes removed segments without delay.
     static LogConfig config(LogConfig original) {
         return original.with(new FlushConfig(Long.MAX_VALUE, original.flush().ms()))
                 .with(original.retention().withFileDeleteDelayMs(0));
@@ -311,8 +313,8 @@ final class FutureLogs {
             discard(future);
             return reopened;
         } catch (IOException | LogFailureException e) {
-            // Fail the directory for any error: the log is closed, so the directory must not be
-            // marked clean.
+            // Fail the log directory whatever the error was. The log was closed without a flush, so
+            // the directory must not be marked as cleanly shut down.
             from.health().failed("failed to roll back the replica move of " + partition + ": " + e);
             throw new LogFailureException(old, "failed to reopen the log", e);
         }

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// needed if leader epochs are written, because a replacement file must be durable before it is
 /// renamed.
 ///
-/// Threads: the caller's, and those that run the per-log steps.
+/// Used by one calling thread. The per-log steps run on the threads that the [StepRunner] chooses.
 final class GroupFlush {
-    /// The number of logs from which one flush of the file system is cheaper than one flush per
-    /// log.
+    /// The minimum number of logs for which one flush of the file system is cheaper than one flush
+    /// per log.
     static final int LOGS_MIN = 16;
 
     /// The number of concurrent flushes when logs are flushed individually. A device serves them
@@ -57,7 +57,8 @@ final class GroupFlush {
     ///
     /// @return false if durability is not guaranteed, in which case each log must be flushed
     ///   individually
-    /// @throws IOException if some accompanying data could not be written; to be handled like false
+    /// @throws IOException if a per-log step, such as writing the leader epochs, failed; each log
+    ///   must then be flushed individually too
     boolean flush(Collection<PartitionLog> logs) throws IOException {
         applyToAll(logs, this::begin);
         if (!fileSystem.flush()) {
@@ -106,8 +107,8 @@ final class GroupFlush {
 
     private void begin(PartitionLog each) throws IOException {
         if (each.maintenance().hasUnflushedFromEarlierProcess()) {
-            // A writeback failure from before this process started can only be detected on the
-            // log's own files.
+            // Flush this log individually, because a writeback failure from before this process
+            // started can only be detected on the log's own files.
             try {
                 each.maintenance().flush();
             } catch (LogFailureException e) {

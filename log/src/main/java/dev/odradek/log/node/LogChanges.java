@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// A log is not created while an earlier change of its partition is pending, because a crash must
 /// not leave two directories of the same name.
 ///
-/// Threads: one caller at a time.
+/// Not thread-safe: only one thread may call it at a time.
 public final class LogChanges {
     private static final Logger log = LoggerFactory.getLogger(LogChanges.class);
     private static final BugLog bugs = new BugLog(log);
@@ -41,8 +41,8 @@ public final class LogChanges {
     private final LogDirectories logs;
     private final DirectoryPlacement placement;
     private final Map<LogDirectory, TimedWorker> workers = new LinkedHashMap<>();
-    // The worker for partitions with a replica move. Their changes touch two directories and must
-    // block neither.
+    // The worker for partitions that are being moved between log directories. Such a change touches
+    // two directories, so it must not occupy the worker of either.
     private final TimedWorker moveWorker;
     private final Map<LogDirectory, Long> respondedMs = new LinkedHashMap<>();
     // The last unfinished change of each partition.
@@ -116,8 +116,9 @@ public final class LogChanges {
         return pendingCreations.getOrDefault(directory, 0);
     }
 
-    /// Probes the directory, to detect a stall that no other call has hit yet. A creation that ran
-    /// into the stall could no longer be placed elsewhere.
+    /// Probes the directory, to detect a stall that no other call has hit yet. The probe comes
+    /// first because a log whose creation is stuck in a stalled directory can no longer be placed
+    /// elsewhere.
     private boolean isResponsive(LogDirectory directory) {
         TimedWorker worker = worker(directory);
         if (worker.isBlocked()) {
@@ -136,8 +137,8 @@ public final class LogChanges {
         try {
             environment.disk().lastModifiedMs(directory.path(), environment.clock().wallMs());
         } catch (IOException e) {
-            // Only the owner of a directory may set its modification time. An error also shows that
-            // the disk responds.
+            // This fails if the process does not own the directory. That is harmless, because an
+            // error also shows that the disk responds.
             log.debug("Failed to touch {}: {}", directory.path(), e.toString());
         }
     }
@@ -160,8 +161,8 @@ public final class LogChanges {
         runAll(partitions, "rename", logs::markStray);
     }
 
-    /// Runs the changes in one batch per directory and waits once per batch, because each change
-    /// costs a flush.
+    /// Runs the changes in one batch per directory. The caller waits once per batch rather than
+    /// once per change, because each change requires a flush.
     private void runAll(
             Collection<TopicPartition> partitions, String verb, Consumer<TopicPartition> action) {
         Map<TimedWorker, List<Change>> batches = new LinkedHashMap<>();
@@ -192,8 +193,9 @@ public final class LogChanges {
         batches.forEach((worker, batch) -> worker.run(() -> batch.forEach(Change::run)));
     }
 
-    /// Returns the worker of the partition's pending change, which preserves the order, or else the
-    /// worker of its log's directory.
+    /// Returns the worker for the next change of a partition. If a change is pending, its worker is
+    /// reused, so that changes run in order. Otherwise it is the worker of the log's directory, or
+    /// `moveWorker` if the partition has a future log or no log.
     private TimedWorker worker(TopicPartition partition) {
         Change earlier = pending.get(partition);
         if (earlier != null) {

@@ -20,7 +20,7 @@ import java.util.function.ToLongFunction;
 /// are skipped. The methods without a directory parameter visit all directories and are meant for
 /// startup only: on a running node one directory must not wait for another.
 ///
-/// Threads: any.
+/// Thread-safe.
 final class LogCheckpoints {
     private final DirectoryPlacement placement;
     private final Function<LogDirectory, Collection<PartitionLog>> logs;

@@ -44,9 +44,9 @@ import org.slf4j.LoggerFactory;
 /// Manages all logs of the node and their log directories. Ignores `__cluster_metadata-0`, which
 /// belongs to the metadata quorum.
 ///
-/// Thread-safe. Creating or deleting a log takes its lock in [PartitionLocks], before any lock of
-/// the log. This object's monitor guards the list of offline directories and is never held during
-/// I/O.
+/// Thread-safe. Creating or deleting a log takes the partition's lock in [PartitionLocks] before
+/// any lock of the log. This object's monitor guards the list of offline directories and is never
+/// held during I/O.
 public final class LogDirectories {
     private static final Logger log = LoggerFactory.getLogger(LogDirectories.class);
 
@@ -220,8 +220,8 @@ public final class LogDirectories {
             var directories =
                     new LogDirectories(
                             environment, tasks, timers, settings, held, unusable, loading);
-            // Truncated offsets must not count as flushed or replicated when they are written
-            // again.
+            // Recovery may have truncated logs. Rewrite the checkpoints now, so that new records at
+            // the truncated offsets do not count as flushed or replicated.
             directories.checkpoints.writeRecoveryPoints();
             directories.checkpoints.writeHighWatermarks();
             opened = true;
@@ -311,7 +311,7 @@ public final class LogDirectories {
         if (directoryListener != null) {
             directoryListener.onFailure(directory.path(), reason, placement.online().isEmpty());
         }
-        // Do not use a worker, because all of the directory's workers may be blocked.
+        // Run on the timer thread, because all of the directory's workers may be blocked.
         timers.queue().schedule(0, () -> goOffline(directory, reason));
     }
 
@@ -483,7 +483,8 @@ public final class LogDirectories {
         return moves;
     }
 
-    /// Returns the component that creates and deletes logs without blocking for long on a disk.
+    /// Returns the [LogChanges], which creates and deletes logs without blocking the caller for
+    /// long on a disk.
     public LogChanges changes() {
         return changes;
     }
@@ -550,8 +551,8 @@ public final class LogDirectories {
             }
             created.maintenance().abandon();
             if (created.logEndOffset() == 0) {
-                // The replica may now be created elsewhere, and the next startup must not find it
-                // twice.
+                // Delete the empty log, because the replica may now be created elsewhere and the
+                // next startup must not find it twice.
                 renames.deleteTree(path);
             }
             throw new LogFailureException(path, "the log directory has failed", null);
@@ -679,8 +680,9 @@ public final class LogDirectories {
         return directory == null ? null : directory.id();
     }
 
-    /// Records the broker epoch asynchronously. After a crash of only this process, the next one
-    /// can then report to the controller that it has lost no data.
+    /// Writes the broker epoch to each online directory, asynchronously. If this process crashes
+    /// while the kernel keeps running, the next process can then report to the controller that the
+    /// broker has lost no data.
     public void recordBrokerEpoch(long brokerEpoch) {
         for (LogDirectory directory : placement.online()) {
             directory.workers().run(() -> directory.recordBrokerEpoch(brokerEpoch));

@@ -252,8 +252,8 @@ final class LogDirectory {
         return mayHideFailedWrites;
     }
 
-    /// Records that all logs are loaded. From now on, written data survives a crash of only this
-    /// process.
+    /// Records that all logs are loaded. From now on, written data survives a process crash as long
+    /// as the kernel keeps running.
     void markLoaded() {
         summaries = Map.of();
         if (!markedClean) {
@@ -266,8 +266,8 @@ final class LogDirectory {
         return markedClean;
     }
 
-    /// Prepares the loaded directory for writing. The directory fails if its marker cannot be
-    /// deleted.
+    /// Prepares the loaded directory for writing. The directory fails if its clean-shutdown marker
+    /// cannot be deleted.
     synchronized void markInUse() {
         if (!markedClean) {
             return;
@@ -327,8 +327,8 @@ final class LogDirectory {
             throws IOException {
         if (!offsets.equals(written.get(checkpoint))) {
             checkpoint.write(disk, path, offsets);
-            // Not an immutable map, whose iteration order, and thus the file content, differs
-            // between JVMs.
+            // Use a HashMap rather than an immutable map, whose iteration order differs between JVM
+            // runs and would make the file content differ too.
             written.put(checkpoint, new HashMap<>(offsets));
         }
     }
@@ -355,7 +355,8 @@ final class LogDirectory {
     /// was, or is about to be, truncated to `offset`.
     void truncated(TopicPartition partition, long offset) throws IOException {
         for (OffsetCheckpoint kind : TRUNCATED_CHECKPOINTS) {
-            // The next segment may start at this offset; see PartitionLog.checkpointOffset.
+            // Keep the recovery point one below the offset, because a new segment may start exactly
+            // there; see PartitionLog.checkpointOffset.
             boolean heldBack = kind == OffsetCheckpoint.RECOVERY_POINT && offset > 0;
             lower(kind, partition, heldBack ? offset - 1 : offset);
         }

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// @param producerExpirationCheckMs `producer.id.expiration.check.interval.ms`
 /// @param initialDelayMs `log.initial.task.delay.ms`
 /// @param flushWindow applies when no topic config requires a flush
-/// @param trustsPageCache whether recovery checks only the log tails after a crash of only the
-///   process
+/// @param trustsPageCache whether recovery checks only the log tails if the process crashed while
+///   the kernel kept running
 public record LogDirectorySettings(
         List<Path> directories,
         @Nullable String clusterId,

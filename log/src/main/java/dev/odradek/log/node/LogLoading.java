@@ -166,8 +166,8 @@ final class LogLoading {
         Map<TopicPartition, Long> highWatermarks = directory.read(OffsetCheckpoint.HIGH_WATERMARK);
         directory.read(OffsetCheckpoint.CLEANER);
         if (directory.trust() != Trust.CLEAN_STOP) {
-            // A log whose creation was in progress is used from now on, so its directory entry must
-            // be durable.
+            // The previous process may have created a partition directory without syncing its
+            // directory entry. That log is used from now on, so the entry must be durable.
             disk.syncDirectory(directory.path());
         }
         List<String> names = disk.list(directory.path());
@@ -344,7 +344,8 @@ final class LogLoading {
                 at.recoveryPoint(),
                 at.trust(),
                 at.directory().mayHideFailedWrites(),
-                // The topic's own config overrides are not known yet.
+                // Also check the cleaner checkpoint, because the topic's own config overrides are
+                // not known yet.
                 config.compaction().enabled() || at.directory().wasCleaned(at.partition()),
                 environment.clock().wallMs(),
                 () -> config.segments().randomJitterMs(environment.random()),
@@ -407,7 +408,8 @@ final class LogLoading {
     private PartitionLog log(LogToLoad at, Uuid topicId, LogConfig config, RecoveredLog recovered)
             throws IOException {
         preallocate(recovered, config);
-        // The log must not retain `at`, which references the summary of every segment.
+        // Copy these values so that the callback below does not capture `at`, which references the
+        // summary of every segment.
         LogDirectory directory = at.directory();
         TopicPartition partition = at.partition();
         return new PartitionLog(

@@ -27,12 +27,12 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// The future log replicates the source log as a follower replicates its leader: in whole batches,
-/// from the log start offset to the log end offset. If the two diverge, because the source was
-/// truncated or one of them lost its tail in a crash, the future log is truncated to their common
-/// prefix by leader epoch, or starts over if the epochs are inconclusive. Source: KIP-113, KIP-858,
-/// Kafka 4.3.1 ReplicaAlterLogDirsThread.
+/// from the log start offset to the log end offset. The two logs can diverge if the source is
+/// truncated or either log loses its tail in a crash. The future log is then truncated to their
+/// common prefix by leader epoch, or starts over if the epochs are inconclusive. Source: KIP-113,
+/// KIP-858, Kafka 4.3.1 ReplicaAlterLogDirsThread.
 ///
-/// Threads: one step at a time; other methods from any thread.
+/// Only one thread at a time may call [#step]. The other methods may be called from any thread.
 final class LogMove {
     private static final Logger log = LoggerFactory.getLogger(LogMove.class);
     private static final int CHUNK_BYTES = 1024 * 1024;

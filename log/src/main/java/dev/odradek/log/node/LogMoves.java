@@ -23,12 +23,13 @@ import org.slf4j.LoggerFactory;
 /// Moves live logs between log directories (KIP-113): starts, resumes and cancels moves, and swaps
 /// in the future log.
 ///
-/// A move survives a restart: a future log found at startup is resumed once its log is in use
-/// again; see [#resume]. A log that has ever been cleaned is then copied from the start, because a
-/// process that did not see the future log may have removed records that the future log still
-/// needs.
+/// A move survives a restart: a future log found at startup is resumed once its source log is in
+/// use again; see [#resume]. If the source log has ever been compacted, copying then starts over,
+/// because a process that did not see the future log may have removed records that the future log
+/// still needs.
 ///
-/// Thread-safe. A partition's log and its future log change under its lock in [PartitionLocks].
+/// Thread-safe. A partition's log and its future log change only under the partition's lock in
+/// [PartitionLocks].
 public final class LogMoves {
     private static final Logger log = LoggerFactory.getLogger(LogMoves.class);
 
@@ -220,7 +221,8 @@ public final class LogMoves {
         moves.put(original.topicPartition(), move);
         log.info("Started moving {} to {}", original, future.directory().getParent());
         queue.add(move);
-        // A directory goes offline without the partition's lock, and may have missed this move.
+        // Check for failures now: a directory goes offline without taking the partition's lock, so
+        // the offline handling may have missed this move.
         if (original.failure() != null || future.failure() != null) {
             stop(original.topicPartition(), false);
         }
@@ -278,7 +280,8 @@ public final class LogMoves {
         if (directory == null
                 || !known
                 || (directoryId != null && placement.belongsToAnother(directory, directoryId))) {
-            // The source log should exist, so this future log is stray.
+            // The future log belongs to another topic ID, or the replica is assigned to another
+            // directory, so the future log is stray.
             Path strayDirectory = futures.drop(partition, Purpose.STRAY);
             log.warn(
                     "Found future log {} without a source log; renamed it to {}",
@@ -301,14 +304,14 @@ public final class LogMoves {
         return clock;
     }
 
-    /// Returns how long a move must pause after copying `bytes`. The pause is capped because the
-    /// rate may change; the move asks again afterwards.
+    /// Returns how long, in ms, a move must pause after copying `bytes`. The pause is capped
+    /// because the rate may change; the move calls this method again after the pause.
     long pauseMs(int bytes) {
         return Math.min(PAUSE_MS_MAX, throttle.transferred(bytes, clock.nanoTime()));
     }
 
-    /// Lowers the checkpointed recovery point after a future log was truncated, because the offsets
-    /// written again are not durable.
+    /// Lowers the checkpointed recovery point after a future log was truncated, so that new records
+    /// at the truncated offsets do not count as flushed.
     void truncated(PartitionLog future) {
         LogDirectory directory = placement.directoryOf(future);
         if (directory != null) {
@@ -356,7 +359,8 @@ public final class LogMoves {
                     now,
                     now.directory().getParent(),
                     clock.monotonicMs() - startedMs);
-            // The replica's old directory may have been reported to the controller in the meantime.
+            // Announce the new directory again, because the old one may have been reported to the
+            // controller in the meantime.
             announce(original, now, () -> {});
         } else {
             announce(original, original, () -> {});

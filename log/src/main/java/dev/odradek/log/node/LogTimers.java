@@ -9,8 +9,9 @@ import dev.odradek.log.LogScheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The timer of all log directories, and the workers for tasks that belong to none of them. Disk
-/// I/O belongs on the [DirectoryWorkers] of its directory. The timer only hands tasks to workers.
+/// The timer shared by all log directories, and a worker pool for tasks that belong to no
+/// directory. The timer only hands tasks to workers. Disk I/O must run on the [DirectoryWorkers] of
+/// the directory concerned.
 final class LogTimers implements LogScheduler, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LogTimers.class);
     private static final BugLog bugs = new BugLog(log);

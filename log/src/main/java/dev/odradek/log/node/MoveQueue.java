@@ -13,15 +13,16 @@ import org.slf4j.LoggerFactory;
 
 /// Runs the steps of replica moves. At most one log per thread is copied at a time, and the others
 /// wait. Moves that have caught up do not count toward the limit. Neither do moves from or to a
-/// stalled directory, so moves between healthy directories can take over their slots and threads.
+/// stalled directory, so moves between healthy directories can proceed in their place.
 ///
-/// Thread-safe. The monitor is a leaf lock and is not held during a step.
+/// Thread-safe. The monitor is not held while a step runs, and is a leaf lock.
 final class MoveQueue {
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(MoveQueue.class));
     private static final long STALL_CHECK_MS = 1_000;
 
     private final LogTimers timers;
-    // This class limits the number of steps; the pool starts threads only for those.
+    // Unbounded, because this class limits the number of concurrent steps and the pool starts
+    // threads only on demand.
     private final WorkerPool pool;
     private final Queue<LogMove> waitingForTurn = new ArrayDeque<>();
     private final Set<LogMove> copying = new HashSet<>();
@@ -49,7 +50,8 @@ final class MoveQueue {
         dispatch();
     }
 
-    /// Frees the copy slot of a move for the next one. Its steps continue until it ends.
+    /// Stops counting a move toward the copy limit, so that the next waiting move can start. If the
+    /// move has started, its steps continue until it ends.
     synchronized void remove(LogMove move) {
         waitingForTurn.remove(move);
         copying.remove(move);

@@ -27,7 +27,7 @@ final class PartitionLocks {
     final class Held implements AutoCloseable {
         private final TopicPartition partition;
         private final ReentrantLock lock = new ReentrantLock();
-        // Changed only within the map's compute.
+        // The number of holders and waiters. Changed only inside the compute methods of `inUse`.
         private int users;
 
         private Held(TopicPartition partition) {

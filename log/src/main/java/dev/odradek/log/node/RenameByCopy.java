@@ -21,7 +21,7 @@ import java.util.Objects;
 ///   changes nothing         |   startup completes the operation
 /// ```
 ///
-/// Threads: any, one at a time.
+/// Thread-safe: operations run one at a time.
 final class RenameByCopy {
     /// The intent file, which exists in the log directory while an original is being deleted. It
     /// has one name per line: the original and, if there is a copy, the copy and its new name.
@@ -77,8 +77,8 @@ final class RenameByCopy {
         disk.deleteTree(logDirectory.resolve(names.getFirst()));
         disk.syncDirectory(logDirectory);
         disk.delete(intentFile);
-        // A new log may be created under the same name, and a restored intent file must not delete
-        // it.
+        // Make the deletion of the intent file durable. If a crash restored the file, the next
+        // startup would delete any new log created under the same name.
         disk.syncDirectory(logDirectory);
     }
 
@@ -143,7 +143,8 @@ final class RenameByCopy {
             }
             target.force(true);
         }
-        // Retention uses the modification time if the records have no timestamps.
+        // Preserve the modification time, because retention uses it if the records have no
+        // timestamps.
         disk.lastModifiedMs(to, disk.lastModifiedMs(from));
     }
 

@@ -48,7 +48,8 @@ public record TieredLog(Path directory, long startOffset, long localStartOffset)
                     || !disk.isDirectory(directory)) {
                 continue;
             }
-            // Either file may lag behind a deletion, so use the higher offset.
+            // The log start offset checkpoint and the leader epoch checkpoint may each lag behind a
+            // deletion of records, so use the higher offset.
             long start =
                     Math.max(
                             checkpointed.getOrDefault(parsed.partition(), UNKNOWN),
@@ -77,8 +78,8 @@ public record TieredLog(Path directory, long startOffset, long localStartOffset)
             List<EpochEntry> epochs = EpochCheckpoint.read(disk, directory);
             return epochs.isEmpty() ? UNKNOWN : epochs.getFirst().startOffset();
         } catch (CorruptCheckpointException _) {
-            // Log loading reports the corrupt file. The checkpoint still shows where the log
-            // starts.
+            // Log loading reports the corrupt file. The log start offset checkpoint still shows
+            // where the log starts.
             return UNKNOWN;
         }
     }

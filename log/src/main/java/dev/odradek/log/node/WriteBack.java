@@ -17,16 +17,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Flushes logs in the background when no config requires a flush, so that a power failure loses
-/// only the records of the last [AdaptiveWindow] and the recovery point never lags far. Appends do
-/// not wait for these flushes.
+/// only the records of the last flush window (see [AdaptiveWindow]) and the recovery point never
+/// lags far. Appends do not wait for these flushes, unless [FlushWindow#slowsAppends] is set and
+/// flushing falls behind.
 ///
-/// Rounds run only while there is something to flush or the window has to shrink, so an idle node
-/// is not woken up.
+/// Flushes run in rounds, and only while there is something to flush or the window has to shrink,
+/// so an idle node is not woken up.
 ///
-/// Many logs in one directory are made durable by one flush of their file system, provided that it
-/// reports every failure. Otherwise, or if there are few logs, each gets its own `fdatasync`.
+/// Many logs in one directory are made durable by one flush of their file system, provided that
+/// such a flush reports every write failure. Otherwise, or if there are few logs, each log gets its
+/// own `fdatasync`.
 ///
-/// Threads: one instance per log directory; one round at a time, on the directory's workers.
+/// Each log directory has one instance, which runs one round at a time on the directory's workers.
 final class WriteBack {
     private static final Logger log = LoggerFactory.getLogger(WriteBack.class);
     private static final BugLog bugs = new BugLog(log);
@@ -34,10 +36,11 @@ final class WriteBack {
     private static final int LOGS_PER_THREAD = 8;
 
     // The minimum interval between recovery point checkpoints. After a crash, the next process
-    // rewrites everything written since the last one.
+    // rewrites everything written since the last checkpoint.
     private static final long CHECKPOINT_MS_MIN = 5_000;
 
-    // With very many logs, the interval is this multiple of the time that a checkpoint takes.
+    // The interval between checkpoints is also at least this multiple of the time that a checkpoint
+    // takes, which matters with very many logs.
     private static final long CHECKPOINT_PAUSE_FACTOR = 50;
 
     private final Clock clock;
@@ -53,7 +56,7 @@ final class WriteBack {
     // Whether a round is scheduled. Written under this object's monitor.
     private volatile boolean armed;
     private boolean started;
-    // Everything appended before this time is durable. Valid only while armed.
+    // Everything appended before this time is durable. Valid only while `armed` is true.
     private volatile long flushedBeforeMs;
     private volatile boolean flushing;
     private final RateLimitedLog warnOnce = RateLimitedLog.once(log);
@@ -91,7 +94,8 @@ final class WriteBack {
         }
     }
 
-    /// Schedules a round if [DirectoryWorkers] has written logs. May be called from any thread.
+    /// Schedules a round if any log has been written to and no round is scheduled yet. May be
+    /// called from any thread.
     private void arm() {
         if (armed || !workers.hasWritten()) {
             return;
@@ -121,7 +125,8 @@ final class WriteBack {
                     scheduleRound();
                 }
             }
-            // A concurrent writer may have seen the old value of `armed`.
+            // Check again, because a concurrent writer may have seen the old value of `armed` and
+            // not scheduled a round.
             arm();
         }
     }
@@ -206,8 +211,8 @@ final class WriteBack {
                 logs.forEach(this::flush);
                 return;
             }
-            // A writeback failure from before this process started can only be detected on the
-            // log's own files.
+            // Flush logs with data from an earlier process individually, because a writeback
+            // failure from before this process started can only be detected on the log's own files.
             inParallel(
                     logs.stream()
                             .filter(each -> each.maintenance().hasUnflushedFromEarlierProcess())
@@ -223,7 +228,8 @@ final class WriteBack {
 
     private void inParallel(List<PartitionLog> logs) {
         if (!logs.isEmpty()) {
-            // Give each thread several logs, or starting it costs more than it saves.
+            // Give each thread several logs, because otherwise starting the thread costs more than
+            // it saves.
             int threads = Math.clamp(logs.size() / LOGS_PER_THREAD, 1, GroupFlush.THREADS);
             try (WorkerPool pool = tasks.pool(workers.poolName("log-write-back"), threads)) {
                 logs.forEach(each -> pool.execute(() -> flush(each)));

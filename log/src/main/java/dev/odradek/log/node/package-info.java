@@ -6,8 +6,8 @@
 /// Owns everything under `log.dirs` except `__cluster_metadata-0`, which belongs to the metadata
 /// quorum.
 ///
-/// Threads: the set of logs is guarded by the monitor of [dev.odradek.log.node.LogDirectories].
-/// Blocking work runs on its worker threads.
+/// [dev.odradek.log.node.LogDirectories] is thread-safe. Blocking work runs on the worker threads
+/// of each log directory.
 @NullMarked
 package dev.odradek.log.node;
 

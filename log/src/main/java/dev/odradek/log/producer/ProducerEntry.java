@@ -6,8 +6,9 @@ import org.jspecify.annotations.Nullable;
 /// The state of one producer in a log. Source: Kafka 4.3.1 ProducerStateEntry.
 public final class ProducerEntry {
     /// The number of batches retained for duplicate detection. Kafka retains five, the most that a
-    /// producer has in flight. But while one of them is being retried, up to five more can follow
-    /// it, and it is retried again if that response is lost.
+    /// producer has in flight. Five is not always enough: while a batch is being retried, up to
+    /// five newer batches can be appended, and the batch is retried again if the response to the
+    /// retry is lost.
     static final int BATCHES_KEPT = 10;
 
     private final long producerId;

@@ -2,7 +2,7 @@ package dev.odradek.log.producer;
 
 /// The producer settings shared by all logs of a node. They may be updated dynamically.
 ///
-/// Threads: any thread may read and update them.
+/// Thread-safe.
 public final class ProducerSettings {
     private volatile long expirationMs;
     private volatile boolean verifiesTransactions;

@@ -39,8 +39,8 @@ final class ProducerSnapshot {
         for (ProducerEntry entry : entries) {
             for (int i = 0; i < entry.batchCount() - 1; i++) {
                 SequenceRange batch = entry.batch(i);
-                // Kafka expires entries individually, so an older entry must not outlive the
-                // newest.
+                // Cap the timestamp of an older batch: Kafka expires snapshot entries individually,
+                // and an older entry must not outlive the producer's newest entry.
                 put(bytes, entry, batch, Math.min(batch.timestampMs(), entry.lastTimestampMs()));
             }
             put(bytes, entry, entry.newestBatch(), entry.lastTimestampMs());

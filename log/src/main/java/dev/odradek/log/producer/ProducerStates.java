@@ -30,8 +30,9 @@ import org.slf4j.LoggerFactory;
 /// 4.3.1 ProducerStateManager.
 ///
 /// The monitor guards producers, transactions and verifications, and is never held during I/O. Only
-/// the holder of the log's write lock changes producers or touches snapshots, so it may read
-/// [#entries] without the monitor. An idle log without producers allocates nothing but this object.
+/// the thread that holds the log's write lock changes producers or touches snapshots, so that
+/// thread may read [#entries] without the monitor. An idle log without producers allocates nothing
+/// but this object.
 public final class ProducerStates {
     private static final Logger log = LoggerFactory.getLogger(ProducerStates.class);
 
@@ -42,8 +43,9 @@ public final class ProducerStates {
     private Path directory;
     private Map<Long, ProducerEntry> producers = Map.of();
     private Map<Long, Verification> verifications = Map.of();
-    // Keyed by first offset: transactions without a marker, and transactions whose marker is not
-    // yet below the high watermark.
+    // Both maps are keyed by the first offset of a transaction. `openTransactions` holds the
+    // producer ID of each transaction without a marker. `unreplicatedEnds` holds the offset of each
+    // marker that is not yet below the high watermark.
     private TreeMap<Long, Long> openTransactions = new TreeMap<>();
     private TreeMap<Long, Long> unreplicatedEnds = new TreeMap<>();
     private final TreeSet<Long> snapshots = new TreeSet<>();
@@ -193,9 +195,10 @@ public final class ProducerStates {
         return rejection;
     }
 
-    /// Clears the producer's verification state, unless it belongs to the next transaction: with
-    /// transaction version 2, that one may already be in verification when the previous marker
-    /// arrives. This is decided after the write, because a verification can start during it.
+    /// Clears the producer's verification state, unless the state belongs to the next transaction.
+    /// With transaction version 2, verification of the next transaction may already have started
+    /// when the marker of the previous one arrives. The check runs after the batch is written,
+    /// because a verification can start during the write.
     private void endVerification(TransactionalBatch batch) {
         Verification verification = verifications.get(batch.producerId());
         boolean isForNextTransaction =
@@ -403,8 +406,8 @@ public final class ProducerStates {
         return true;
     }
 
-    /// Copies the state of a log with the same records in another directory. The next snapshot
-    /// persists it.
+    /// Copies the producer state of `known`, which belongs to a log with the same records in
+    /// another directory. The next snapshot persists the copied state.
     public void copyFrom(ProducerStates known) {
         synchronized (known) {
             synchronized (this) {

@@ -1,9 +1,9 @@
 package dev.odradek.log.producer;
 
 /// A token that ties an append to a verification with the transaction coordinator.
-/// [ProducerStates#startVerification] creates it before the request is sent, and the first append
-/// presents it. Compared by identity, so that the response to an earlier verification cannot
-/// authorize an append. Source: KIP-890.
+/// [ProducerStates#startVerification] creates the guard before the verification request is sent,
+/// and the transaction's first append passes it back. Guards are compared by identity, so that the
+/// response to an earlier verification cannot authorize an append. Source: KIP-890.
 public final class VerificationGuard {
     /// No verification.
     public static final VerificationGuard NONE = new VerificationGuard();

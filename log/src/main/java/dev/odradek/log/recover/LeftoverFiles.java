@@ -25,9 +25,10 @@ import org.slf4j.LoggerFactory;
 /// | `.swap` | cleaning had finished | delete the segments that it replaces, then rename it |
 /// | index without a segment | a deletion was interrupted | delete it |
 ///
-/// Each step is durable before the next one depends on it, so this cleanup can also be interrupted
-/// at any point: the `.cleaned` files keep incomplete `.swap` files from being mistaken for
-/// complete ones, and replaced segments must not reappear next to their replacement.
+/// Each step is made durable before the next one depends on it, so this cleanup can itself be
+/// interrupted at any point. The `.cleaned` files are deleted after the incomplete `.swap` files,
+/// because without them those would look complete. Replaced segments are deleted before the rename,
+/// so that they cannot reappear next to their replacement.
 ///
 /// Source: Kafka 4.3.1 LogLoader.
 final class LeftoverFiles {

@@ -45,7 +45,8 @@ import org.slf4j.LoggerFactory;
 /// Source: Kafka 4.3.1 LogLoader, LogSegment.recover.
 public final class LogRecovery {
     private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
-    // Larger than a single append under the default settings.
+    // The number of bytes at the end of a segment whose CRCs are verified even if the page cache is
+    // trusted. Larger than a single append under the default settings.
     private static final int TAIL_BYTES = 4 * 1024 * 1024;
 
     private final RecoveryRequest request;
@@ -150,14 +151,15 @@ public final class LogRecovery {
                         : Math.min(request.recoveryPoint(), endOffset);
         boolean directoryDurable = trust == Trust.CLEAN_STOP;
         if (trust == Trust.FLUSHED && scanned && recoveryPoint < endOffset) {
-            // Records that are served from now on must survive the next crash.
+            // Flush the recovered records, because they are served from now on and so must survive
+            // the next crash.
             PartitionMetadata.force(disk, directory, request.mayHideFailedWrites());
             forceFrom(recoveryPoint);
             recoveryPoint = endOffset;
             directoryDurable = true;
         } else if (scanned && recoveryPoint >= endOffset) {
-            // An interrupted truncation must be durable too, so that neither the removed records
-            // nor their snapshot can reappear.
+            // A truncation may have been interrupted. Make it durable, so that neither the removed
+            // records nor their producer state snapshot can reappear.
             force(segments.getLast(), endOffset, Segment::forceRecords);
             disk.syncDirectory(directory);
         }
@@ -221,8 +223,8 @@ public final class LogRecovery {
 
     /// Whether batches are missing between a segment and the next. A power failure can lose whole
     /// batches at the end of one file yet keep a later file, whose records then do not continue the
-    /// log. Compaction also leaves gaps, so a gap is ignored if there is any sign of compaction or
-    /// it is wider than a segment can be.
+    /// log. Compaction also leaves gaps, so a gap is ignored if there is any sign of compaction. It
+    /// is also ignored if the two base offsets are further apart than one segment can span.
     private boolean hasGapBefore(Segment segment, Segment next) {
         if (request.compacted()
                 || foundOffsetGaps
@@ -442,7 +444,8 @@ public final class LogRecovery {
         if (nothingToReplay || upToDate) {
             return;
         }
-        // A snapshot from before the first segment does not cover the records in between.
+        // Ignore snapshots from before the first segment, because the records between such a
+        // snapshot and that segment can no longer be replayed.
         long first = segments.isEmpty() ? offset : segments.getFirst().baseOffset();
         producers.reload(Math.max(request.logStartOffset(), first - 1), offset, request.nowMs());
         var replay = new ProducerReplay(request.handles(), producers);

@@ -2,7 +2,7 @@
 /// Handles interrupted deletions and swaps, missing indexes, torn tails, producer state and leader
 /// epochs.
 ///
-/// Threads: one worker per log, before the log is published.
+/// Each log is recovered by one worker thread, before any other thread can see it.
 @NullMarked
 package dev.odradek.log.recover;
 

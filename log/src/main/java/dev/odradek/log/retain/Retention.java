@@ -58,7 +58,8 @@ public final class Retention {
         return new Selection(count, Reason.LOG_START_OFFSET);
     }
 
-    /// Selects the segments whose deletion leaves the log at least `retentionBytes` large.
+    /// Selects the oldest segments that can be deleted while the log keeps at least
+    /// `retentionBytes` bytes.
     ///
     /// @param retentionBytes negative for no limit
     public Selection bySize(Iterable<Candidate> oldestFirst, long retentionBytes, long logBytes) {

@@ -1,6 +1,6 @@
 /// Decides which segments breach the retention settings.
 ///
-/// Threads: pure functions.
+/// The functions in this package have no side effects and may be called from any thread.
 @NullMarked
 package dev.odradek.log.retain;
 

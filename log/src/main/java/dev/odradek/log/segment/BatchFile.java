@@ -44,8 +44,8 @@ public final class BatchFile {
         paths.handles().lease(paths.log()).release();
     }
 
-    /// Defers the creation to the first write. None of the segment's files may exist, and until
-    /// then it is the only segment of its log.
+    /// Defers creating the file until the first write. None of the segment's files may exist yet,
+    /// and the segment must be the only one in its log until the file is created.
     public void createLater() {
         isDeferred = true;
     }
@@ -140,8 +140,9 @@ public final class BatchFile {
         disk().syncDirectory(paths.directory());
     }
 
-    /// Renames the segment's files. A concurrent reader may miss one, and finds it again once this
-    /// has returned. After a failure, any of them may have either name.
+    /// Renames the segment's files. A concurrent reader may fail to find a file, and finds it again
+    /// once this method has returned. After a failure, each file may have either its old or its new
+    /// name.
     public void changeSuffix(Suffix to) throws IOException {
         paths.rename(to);
     }

@@ -15,12 +15,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// A range of the log: a [BatchFile] and its three indexes. Appends, finds and truncates batches;
+/// One segment of a log: a [BatchFile] and its three indexes. Appends, finds and truncates batches;
 /// [SegmentRecovery] restores it at startup.
 ///
 /// Reads may run concurrently with one writer: they see bytes up to [#sizeBytes], which grows only
-/// after the bytes are in the file. A segment that is removed from the log is [#retire]d before its
-/// files are renamed; a reader that still holds it finds out from [#leaseLog].
+/// after the bytes are in the file. When a segment is removed from the log, [#retire] is called
+/// before its files are renamed. A reader that still holds the segment then gets null from
+/// [#leaseLog].
 public final class Segment {
     private static final long UNKNOWN = Long.MIN_VALUE;
 
@@ -36,8 +37,9 @@ public final class Segment {
     private long firstTimestamp = UNKNOWN;
     private int bytesSinceIndexEntry;
 
-    /// Creates the object only: [BatchFile#create], [BatchFile#createLater] or [SegmentRecovery]
-    /// must follow.
+    /// Creates the segment object without touching any file. The caller must then call
+    /// [BatchFile#create] or [BatchFile#createLater], or restore the segment with
+    /// [SegmentRecovery].
     ///
     /// @param rollJitterMs how much earlier than `segment.ms` this segment rolls
     /// @param nowMs wall-clock time
@@ -210,7 +212,7 @@ public final class Segment {
         }
         FileLease lease = file.lease();
         if (retired) {
-            // The name may now belong to another file.
+            // The segment was removed meanwhile, so its file name may now belong to another file.
             lease.release();
             return null;
         }

@@ -99,7 +99,8 @@ public final class SegmentIndexes {
         transactions.force();
     }
 
-    /// Like [#force], for files that were durable when they were opened.
+    /// Syncs only the files that this process has changed. Use instead of [#force] for files that
+    /// were durable when they were opened.
     public void forceWritten() throws IOException {
         offsets.forceWritten();
         times.forceWritten();

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The current names of a segment's files; renames and deletes them. Paths are built on demand,
-/// because they would take more heap than the rest of a segment.
+/// The current paths of a segment's files. This class also renames and deletes the files. Paths are
+/// built on demand, because storing them would take more heap than the rest of a segment.
 final class SegmentPaths {
     private static final List<Kind> INDEXES =
             List.of(Kind.OFFSET_INDEX, Kind.TIME_INDEX, Kind.TRANSACTION_INDEX);
@@ -88,7 +88,8 @@ final class SegmentPaths {
         if (exists) {
             disk.rename(from, to);
         }
-        // Drop the handles only after the rename, because a reader could reopen the file before it.
+        // Drop the cached handles only after the rename, because until then a reader could reopen
+        // the file under its old name.
         handles.invalidate(from);
         handles.invalidate(to);
         return exists;

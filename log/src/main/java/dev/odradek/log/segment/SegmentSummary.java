@@ -5,7 +5,7 @@ import dev.odradek.base.disk.FileStamp;
 /// The state of a cleanly closed segment, which lets the next startup restore it without opening
 /// its files.
 ///
-/// @param log the stamp of the `.log` file, or [#NOT_CREATED] if the file does not exist yet
+/// @param log the [FileStamp] of the `.log` file, or [#NOT_CREATED] if the file does not exist yet
 /// @param offsetEntries the number of offset index entries
 /// @param lastIndexedOffset the offset of the last offset index entry, or the base offset if that
 ///   index is empty
