@@ -66,10 +66,10 @@ public final class Controller implements QuorumListener {
     /// The maximum number of records in one batch, and therefore in one atomic change.
     private static final int BATCH_RECORDS_MAX = 10_000;
 
-    /// The number of idle intervals between checks for other nodes while this node is the only one.
+    /// The factor by which the no-op interval is lengthened while the cluster has no other node.
     private static final long SOLO_IDLE_INTERVALS = 10;
 
-    /// The claimed epoch of a controller that is not active.
+    /// The value of `claimedEpoch` while this controller is not active.
     private static final int STANDBY = -1;
 
     /// A response that waits for an offset to be committed.
@@ -152,8 +152,9 @@ public final class Controller implements QuorumListener {
     }
 
     /// Submits a request, from any thread. `respond` receives exactly one response: when the change
-    /// is committed, or immediately if the request is rejected or changes nothing. It runs on the
-    /// controller's queue and must not block.
+    /// is committed, or, if the request changes nothing, when the state that it was evaluated
+    /// against is committed. `respond` must not block. It runs on the controller's task queue, or
+    /// on the calling thread if that queue is full or the API is unsupported.
     ///
     /// Errors: NOT_CONTROLLER if this node is not active, or loses leadership before the change is
     /// committed, in which case the change may still take effect; REQUEST_TIMED_OUT if the queue is
@@ -334,8 +335,8 @@ public final class Controller implements QuorumListener {
             history.commitOwn(batch);
         } else {
             history.replayCommitted(batch);
-            // Credit the current leader, not the batch's author: an old leader's last records may
-            // be committed much later by its successor.
+            // Count the commit as contact with the current leader, not with the leader that wrote
+            // the batch: an old leader's last records may be committed much later by its successor.
             if (leaderId != LeaderAndEpoch.UNKNOWN_LEADER) {
                 sessions.onLeaderContact(leaderId, clock.monotonicMs());
             }
@@ -345,7 +346,8 @@ public final class Controller implements QuorumListener {
             runCallback(pending.remove().committed());
         }
         boolean isDue = snapshots.onRecords(batch.sizeBytes());
-        // During the replay at startup, before a leader is known, a snapshot would be outdated.
+        // Write no snapshot until a leader is known: before that, the log is still being replayed
+        // at startup, so the snapshot would soon be outdated.
         if (isDue
                 && knowsLeader
                 && !history.isInTransaction()
@@ -477,7 +479,8 @@ public final class Controller implements QuorumListener {
                 || image.brokers().keySet().stream().anyMatch(id -> id != settings.nodeId());
     }
 
-    /// Appends a `NoOpRecord` so that other nodes see the log advance, if there are any.
+    /// Appends a `NoOpRecord` so that other nodes see the log advance. Appends nothing if the
+    /// cluster has no other node.
     private Decision<Boolean> noOp(ClusterView view) {
         return hasObservers(view.image())
                 ? Decision.of(List.of(VersionedRecord.of(new NoOpRecord(), 0)), false)

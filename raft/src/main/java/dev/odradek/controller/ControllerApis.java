@@ -118,7 +118,6 @@ public final class ControllerApis {
         BY_KEY.put(api.key(), new ControllerApi<>(api, callers, operation));
     }
 
-    /// Returns all entries.
     public static Collection<ControllerApi<?, ?>> all() {
         return Collections.unmodifiableCollection(BY_KEY.values());
     }

@@ -40,7 +40,7 @@ final class Controls {
     final LongSupplier wallMs;
 
     /// @param nowMs the monotonic time
-    /// @param wallMs the time since the epoch
+    /// @param wallMs the wall-clock time, in milliseconds since the Unix epoch
     Controls(
             ControllerSettings settings,
             Quorum quorum,

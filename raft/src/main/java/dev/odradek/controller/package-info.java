@@ -1,7 +1,8 @@
 /// The KRaft controller. [Controller] follows the metadata log and, while it is active, serves
-/// requests: it decides each one against the newest [image][dev.odradek.metadata.ClusterImage],
-/// appends the resulting records, applies them at once, and responds when the quorum has committed
-/// them. [ControllerApis] maps each API to the class that decides it.
+/// requests. It evaluates each request against the newest
+/// [image][dev.odradek.metadata.ClusterImage], appends the resulting records, applies them at once,
+/// and responds when the quorum has committed them. [ControllerApis] maps each API to the class
+/// that handles it.
 ///
 /// ```
 ///   controller                         request loop, API table, periodic tasks
@@ -11,13 +12,13 @@
 ///         spi                          settings, policies and the quorum, supplied by the node
 /// ```
 ///
-/// A package uses only those below it and those that its arrow names.
+/// A package depends only on the packages below it and on those that its arrow points to.
 ///
 /// The records are those that Apache Kafka 4.3.1 writes at the finalized `metadata.version`, so
 /// either implementation can take over the other's log.
 ///
-/// Threads: [Controller] and its parts belong to its queue; its request methods may be called from
-/// any thread.
+/// The state of [Controller] and its parts is used only on the controller's task queue. The methods
+/// that submit requests may be called from any thread.
 @NullMarked
 package dev.odradek.controller;
 

@@ -20,7 +20,8 @@ public record AclEntry(
         byte operation,
         byte permissionType) {
 
-    /// Matches every resource when used as a literal name, and every host.
+    /// The wildcard. As a literal resource name it matches every resource, and as a host it matches
+    /// every host.
     public static final String WILDCARD = "*";
 
     /// How a resource name is matched. The ordinal is the protocol code. Source: Kafka PatternType.
@@ -73,7 +74,7 @@ public record AclEntry(
                 record.permissionType());
     }
 
-    /// The record that adds the entry.
+    /// Returns the metadata record that adds this ACL.
     public AccessControlEntryRecord toRecord(Uuid id) {
         return new AccessControlEntryRecord()
                 .id(id)

@@ -50,8 +50,8 @@ public record ConfigResource(Type type, String name) implements Comparable<Confi
         return new ConfigResource(Type.GROUP, id);
     }
 
-    // Written by hand, because the generated method is linked at run time, which would delay every
-    // startup.
+    // Implemented explicitly, because a record's generated `hashCode` is linked on first use, which
+    // would slow down every startup.
     @Override
     public int hashCode() {
         return 31 * type.code + name.hashCode();

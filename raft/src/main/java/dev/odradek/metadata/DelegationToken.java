@@ -5,8 +5,8 @@ import dev.odradek.wire.metadata.DelegationTokenRecord;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A delegation token, with times in milliseconds since the epoch. Its HMAC is derived from the ID
-/// by the [TokenSecret] and is never stored.
+/// A delegation token, with times in milliseconds since the Unix epoch. Its HMAC is derived from
+/// the ID by the [TokenSecret] and is never stored.
 ///
 /// @param owner the principal that the token authenticates as, such as `User:alice`
 /// @param requester the principal that requested the token

@@ -72,8 +72,8 @@ public final class ImageLoader {
     /// Applies one batch of the log.
     ///
     /// @param baseOffset the offset of the first record
-    /// @param lastOffset the last offset of the batch; greater than that of the last record if
-    ///   control records follow
+    /// @param lastOffset the last offset of the batch, which is greater than the offset of the last
+    ///   metadata record if control records follow
     public void replayBatch(
             long baseOffset,
             long lastOffset,
@@ -104,8 +104,8 @@ public final class ImageLoader {
                     delta = new ImageDelta(image);
                 }
                 case AbortTransactionRecord _ -> {
-                    // If no transaction is open, this loader was reset during it and there is
-                    // nothing to undo.
+                    // An abort without an open transaction is not an error: this loader was reset
+                    // while the transaction was open, so there is nothing to undo.
                     delta = new ImageDelta(image);
                     transaction = null;
                     transactionStartOffset = -1;
@@ -128,7 +128,8 @@ public final class ImageLoader {
         }
     }
 
-    /// Replaces the entire state with a snapshot, which must still be readable.
+    /// Replaces the entire state with a snapshot. Must be called before the listener method that
+    /// received `snapshot` returns.
     public void replaySnapshot(SnapshotContents snapshot) {
         var delta = ImageDelta.ofSnapshot(image);
         for (var batch : snapshot) {

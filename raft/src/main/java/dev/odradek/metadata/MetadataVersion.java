@@ -102,7 +102,7 @@ public enum MetadataVersion {
         return recordsChanged;
     }
 
-    /// Whether it may be finalized without `unstable.feature.versions.enable`.
+    /// Whether this version may be finalized without `unstable.feature.versions.enable`.
     public boolean isProduction() {
         return ordinal() <= LATEST_PRODUCTION.ordinal();
     }

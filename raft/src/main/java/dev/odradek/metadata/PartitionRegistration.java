@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// @param leaderEpoch incremented with each leader change
 /// @param partitionEpoch incremented with every change of the partition
 /// @param elr the eligible leader replicas (KIP-966)
-/// @param lastKnownElr the replicas that were in the ELR or ISR when they were lost
+/// @param lastKnownElr the last known leader of a leaderless partition, which may be elected if
+///   both the ISR and the ELR are empty
 public record PartitionRegistration(
         List<Integer> replicas,
         List<Uuid> directories,
@@ -146,7 +147,8 @@ public record PartitionRegistration(
         return changed == null ? current : changed;
     }
 
-    /// Expands a list without any known directory to one MIGRATING entry per replica.
+    /// Returns one MIGRATING entry per replica if `directories` is empty or has only MIGRATING
+    /// entries, otherwise `directories` itself.
     private static List<Uuid> orMigrating(List<Uuid> directories, int replicaCount) {
         return directories.stream().allMatch(DirectoryId.MIGRATING::equals)
                 ? DirectoryId.migrating(replicaCount)

@@ -7,8 +7,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// The two SCRAM mechanisms, and the functions that RFC 5802 defines by their hash. Source: RFC
-/// 5802, RFC 7677.
+/// The two SCRAM mechanisms, with the functions that RFC 5802 defines in terms of each mechanism's
+/// hash algorithm. Source: RFC 5802, RFC 7677.
 public enum ScramMechanism {
     SHA_256(1, "SHA-256", "HmacSHA256"),
     SHA_512(2, "SHA-512", "HmacSHA512");
@@ -22,8 +22,8 @@ public enum ScramMechanism {
     private final String digest;
     private final String mac;
 
-    /// Prototypes that are created on first use and then cloned, because a provider lookup costs
-    /// more than a hash.
+    /// Prototype instances that are created on first use and then cloned, because looking up the
+    /// security provider is more expensive than computing a hash.
     private volatile @Nullable MessageDigest digestPrototype;
 
     private volatile @Nullable Mac macPrototype;
@@ -81,7 +81,7 @@ public enum ScramMechanism {
         return result;
     }
 
-    /// `ClientKey`.
+    /// Computes the `ClientKey` of RFC 5802.
     public byte[] clientKey(byte[] saltedPassword) {
         return hmac(saltedPassword, bytes("Client Key"));
     }
@@ -95,14 +95,14 @@ public enum ScramMechanism {
                 iterations);
     }
 
-    /// `HMAC(key, text)`.
+    /// Computes `HMAC(key, text)` of RFC 5802.
     ///
     /// @param key at least one byte
     public byte[] hmac(byte[] key, byte[] text) {
         return keyed(key).doFinal(text);
     }
 
-    /// `H(text)`.
+    /// Computes `H(text)` of RFC 5802.
     public byte[] hash(byte[] text) {
         MessageDigest prototype = digestPrototype;
         try {

@@ -23,7 +23,7 @@ public final class TokenSecret {
         return text == null || text.isEmpty() ? null : new TokenSecret(text);
     }
 
-    /// Returns the 64-byte HMAC that proves possession of the token.
+    /// Returns the token's 64-byte HMAC, with which a client proves possession of the token.
     public byte[] hmac(String tokenId) {
         try {
             var mac = Mac.getInstance(ALGORITHM);

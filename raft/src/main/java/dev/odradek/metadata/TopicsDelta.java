@@ -25,7 +25,8 @@ public final class TopicsDelta {
     private final Map<String, Uuid> created = new LinkedHashMap<>();
     private @Nullable Map<Uuid, TopicChange> changes;
 
-    /// A topic that is being changed: its previous partitions, overlaid with the written ones.
+    /// A topic that is being changed: its previous partitions, overlaid with the partitions that
+    /// this delta has created or changed.
     private static final class MutableTopic {
         final String name;
         final PSortedMap<Integer, PartitionRegistration> previous;
@@ -66,7 +67,7 @@ public final class TopicsDelta {
         return deleted;
     }
 
-    /// Returns the existing topics that were created or changed.
+    /// Returns the topics that were created or changed, and that still exist after this delta.
     public Collection<TopicChange> changed() {
         return changesById().values();
     }
@@ -187,8 +188,8 @@ public final class TopicsDelta {
         return topic;
     }
 
-    /// Returns the resulting image. It is the same object if no topic changed, which callers that
-    /// cache partition counts rely on.
+    /// Returns the resulting image. If no topic changed, the same object is returned; callers that
+    /// cache partition counts rely on this.
     TopicsImage apply() {
         if (open.isEmpty() && removed.isEmpty()) {
             return start;

@@ -19,7 +19,7 @@ public record VersionRange(short min, short max) {
         return level >= min && level <= max;
     }
 
-    /// `3` or `0-3`, as Kafka's messages show it.
+    /// Formats the range as in Kafka's messages, such as `3` or `0-3`.
     @Override
     public String toString() {
         return min == max ? Short.toString(min) : min + "-" + max;

@@ -3,8 +3,8 @@
 /// Apache Kafka 4.3.1, and the conversion of an image into snapshot records. The package uses no
 /// files, clocks or threads.
 ///
-/// Threads: images and their contents are immutable and may be read by any thread; deltas and
-/// loaders belong to the queue that created them.
+/// Images and their contents are immutable and may be read by any thread. Deltas and loaders are
+/// not thread-safe: each is used only on the task queue that created it.
 @NullMarked
 package dev.odradek.metadata;
 

@@ -25,7 +25,7 @@ import java.util.List;
 ///          <------------------------------                           |
 ///           timed out, unreachable, or                               | leads no partition, and
 ///           wants fencing                                            | all active brokers have
-///          <---------------------------------------------------------+ read that
+///          <---------------------------------------------------------+ read the leader changes
 /// ```
 ///
 /// Source: Kafka 4.3.1 BrokerHeartbeatManager, ReplicationControlManager.
@@ -59,8 +59,8 @@ public final class BrokerControl {
         var previous = state(broker);
         var state = nextState(view, broker, request, isCaughtUp && lost.isEmpty());
         var records = new ArrayList<VersionedRecord>();
-        // A controller that failed in the meantime may have moved only some of the broker's
-        // leaderships.
+        // A broker in controlled shutdown may still lead partitions if the previous controller
+        // failed after moving only some of its leaderships.
         boolean stillLeads =
                 state == BrokerControlState.CONTROLLED_SHUTDOWN
                         && view.index().hasLeaderships(broker.id());
@@ -168,8 +168,8 @@ public final class BrokerControl {
         };
     }
 
-    /// Whether an immediate shutdown would make others wait: clients for a new leader, or a leader
-    /// for a follower that is still in the ISR.
+    /// Whether the broker needs a controlled shutdown. Without one, clients would have to wait for
+    /// a new leader, or a leader would wait for a stopped follower that is still in the ISR.
     private static boolean needsControlledShutdown(ClusterView view, int id) {
         return view.index().hasLeaderships(id)
                 || (!view.index().topicsOf(id).isEmpty()
@@ -200,7 +200,8 @@ public final class BrokerControl {
         return records;
     }
 
-    /// Unfences the broker, and elects it for the leaderless partitions that it may lead.
+    /// Unfences the broker, and elects it as the leader of the leaderless partitions for which it
+    /// is eligible.
     private static List<VersionedRecord> unfence(ClusterView view, BrokerRegistration broker) {
         var records = new ArrayList<VersionedRecord>();
         records.add(VersionedRecord.of(change(broker).fenced(UNFENCE), 0));

@@ -37,7 +37,8 @@ public final class BrokerSessions {
     /// A report that a broker's address refuses connections.
     private record UnreachableReport(long epoch, long sinceMs) {}
 
-    /// A time before any valid session, even after pauses of the process are added to it.
+    /// A timestamp so far in the past that a session with this contact time is always expired, even
+    /// after [#beforeCheck] has extended it.
     private static final long LONG_AGO = Long.MIN_VALUE / 2;
 
     private final long timeoutMs;
@@ -55,11 +56,13 @@ public final class BrokerSessions {
         this.timeoutMs = timeoutMs;
     }
 
-    /// Starts new sessions when this controller becomes active. Every unfenced broker counts as
-    /// just heard from, unless it was reported unreachable within the last session timeout. The
-    /// broker on the former quorum leader counts from its last contact, but has at least half a
-    /// session to find this controller. A paused process is thus fenced after one session timeout,
-    /// rather than a session timeout plus an election.
+    /// Starts new sessions when this controller becomes active. The session of each unfenced broker
+    /// starts now, unless the broker was reported unreachable within the last session timeout.
+    ///
+    /// If a broker runs on the node that led the quorum before, its session starts at the last
+    /// contact with that node instead, but leaves it at least half a session timeout to find this
+    /// controller. If that process is paused, its broker is therefore fenced after one session
+    /// timeout, rather than after a session timeout plus an election.
     public void reset(ClusterImage image, long nowMs) {
         sessions.clear();
         heartbeatTimes = TreePMap.empty();
@@ -105,7 +108,8 @@ public final class BrokerSessions {
         unreachable.put(brokerId, new UnreachableReport(epoch, sinceMs));
     }
 
-    /// Expires the session of an unreachable broker, so that its next incarnation need not wait.
+    /// Expires the session of an unreachable broker, so that its next incarnation can register
+    /// without waiting for the session timeout.
     ///
     /// @return false if the broker is unknown at that epoch, or sent a heartbeat after `sinceMs`
     boolean expireUnlessHeartbeatSince(int brokerId, long epoch, long sinceMs) {
@@ -155,8 +159,8 @@ public final class BrokerSessions {
         return session != null && session.epoch == epoch ? session : null;
     }
 
-    /// Expires the session of a broker that is shutting down, so that its next incarnation need not
-    /// wait.
+    /// Expires the session of a broker that is shutting down, so that its next incarnation can
+    /// register without waiting for the session timeout.
     void expire(int brokerId) {
         Session session = sessions.get(brokerId);
         if (session != null) {
@@ -183,8 +187,9 @@ public final class BrokerSessions {
         return session == null ? broker.epoch() : session.registrationOffset;
     }
 
-    /// Called before the sessions are checked. Extends them by any time in which this process was
-    /// paused or starved, because it could not receive heartbeats then.
+    /// Called before the sessions are checked. If more than half a session timeout has passed since
+    /// the previous check, this process was paused or starved of CPU and could not receive
+    /// heartbeats, so all sessions are extended by that time.
     public void beforeCheck(long nowMs) {
         long gapMs = nowMs - lastCheckMs;
         lastCheckMs = nowMs;

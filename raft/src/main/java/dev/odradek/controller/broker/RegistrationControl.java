@@ -129,9 +129,10 @@ public final class RegistrationControl {
         return checkFeatures(view, request, kraftVersion);
     }
 
-    /// Whether the previously registered incarnation counts as alive. If the active controller's
-    /// own process registers, any earlier process on the same directories has exited, so only
-    /// heartbeats from another process indicate a duplicate.
+    /// Whether the previously registered incarnation counts as alive. If the registering broker
+    /// runs in the active controller's own process, any earlier process that used the same
+    /// directories must have exited. In that case, the earlier incarnation is alive only if another
+    /// process has sent heartbeats for it.
     private boolean isAlive(BrokerRegistration earlier, ControllerContext context, long nowMs) {
         boolean isSelf = context.isLocal() && earlier.id() == settings.nodeId();
         return sessions.isValid(earlier.id(), earlier.epoch(), nowMs)
@@ -204,9 +205,9 @@ public final class RegistrationControl {
     }
 
     /// Whether the replica's log directory no longer exists, as after a disk replacement, and
-    /// another replica has all its data. The replica then starts empty and must not lead until it
-    /// is in sync. If no other replica has the data, the files may still reappear in another
-    /// directory.
+    /// another replica has all committed records. Such a replica starts empty and must not lead
+    /// until it is in sync. The only complete replica is never treated as replaceable, because its
+    /// files may still reappear in another directory.
     private static boolean isReplaceable(
             PartitionRegistration partition, int id, List<Uuid> directories) {
         return DirectoryId.isMissing(partition.directory(id), directories)
@@ -219,7 +220,6 @@ public final class RegistrationControl {
         return partition.isr().contains(id) || partition.elr().contains(id);
     }
 
-    /// Unregisters a broker.
     public Decision<UnregisterBrokerResponse> unregister(
             ClusterView view, UnregisterBrokerRequest request) {
         int id = request.brokerId();

@@ -3,7 +3,7 @@
 /// the heartbeat times, which are not in the metadata log. [ProducerIdControl] allocates blocks of
 /// producer IDs to registered brokers.
 ///
-/// Threads: the controller's queue.
+/// Not thread-safe: used only on the controller's task queue.
 @NullMarked
 package dev.odradek.controller.broker;
 

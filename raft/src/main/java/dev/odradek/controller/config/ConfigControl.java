@@ -252,7 +252,8 @@ public final class ConfigControl {
                 } else {
                     after.put(change.key(), value);
                 }
-                // Brokers reload the file that a value refers to even if the value is unchanged.
+                // A broker config is written even if its value is unchanged, because the record
+                // makes brokers reload the file that the value refers to, such as a keystore.
                 if (!Objects.equals(before.get(change.key()), value)
                         || resource.type() == ConfigResource.Type.BROKER) {
                     added.add(record(resource, change));

@@ -60,9 +60,9 @@ final class EligibleLeaders {
                 (topic, partition) -> partition.isr().size() < after.minIsr(topic));
     }
 
-    /// Returns the records that clear ELRs when the feature is disabled. Leaders no longer maintain
-    /// the guarantee, but a leaderless partition keeps its ELR so that a member can still be
-    /// elected.
+    /// Returns the records that clear ELRs when the ELR feature is disabled, because leaders then
+    /// no longer ensure that ELR members have all committed records. A leaderless partition keeps
+    /// its ELR, so that a member can still be elected.
     static List<VersionedRecord> clearedUnlessLeaderless(ClusterView view) {
         return cleared(
                 view,
@@ -98,7 +98,8 @@ final class EligibleLeaders {
                 records.add(clear(topic.name()));
             }
         }
-        // Use a single record, so that the change fits into one batch for any number of topics.
+        // If every ELR is cleared, use a single record, so that the change fits into one batch for
+        // any number of topics.
         return all && !anyStays && !records.isEmpty() ? List.of(clear("")) : records;
     }
 

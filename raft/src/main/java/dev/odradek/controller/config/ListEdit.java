@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 public final class ListEdit {
     private ListEdit() {}
 
-    /// Returns the list with the entries of `added` that it does not already contain.
+    /// Returns the list with the entries of `added` appended, except for those that it already
+    /// contains.
     public static String append(@Nullable String list, @Nullable String added) {
         List<String> entries = entries(list);
         entries(added).stream().filter(entry -> !entries.contains(entry)).forEach(entries::add);

@@ -2,7 +2,7 @@
 /// ([QuotaControl]) and feature levels ([FeatureControl]). [EligibleLeaders] keeps eligible leader
 /// replicas valid when `min.insync.replicas` changes.
 ///
-/// Threads: the controller's queue.
+/// Not thread-safe: used only on the controller's task queue.
 @NullMarked
 package dev.odradek.controller.config;
 

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /// The cluster state in the metadata log: the committed state, and the changes that the active
-/// controller has appended since. A standby controller keeps it current too, so that a failover
-/// needs no replay.
+/// controller has appended since. A standby controller also keeps the committed state up to date,
+/// so that a failover needs no replay.
 @OwnedBy("the controller's queue")
 public final class ClusterHistory {
     /// An image with the index of its partitions.
@@ -25,7 +25,8 @@ public final class ClusterHistory {
             return new State(image.withProvenance(provenance), partitions);
         }
 
-        /// Loads the state from a snapshot that is still readable. May be called from any thread.
+        /// Loads the state from a snapshot. May be called from any thread, but only before the
+        /// listener method that received `snapshot` returns.
         public static State of(SnapshotContents snapshot) {
             var history = new ClusterHistory();
             history.loader.replaySnapshot(snapshot);
@@ -81,7 +82,8 @@ public final class ClusterHistory {
         return last;
     }
 
-    /// Commits a batch that this node appended, or that contains no metadata records.
+    /// Advances the committed state to the end of a batch, without replaying it. The batch must
+    /// have been appended by this node, or contain no metadata records.
     public void commitOwn(CommittedBatch batch) {
         var state = committed;
         while (!appended.isEmpty() && appended.peek().lastOffset() <= batch.lastOffset()) {

@@ -195,8 +195,8 @@ public final class PartitionChange {
         eligible.addAll(current.isr());
         eligible.removeAll(isr);
         eligible.remove(uncleanShutdownBroker);
-        // A removed replica can never lead again, and in the ELR it would block the election of the
-        // last known leader.
+        // A replica that was removed from the partition can never lead again. If it stayed in the
+        // ELR, it would block the election of the last known leader, which requires an empty ELR.
         eligible.retainAll(replicas);
         elr = List.copyOf(eligible);
     }
@@ -209,8 +209,8 @@ public final class PartitionChange {
         }
         if (elr.contains(leader)) {
             isr = List.of(leader);
-            // If the minimum has been lowered to 1, the new leader commits on its own from now on,
-            // which invalidates the ELR.
+            // If `min.insync.replicas` has been lowered to 1, the new leader can commit records
+            // alone. The other ELR members would lack those records, so the ELR is cleared.
             elr = rules.minIsr() > 1 ? without(elr, isr) : List.of();
         }
         record.leader(leader);
@@ -258,7 +258,8 @@ public final class PartitionChange {
                 && rules.acceptableLeader().test(replica);
     }
 
-    /// Before 3.6-IV0, a leader learned of an ISR shrink only through a new leader epoch
+    /// Bumps the leader epoch if the ISR shrinks and `metadata.version` is older than 3.6-IV0. In
+    /// those versions, a leader learns of an ISR shrink only through a new leader epoch
     /// (KAFKA-15021).
     private void bumpForOldIsrShrink(PartitionChangeRecord record) {
         var newIsr = record.isr();

@@ -70,7 +70,7 @@ public record PartitionIndex(
         return changes.apply();
     }
 
-    /// Accumulates the changes, so that each entry is written once.
+    /// Accumulates the count changes of one delta, so that each index entry is updated only once.
     private final class Changes {
         private final Map<Integer, Integer> ofTopic = new HashMap<>();
         private final Map<Integer, Integer> led = new HashMap<>();

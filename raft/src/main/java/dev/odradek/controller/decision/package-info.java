@@ -1,9 +1,9 @@
 /// The input and output of every controller decision. A decision reads a [ClusterView] of the
 /// newest state in [ClusterHistory], and returns a [Decision]: the records to append and the
-/// response. [PartitionChange] computes the record for a change of a partition's leader, ISR or
-/// replicas, which decisions on both brokers and partitions need.
+/// response. [PartitionChange] computes the record that changes a partition's leader, ISR or
+/// replicas. It is in this package because both the `broker` and the `partition` package use it.
 ///
-/// Threads: the controller's queue.
+/// Not thread-safe: used only on the controller's task queue.
 @NullMarked
 package dev.odradek.controller.decision;
 

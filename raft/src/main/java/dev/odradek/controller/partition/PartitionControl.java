@@ -122,7 +122,8 @@ public final class PartitionControl {
             AlterPartitionRequest.PartitionData requested,
             TreeMap<Integer, Long> isr,
             List<Integer> wanted) {
-        // A leader that is ahead of this image has seen records from a newer controller.
+        // If the leader's epochs are newer than those in this image, the leader has seen records
+        // from a newer controller, so this controller is no longer active.
         if (requested.leaderEpoch() > partition.leaderEpoch()
                 || requested.partitionEpoch() > partition.partitionEpoch()) {
             return ErrorCode.NOT_CONTROLLER;

@@ -109,9 +109,10 @@ public final class ReassignmentControl {
         var removing = minus(partition.replicas(), target);
         var replicas = new ArrayList<>(target);
         replicas.addAll(removing);
-        // If a reassignment is already in progress, a cancellation must still return to the
-        // original replicas (KIP-455). Kafka's controller loses track of them, and its reassignment
-        // may never complete.
+        // If a reassignment is already in progress, a later cancellation must still restore the
+        // original replicas (KIP-455), so the adding replicas are computed relative to the original
+        // ones. Kafka's controller loses track of the original replicas in this case, and the
+        // reassignment may never complete there.
         var original = minus(partition.replicas(), partition.addingReplicas());
         var adding = minus(replicas, original);
         view.change(topic, id, partition)

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Creates, renews and expires delegation tokens. Times are in milliseconds since the epoch.
+/// Creates, renews and expires delegation tokens. Times are in milliseconds since the Unix epoch.
 ///
 /// Source: KIP-48, KIP-373; Kafka 4.3.1 DelegationTokenControlManager.
 public final class TokenControl {

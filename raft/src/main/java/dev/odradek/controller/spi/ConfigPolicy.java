@@ -12,7 +12,7 @@ public interface ConfigPolicy {
     /// Allows every change.
     ConfigPolicy NONE = (_, _) -> ApiError.NONE;
 
-    /// Called on the controller's queue. Must not throw.
+    /// Called on the controller's task queue. Must not throw.
     ///
     /// @param changes the new values; an empty value means that the key is deleted
     /// @return [ApiError#NONE] if the change is allowed

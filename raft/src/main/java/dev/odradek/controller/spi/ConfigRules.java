@@ -26,8 +26,8 @@ public interface ConfigRules {
     /// Whether a setting takes a list, so that values can be appended and subtracted.
     boolean isList(ConfigResource.Type type, String name);
 
-    /// Returns the form in which a value is stored. Numbers and booleans are stripped of
-    /// surrounding whitespace, on which Apache Kafka's controllers would fail.
+    /// Returns the form in which a value is stored. Surrounding whitespace is stripped from numbers
+    /// and booleans, because Apache Kafka's controllers fail to parse such values.
     String stored(ConfigResource.Type type, String name, String value);
 
     /// Returns the default of a config as a string, or null if it has no default.

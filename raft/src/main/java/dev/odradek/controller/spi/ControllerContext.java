@@ -9,8 +9,8 @@ import dev.odradek.wire.Principal;
 /// @param clientId the client ID; empty if the client sent none
 /// @param isForwarded whether a broker forwarded the request, after the checks that only a broker
 ///   can make
-/// @param isLocal whether the request came from this process, so that a broker with this node's ID
-///   is this process, and any earlier one with that ID has exited
+/// @param isLocal whether the request came from this process. If a local broker uses this node's
+///   ID, any earlier process with that ID must have exited.
 public record ControllerContext(
         short apiVersion,
         Principal principal,

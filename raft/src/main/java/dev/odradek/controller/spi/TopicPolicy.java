@@ -22,7 +22,7 @@ public interface TopicPolicy {
             Map<Integer, List<Integer>> assignments,
             Map<String, String> configs) {}
 
-    /// Called on the controller's queue. Must not throw.
+    /// Called on the controller's task queue. Must not throw.
     ///
     /// @return [ApiError#NONE] if the topic may be created
     ApiError check(NewTopic topic);

@@ -27,10 +27,11 @@ final class ReplicaPlacer {
         record Impossible(String reason) implements Placement {}
     }
 
-    /// Places `partitionCount` partitions on brokers that are not shutting down and have a
-    /// directory for new replicas. A broker that has stopped counts like any fenced broker.
+    /// Places `partitionCount` partitions on brokers that are not shutting down and have an
+    /// uncordoned log directory. A broker that has completed its shutdown is treated like any other
+    /// fenced broker.
     ///
-    /// @param replicationFactor not yet validated
+    /// @param replicationFactor the requested replication factor, which this method validates
     Placement place(
             Collection<BrokerRegistration> brokers, int partitionCount, int replicationFactor) {
         var usable =
@@ -117,7 +118,7 @@ final class ReplicaPlacer {
         private int sinceShuffle;
 
         Racks(List<BrokerRegistration> brokers) {
-            // Brokers without a rack share one, which comes first.
+            // Brokers without a rack are grouped under the empty rack name, which sorts first.
             var byName = new TreeMap<String, Rack>();
             int live = 0;
             for (var broker : brokers) {
@@ -138,7 +139,8 @@ final class ReplicaPlacer {
         }
 
         List<Integer> next(int replicationFactor) {
-            // The pattern would repeat after as many partitions as there are unfenced brokers.
+            // Shuffle after as many partitions as there are unfenced brokers, because the placement
+            // pattern would otherwise repeat.
             if (sinceShuffle == liveCount && liveCount > 1) {
                 Collections.shuffle(racks, java.util.Random.from(random));
                 for (var rack : racks) {

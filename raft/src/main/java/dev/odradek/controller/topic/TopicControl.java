@@ -270,7 +270,8 @@ public final class TopicControl {
                 .orElse(ApiError.NONE);
     }
 
-    /// Finds a topic whose name differs only in `.` and `_`, which metric names do not distinguish.
+    /// Finds an existing topic whose name equals `name` if `.` and `_` are treated as the same
+    /// character. Such names collide, because metric names do not distinguish the two characters.
     private static Optional<String> collidingTopic(ClusterView view, String name) {
         String unified = name.replace('.', '_');
         int firstSeparator = unified.indexOf('_');

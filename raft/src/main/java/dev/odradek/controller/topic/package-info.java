@@ -1,7 +1,7 @@
-/// The life cycle of topics. [TopicControl] creates topics and partitions, on the brokers that
+/// The lifecycle of topics. [TopicControl] creates topics and partitions, on the brokers that
 /// [ReplicaPlacer] chooses; [TopicDeletion] deletes topics.
 ///
-/// Threads: the controller's queue.
+/// Not thread-safe: used only on the controller's task queue.
 @NullMarked
 package dev.odradek.controller.topic;
 

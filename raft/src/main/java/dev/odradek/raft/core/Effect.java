@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// An action that the driver performs for the core, in the given order and before the next event.
-/// The election state is persisted before any message that depends on it is sent.
+/// An action that the driver performs for the core. The driver performs effects in the order in
+/// which the core returns them, and before it passes the next event. The election state is
+/// persisted before any message that depends on it is sent.
 public sealed interface Effect {
     /// Makes the election state durable.
     ///

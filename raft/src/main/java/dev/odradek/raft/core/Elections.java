@@ -103,8 +103,9 @@ final class Elections {
         return false;
     }
 
-    /// Returns the election backoff after the leader resigns. The most preferred successor starts
-    /// at once and each further one waits longer, so that they do not split the vote.
+    /// Returns this replica's election backoff after the leader resigns. The most preferred
+    /// successor starts an election at once, and each later successor in `preferred` waits longer,
+    /// so that they do not split the vote.
     private long successorBackoffMs(List<ReplicaKey> preferred) {
         int position = 0;
         while (position < preferred.size() && !preferred.get(position).matches(local)) {

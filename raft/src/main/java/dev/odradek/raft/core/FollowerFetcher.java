@@ -7,9 +7,9 @@ import dev.odradek.wire.ErrorCode;
 /// truncates its log to the point of divergence, and looks for a leader if it knows none or the
 /// current one is unresponsive.
 final class FollowerFetcher {
-    // When the leader is unreachable, each further voter delays its candidacy by
-    // electionBackoffMsMax divided by this, which is long enough for the previous voter to be
-    // elected.
+    // When the leader is unreachable, the voters start their elections one after another, in node
+    // ID order. The delay between two voters is electionBackoffMsMax divided by this value, which
+    // is long enough for the earlier voter to be elected.
     private static final int CANDIDACY_DELAY_DIVISOR = 10;
 
     private final QuorumConfig config;
@@ -21,7 +21,8 @@ final class FollowerFetcher {
     private final StepEffects effects;
     private final LeaderDiscovery discovery;
     private final Membership membership;
-    // The last high watermark that a leader reported for a log that matched its own.
+    // The last high watermark that a leader reported in a Fetch response that showed no divergence
+    // from the local log.
     private long leaderHighWatermark = LeaderState.UNKNOWN;
 
     FollowerFetcher(
@@ -45,8 +46,8 @@ final class FollowerFetcher {
     void drive(Role.Follower r, long nowMs) {
         followHighWatermark();
         if (nowMs >= r.fetchDeadlineMs()) {
-            // This is an observer, since a voter would have started an election. Another voter may
-            // know a newer leader.
+            // Only an observer gets here, because a voter would have started an election at the
+            // fetch timeout. Query the voters, which may know a newer leader.
             findLeader(nowMs);
         }
         if (!requests.isReady(r.leaderId(), nowMs)) {
@@ -94,9 +95,10 @@ final class FollowerFetcher {
         membership.onResponse(e, nowMs);
     }
 
-    /// Handles a failed request to the leader. If the connection was refused, the follower need not
-    /// wait for the fetch timeout, because the pre-vote keeps an early election safe. All voters
-    /// see the failure at the same time, so they stagger their candidacies to avoid a split vote.
+    /// Handles a failed request to the leader. If the connection was refused, the follower starts
+    /// an election without waiting for the fetch timeout. This is safe because the pre-vote fails
+    /// if the other voters can still reach the leader. All voters usually see the failure at the
+    /// same time, so they stagger their candidacies to avoid a split vote.
     void onLeaderFailed(Role.Follower r, boolean connectionRefused, long nowMs) {
         long deadlineMs = r.fetchDeadlineMs();
         if (connectionRefused) {
@@ -176,8 +178,9 @@ final class FollowerFetcher {
         }
     }
 
-    /// Returns the offset to truncate to, given the end of the leader's largest epoch that is not
-    /// greater than the local last epoch. Source: KIP-595, which repeats the truncation of KIP-320
+    /// Returns the offset to which the local log must be truncated. `leaderEnd` is the diverging
+    /// epoch from the Fetch response: the leader's largest epoch that is not greater than the last
+    /// local epoch, with its end offset. Source: KIP-595, which repeats the truncation of KIP-320
     /// until the logs match.
     private long truncationOffset(OffsetAndEpoch leaderEnd) {
         OffsetAndEpoch localEnd = log.endOfEpoch(leaderEnd.epoch());

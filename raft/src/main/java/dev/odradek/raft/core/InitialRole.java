@@ -5,13 +5,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Determines a replica's role at startup from its stored election state. Source: Kafka 4.3.1
-/// QuorumState.initialize; abstaining is an extension.
+/// QuorumState.initialize. Abstaining (see [#abstains]) is an addition that Kafka does not have.
 final class InitialRole {
     private InitialRole() {}
 
-    /// Whether a voter must abstain because it has lost its voting history: its log has an epoch,
-    /// but there is no stored state. A sole voter need not abstain, because no other node can have
-    /// been elected.
+    /// Whether a voter must abstain from elections because it has lost its voting history: its log
+    /// contains an epoch, but it has no stored election state. A sole voter need not abstain,
+    /// because no other node can have been elected.
     static boolean abstains(
             @Nullable ElectionState stored, VoterSet voters, ReplicaKey local, int logEpoch) {
         return stored == null && voters.contains(local) && voters.size() > 1 && logEpoch > 0;

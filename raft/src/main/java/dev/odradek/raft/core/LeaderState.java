@@ -96,8 +96,9 @@ final class LeaderState {
         return voters.size() == 1 && voters.containsKey(local.id());
     }
 
-    /// Returns the voters as they reported themselves to this leader. With `kraft.version` 0 the
-    /// log has no voter records, so the upgrade to 1 needs this set.
+    /// Returns the voters with the directory IDs, endpoints and supported versions that they
+    /// reported to this leader. The upgrade to `kraft.version` 1 needs this set, because at version
+    /// 0 the log has no voter records.
     VoterSet describedVoters() {
         return describedVoters;
     }
@@ -195,7 +196,11 @@ final class LeaderState {
         return observers.computeIfAbsent(replica, key -> new ReplicaState(key, List.of()));
     }
 
-    /// Raft §5.4.2: a leader counts replicas only for records of its own epoch.
+    /// Advances the high watermark to the offset that a majority has replicated, once that includes
+    /// a record of this epoch. A leader must not commit records of earlier epochs only by counting
+    /// replicas (Raft §5.4.2).
+    ///
+    /// @return whether the high watermark moved
     private boolean maybeAdvance() {
         long byMajority = majorityEndOffset();
         if (byMajority <= epochStartOffset || byMajority <= highWatermark) {

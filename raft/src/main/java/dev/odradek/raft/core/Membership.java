@@ -5,8 +5,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The requests with which a follower maintains its own entry in the voter set. A voter whose entry
 /// in the log is outdated sends UpdateRaftVoter to the leader. With `kraft.version` 0, the log has
-/// no entries, so the voter sends it once to each leader. A controller with auto-join that is not a
-/// voter asks to be added, after removing any entry from before it was reformatted.
+/// no voter entries, so the voter sends UpdateRaftVoter once to each new leader.
+///
+/// If auto-join is enabled, a controller that is not a voter sends AddRaftVoter. If the voter set
+/// still has an entry with its node ID from before it was reformatted, it first sends
+/// RemoveRaftVoter.
 ///
 /// Source: KIP-853; the timing and order follow Kafka 4.3.1.
 final class Membership {

@@ -3,8 +3,8 @@ package dev.odradek.raft.core;
 import dev.odradek.wire.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
-/// The voter set change in progress on the leader, and the request that waits for it. There is at
-/// most one at a time.
+/// The voter set change in progress on the leader, and the request that waits for it. At most one
+/// change is in progress at a time.
 final class PendingVoterChange {
     private static final long NOT_IN_LOG = -1;
 
@@ -29,8 +29,8 @@ final class PendingVoterChange {
     /// The new voter set is being written and committed.
     ///
     /// @param offset the offset of its record, or [#NOT_IN_LOG] until it is appended
-    /// @param responded whether the response has been sent, so that the change only blocks the next
-    ///   one
+    /// @param responded whether the response has already been sent. The change then stays pending
+    ///   only to keep another change from starting.
     private record Writing(long replyTo, long deadlineMs, long offset, boolean responded)
             implements Change {}
 

@@ -102,8 +102,8 @@ final class QuorumState {
         return voters.last().contains(local.key());
     }
 
-    /// Whether this replica neither votes nor runs for election. One of several voters abstains if
-    /// it has lost its voting history, until it has followed an elected leader.
+    /// Whether this replica neither votes nor runs for election. A voter that has lost its voting
+    /// history abstains until it has followed an elected leader, unless it is the only voter.
     boolean isAbstaining() {
         return abstaining;
     }
@@ -156,8 +156,8 @@ final class QuorumState {
         effects.changeLog(new Effect.Truncate(endOffset));
     }
 
-    /// Ends abstention after a successful response from the leader of this epoch, whose log this
-    /// replica now adopts.
+    /// Ends abstention. Called after a successful fetch from the leader of this epoch, because this
+    /// replica now adopts that leader's log.
     void onFollowedLeader() {
         if (abstaining) {
             abstaining = false;
@@ -167,9 +167,9 @@ final class QuorumState {
 
     // --- Transitions -----------------------------------------------------------------------------
 
-    /// Moves to a higher epoch with an unknown leader, or withdraws from an election. A running
-    /// election deadline is kept, so that repeated candidacies of one voter cannot keep the others
-    /// from running.
+    /// Moves to a higher epoch with an unknown leader, or withdraws from an election. An election
+    /// deadline that is already running is kept, so that one voter cannot keep the others from
+    /// starting an election by repeatedly becoming a candidate.
     void becomeUnattached(int epoch, int leaderId, long nowMs) {
         Invariant.check(
                 epoch > epoch()
@@ -300,8 +300,8 @@ final class QuorumState {
                         kraftVersion >= 1 ? votersToWrite(voterSet) : null));
     }
 
-    /// Returns the voters to write at the start of the epoch, or null. They are written if only the
-    /// bootstrap snapshot has them, or if this node's entry is outdated.
+    /// Returns the voter set to write at the start of the epoch, or null if none is needed. The set
+    /// is written if it exists only in the bootstrap snapshot, or if this node's entry is outdated.
     private @Nullable VoterSet votersToWrite(VoterSet voterSet) {
         Long offset = voters.lastOffset();
         Invariant.check(offset != null, "kraft.version 1 without voters in log or snapshot");
@@ -383,8 +383,8 @@ final class QuorumState {
         return config.electionTimeoutMs() + (long) random.nextInt(config.electionTimeoutMs());
     }
 
-    /// Persists the election state, except while abstaining: the next startup would mistake the
-    /// file for the complete voting history.
+    /// Persists the election state, unless this replica is abstaining. If an abstaining replica
+    /// wrote the file, it would assume at the next startup that its voting history is complete.
     void persist() {
         if (!abstaining) {
             effects.add(new Effect.PersistElection(election(), voters.lastKraftVersion()));

@@ -29,7 +29,8 @@ public final class RaftCore {
     private final LeaderHandler leading;
     private final FollowerFetcher following;
     private final VoterChanges voterChanges;
-    // Whether this replica was the leader when the shutdown began, so that another must take over.
+    // Whether this replica was the leader when the shutdown began. If so, the shutdown waits for
+    // the handover to another voter.
     private boolean handingOver;
 
     /// @param voters the voter sets in the log and its latest snapshot
@@ -65,7 +66,8 @@ public final class RaftCore {
             case Role.Unattached _, Role.Follower _, Role.Resigned _
                     when state.voters().isOnly(local) ->
                     state.becomeProspective(nowMs);
-            // No later transition would announce the leader that the file names.
+            // Announce the leader from the stored election state now, because no later transition
+            // would.
             case Role.Follower _ -> state.notifyLeaderChange(-1);
             case Role.Unattached _, Role.Prospective _, Role.Leader _, Role.Resigned _ -> {}
         }
@@ -138,7 +140,8 @@ public final class RaftCore {
         }
     }
 
-    /// Performs the work that has become due through time or the last event.
+    /// Performs the work that is due, either because time has passed or as a result of the last
+    /// event.
     private void drive(long nowMs) {
         switch (state.role()) {
             case Role.Unattached r -> {
@@ -232,8 +235,8 @@ public final class RaftCore {
         return state.isLeader();
     }
 
-    /// Whether this replica neither votes nor runs for election. One of several voters abstains if
-    /// it has lost its voting history, until it has followed an elected leader.
+    /// Whether this replica neither votes nor runs for election. A voter that has lost its voting
+    /// history abstains until it has followed an elected leader, unless it is the only voter.
     public boolean isAbstaining() {
         return state.isAbstaining();
     }
@@ -263,8 +266,8 @@ public final class RaftCore {
         return state.highWatermark();
     }
 
-    /// Returns the high watermark that a leader reports, or -1 until it has committed a record in
-    /// its epoch.
+    /// Returns the high watermark that this replica reports as the leader. Returns -1 if it is not
+    /// the leader, or has not yet committed a record in its epoch.
     public long leaderHighWatermark() {
         return state.role() instanceof Role.Leader r
                 ? r.state().highWatermark()

@@ -53,7 +53,8 @@ public final class ReplicaState {
         if (offset >= leaderEnd) {
             lastCaughtUpMs = Math.max(lastCaughtUpMs, nowMs);
         } else if (leaderEndAtLastFetch > 0 && offset >= leaderEndAtLastFetch) {
-            // The replica has everything that the leader had at its previous fetch.
+            // The replica now has all records that the leader had at the time of the replica's
+            // previous fetch, so it counts as caught up at that time.
             lastCaughtUpMs = Math.max(lastCaughtUpMs, lastFetchMs);
         }
         leaderEndAtLastFetch = leaderEnd;

@@ -49,7 +49,7 @@ final class RequestManager {
         return connection == null || nowMs >= connection.readyAtMs;
     }
 
-    /// Returns the latest time at which [#isReady] becomes true.
+    /// Returns the time at which [#isReady] becomes true, unless a response arrives earlier.
     long readyAtMs(int to) {
         Connection connection = connections.get(to);
         return connection == null ? 0 : connection.readyAtMs;

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 ///     `-------- a higher epoch, from any of them ----------------'   Resigned <-----'
 /// ```
 ///
-/// Source: KIP-595, KIP-996 (Prospective; Voted became a field).
+/// Source: KIP-595 and KIP-996, which adds the Prospective role and replaces the Voted state with
+/// the [#voted()] field.
 sealed interface Role {
     int epoch();
 
@@ -110,8 +111,8 @@ sealed interface Role {
                     epoch, leaderId, leaderEndpoints, voted, true, deadlineMs, download);
         }
 
-        /// Returns the role after the leader failed to respond or resigned. The follower then
-        /// grants pre-votes.
+        /// Returns a copy for a follower whose leader failed to respond or resigned. Such a
+        /// follower grants pre-votes to other voters.
         Follower withLeaderSuspected(long deadlineMs) {
             return new Follower(
                     epoch, leaderId, leaderEndpoints, voted, false, deadlineMs, download);
@@ -123,7 +124,8 @@ sealed interface Role {
         }
     }
 
-    /// Was the leader of the epoch, and notifies the other voters so that they elect a successor.
+    /// A former leader that has resigned in this epoch. It notifies the other voters, so that they
+    /// elect a successor.
     ///
     /// @param local this replica
     /// @param unacked the IDs of the voters that have not acknowledged the resignation

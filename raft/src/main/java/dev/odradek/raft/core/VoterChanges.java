@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The leader's handling of voter set changes. Changes run one at a time, because overlapping
 /// changes could produce disjoint majorities. A new change is rejected until the previous one is
-/// committed, even if no request waits for it any longer.
+/// committed, even if the request for the previous change has already timed out.
 ///
 /// Source: KIP-853; the order of the checks and the error codes follow Kafka 4.3.1.
 final class VoterChanges {

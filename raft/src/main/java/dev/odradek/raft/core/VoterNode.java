@@ -5,8 +5,8 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A voter as `KRaftVotersRecord` describes it. Equality ignores the order of the endpoints,
-/// because Apache Kafka's leaders write them in a different order than they receive them.
+/// A voter as `VotersRecord` describes it. Equality ignores the order of the endpoints, because
+/// Apache Kafka's leaders write them in a different order than they receive them.
 ///
 /// @param endpoints the listeners in record order; empty if unknown
 /// @param kraftVersionMin the lowest `kraft.version` that the voter supports

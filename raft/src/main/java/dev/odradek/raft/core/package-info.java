@@ -2,7 +2,8 @@
 /// effects. It decides voting, leadership, truncation and commits. It inspects the log through
 /// [LogView] and performs no I/O.
 ///
-/// Threads: owned by the driver's queue.
+/// Not thread-safe: used only on the task queue of the driver,
+/// [dev.odradek.raft.driver.MetadataQuorum].
 @NullMarked
 package dev.odradek.raft.core;
 

@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Accumulates the records that the leader appends. Offsets are assigned immediately, and the
-/// quorum's queue drains the bytes later. Records that arrive while the queue is busy, typically
-/// with an fsync, are written together. Guarded by its own lock, which is held while records are
-/// copied. Source: Kafka class BatchAccumulator.
+/// Accumulates the records that the leader appends. Offsets are assigned immediately, and a task on
+/// the quorum's task queue writes the batches to the log later. Records that arrive while that
+/// queue is busy, typically with an fsync, are written together. Thread-safe: guarded by its own
+/// lock, which is held while records are copied. Source: Kafka class BatchAccumulator.
 final class BatchAccumulator {
     private static final int NOT_LEADING = -1;
 

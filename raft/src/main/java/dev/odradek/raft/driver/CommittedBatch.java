@@ -8,7 +8,7 @@ import java.util.List;
 /// @param baseOffset the offset of the first record; offsets in a snapshot start at 0
 /// @param lastOffset the offset of the last record, including control records
 /// @param epoch the leader epoch in which the batch was appended
-/// @param appendTimestampMs the append time, in milliseconds since the epoch
+/// @param appendTimestampMs the append time, in milliseconds since the Unix epoch
 /// @param records the metadata records; empty for a control batch
 /// @param sizeBytes the size of the batch in the log
 public record CommittedBatch(

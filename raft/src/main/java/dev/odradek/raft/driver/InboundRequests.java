@@ -20,8 +20,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// Converts requests from other replicas into core events. The methods return null unless the
-/// request is for exactly one partition: partition 0 of the metadata topic.
+/// Converts requests from other replicas into core events. The methods for requests that name
+/// partitions return null unless the request is for exactly one partition: partition 0 of the
+/// metadata topic.
 final class InboundRequests {
     private static final int PARTITION = 0;
 

@@ -165,9 +165,9 @@ final class InboundResponses {
                 records == null ? new BufferedRecords(Unpooled.EMPTY_BUFFER) : records);
     }
 
-    /// Whether even the first batch is truncated or corrupt. The sender is then treated as
-    /// unresponsive: the fetch is retried after a backoff, and if the sender is the leader, an
-    /// election may start.
+    /// Whether the first batch of the fetched records is truncated or corrupt, so that nothing can
+    /// be appended. The sender is then treated as unresponsive: the fetch is retried after a
+    /// backoff, and if the sender is the leader, an election may start.
     private static boolean isCorrupt(@Nullable RecordBytes records) {
         if (!(records instanceof BufferedRecords(var buffer)) || !buffer.isReadable()) {
             return false;

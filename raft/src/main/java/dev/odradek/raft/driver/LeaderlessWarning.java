@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
 /// voters that are needed for a majority, and the nodes that do not respond.
 @OwnedBy("the quorum's queue")
 final class LeaderlessWarning {
-    /// Longer than a normal election, but shorter than an operator will wait for a node to start.
+    /// The time without a leader after which the warning is logged. It is longer than a normal
+    /// election, but short enough for an operator who is waiting for a node to start.
     static final long DELAY_MS = 4_000;
 
     private final TaskQueue queue;

@@ -6,7 +6,8 @@ import dev.odradek.raft.store.SnapshotReader;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/// The position of one listener in the metadata log. Owned by the quorum's queue.
+/// The position of one [QuorumListener] in the metadata log. Not thread-safe: used only on the
+/// quorum's task queue.
 final class ListenerFeed {
     private static final long NOT_STARTED = -1;
 

@@ -13,8 +13,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Delivers committed batches to the listeners, up to the high watermark. Batches that this node
-/// appended come from memory, all others from the log. Owned by the quorum's queue.
+/// Delivers committed batches to the [QuorumListener]s, up to the high watermark. Batches that this
+/// node appended come from memory, all others from the log. Not thread-safe: used only on the
+/// quorum's task queue.
 final class ListenerFeeds {
     private static final int READ_BYTES = 1024 * 1024;
 
@@ -36,8 +37,8 @@ final class ListenerFeeds {
         uncommitted.add(batch);
     }
 
-    /// Drops the cached batches, because uncommitted records may be truncated. They are read from
-    /// the log instead.
+    /// Drops the cached batches, because uncommitted records may be truncated. Any of them that are
+    /// committed later are read from the log instead.
     void clearCache() {
         uncommitted.clear();
     }

@@ -137,8 +137,8 @@ final class LogEffects implements AutoCloseable {
         }
     }
 
-    /// Appends the complete, valid batches that continue at the log end offset. The rest is fetched
-    /// again.
+    /// Appends the complete, valid batches that continue at the log end offset. The remaining
+    /// records are dropped, and the next fetch requests them again.
     void appendFetched(RecordBytes records) throws IOException {
         if (!(records instanceof BufferedRecords buffered)) {
             Invariant.check(false, "fetched records are not in memory: %s", records);

@@ -6,9 +6,9 @@ import java.util.List;
 /// The leader's write access to the metadata log, as the controller needs it.
 public interface MetadataAppender {
     /// Appends the records as one batch that is committed atomically. May be called from any
-    /// thread. Returns before the records are written; they are committed when
-    /// [QuorumListener#onCommitted] has passed the returned offset. Consecutive appends by one
-    /// caller get consecutive offsets.
+    /// thread. Returns before the records are written. They are committed once
+    /// [QuorumListener#onCommitted] has delivered the batch that contains the returned offset.
+    /// Consecutive appends by one caller get consecutive offsets.
     ///
     /// @param epoch the epoch in which the caller was notified that it leads
     /// @param records at least one record

@@ -24,14 +24,16 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A replica of the metadata quorum: voter or observer, leader or follower.
+/// A replica of the metadata quorum: voter or observer, leader or follower. It runs on its own
+/// [TaskQueue], the quorum's task queue.
 ///
-/// [#append] assigns offsets and wakes the queue. The queue writes all accumulated records, flushes
-/// them, and only then counts its own log toward the majority. Committed records go to the
-/// listeners. Records that arrive during an fsync share the next one, and there is no linger time.
+/// [#append] assigns offsets and submits a task to that queue. The task writes all accumulated
+/// records and flushes them; only then does the leader count its own log toward the majority.
+/// Committed records are delivered to the listeners. There is no linger time, but records that
+/// arrive during an fsync share the next fsync.
 ///
 /// An I/O error in the metadata directory, or a record that a listener cannot apply, is fatal for
-/// the replica. It is reported once, and the replica no longer appends, votes or responds.
+/// the replica. The failure is reported once, and the replica no longer appends, votes or responds.
 @OwnedBy("the quorum's queue")
 public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(MetadataQuorum.class);
@@ -117,7 +119,7 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
 
     private void clean() {
         loop.execute(() -> {
-            // Schedule the next run first, so that a failure does not stop the cleaning.
+            // Schedule the next run first, so that a failure in this run does not stop future runs.
             queue.schedule(CLEAN_INTERVAL_MS, this::clean);
             OffsetAndEpoch latest = store.latestSnapshot();
             // After a restart, wait until the high watermark is known again, because the log start
@@ -134,7 +136,7 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
         loop.execute(() -> loop.add(listener));
     }
 
-    /// Returns this replica's status. The future completes on the quorum's queue, and never
+    /// Returns this replica's status. The future completes on the quorum's task queue, and never
     /// completes normally if the replica has stopped. May be called from any thread.
     public CompletableFuture<QuorumStatus> status() {
         var status = new CompletableFuture<QuorumStatus>();
@@ -149,7 +151,7 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
         return loop.meters();
     }
 
-    /// Returns the load of the quorum's queue.
+    /// Returns the load metrics of the quorum's task queue.
     public QueueLoad load() {
         return load;
     }
@@ -220,16 +222,16 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
         loop.execute(() -> loop.step(new RaftEvent.ResignRequested(epoch)));
     }
 
-    /// Writes a snapshot of the committed records before `id`, on a worker. May be called from any
-    /// thread.
+    /// Writes a snapshot of the committed records before `id`, on a worker thread. May be called
+    /// from any thread.
     ///
     /// @param id the snapshot's end offset, which must be the end of a committed batch, and the
     ///   epoch of its last record
     /// @param lastContainedLogTimestampMs the append time of that record, in milliseconds since the
-    ///   epoch
-    /// @param batches the records; iterated once, on the worker
-    /// @param onDone called on the quorum's queue with whether the snapshot was written; false if
-    ///   it already exists or the log has moved past it
+    ///   Unix epoch
+    /// @param batches the records; iterated once, on the worker thread
+    /// @param onDone called on the quorum's task queue with whether the snapshot was written; false
+    ///   if it already exists or the log has moved past it
     public void writeSnapshot(
             OffsetAndEpoch id,
             long lastContainedLogTimestampMs,
@@ -242,21 +244,22 @@ public final class MetadataQuorum implements MetadataAppender, AutoCloseable {
     /// preferred successor starts an election immediately. The replica then follows and votes until
     /// [#close()], but does not run for election. May be called from any thread, and never blocks.
     ///
-    /// @return a future that completes on the quorum's queue when no other node depends on this
-    ///   one, or after a second at the latest
+    /// @return a future that completes on the quorum's task queue when the leadership has been
+    ///   handed over (see [RaftCore#canShutDown]), or after one second at the latest
     public CompletableFuture<Void> resignGracefully() {
         return loop.resign();
     }
 
     /// Resigns like [#resignGracefully()] and closes the store. Must not be called on the quorum's
-    /// queue. A leader of other voters blocks for the handover, so a caller that must not block
-    /// should resign first.
+    /// task queue. If this replica leads a quorum with other voters, the call blocks until the
+    /// leadership has been handed over, so a caller that must not block should resign first.
     @Override
     public void close() throws IOException {
         boolean leadsOthers = leader().isLeader(nodeId()) && voters().size() > 1;
         CompletableFuture<Void> done = resignGracefully();
         if (leadsOthers) {
-            // A timer on the queue bounds this wait.
+            // This wait is bounded, because a timer on the quorum's task queue completes the
+            // future.
             done.join();
         }
         snapshots.close();

@@ -193,8 +193,8 @@ final class OutboundRequests {
                                 .maxSupportedVersion(local.kraftVersionMax()));
     }
 
-    /// Builds a request that does not wait for the commit, because the commit may depend on this
-    /// replica's own fetches.
+    /// Builds an AddRaftVoter request that the leader acknowledges before the change is committed.
+    /// Waiting could stall, because the commit may depend on this replica's own fetches.
     private AddRaftVoterRequest addVoter() {
         var listeners = new ArrayList<AddRaftVoterRequest.Listener>();
         for (QuorumEndpoint e : local.endpoints()) {

@@ -18,8 +18,8 @@ final class QuorumDescription {
 
     private QuorumDescription() {}
 
-    /// @param nowMs the current time on the core's clock
-    /// @param wallMs the same instant, in milliseconds since the epoch
+    /// @param nowMs the current time on the core's monotonic clock
+    /// @param wallMs the same instant, in milliseconds since the Unix epoch
     static DescribeQuorumResponse of(
             RaftCore core,
             DescribeQuorumRequest request,
@@ -131,7 +131,9 @@ final class QuorumDescription {
     }
 
     private record WallClockMapping(long nowMs, long wallMs) {
-        /// @param coreMs a time on the core's clock; -1 means never and is returned unchanged
+        /// Converts a time on the core's monotonic clock to wall-clock time.
+        ///
+        /// @param coreMs the time to convert; -1 means never and is returned unchanged
         long at(long coreMs) {
             return coreMs < 0 ? -1 : wallMs - (nowMs - coreMs);
         }

@@ -1,7 +1,7 @@
 package dev.odradek.raft.driver;
 
-/// A listener of the metadata log. All methods are called on the quorum's queue in log order. They
-/// must not block, and should hand work over to another queue.
+/// A listener of the metadata log. All methods are called in log order on the task queue of the
+/// [MetadataQuorum]. They must not block, and should hand work over to another queue.
 public interface QuorumListener {
     /// Called once for each committed batch, in order. Control batches arrive as batches without
     /// records.

@@ -25,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The event loop of a metadata quorum replica. It passes each event to the core, performs the
-/// resulting effects, and feeds their results back as further events. It also publishes the state
-/// that other threads read without going through the queue.
+/// resulting effects, and feeds their results back as further events. It also publishes the leader,
+/// the high watermark, `kraft.version` and the voters in volatile fields, so that other threads can
+/// read them directly.
 @OwnedBy("the quorum's queue")
 final class QuorumLoop {
     private static final Logger log = LoggerFactory.getLogger(QuorumLoop.class);
@@ -61,8 +62,8 @@ final class QuorumLoop {
     private volatile short kraftVersion;
     private volatile VoterSet voters;
 
-    /// An action that runs on the queue unless the replica has failed. An I/O error from it fails
-    /// the replica.
+    /// An action that runs on the quorum's task queue unless the replica has failed. If the action
+    /// throws an I/O error, the replica fails.
     interface Action {
         void run() throws IOException;
     }
@@ -118,7 +119,8 @@ final class QuorumLoop {
 
     /// Schedules a write of the accumulated records.
     ///
-    /// @throws QueueClosedException if the queue is closed, so that they will never be written
+    /// @throws QueueClosedException if the queue is closed, in which case the records will never be
+    ///   written
     void appended() {
         if (drainScheduled.compareAndSet(false, true)) {
             execute(this::drain);
@@ -168,7 +170,7 @@ final class QuorumLoop {
         return resigned.copy();
     }
 
-    // --- Called on the queue ---------------------------------------------------------------------
+    // --- Called on the quorum's task queue -------------------------------------------------------
 
     void start() throws IOException {
         leaderless.begin();
@@ -205,9 +207,9 @@ final class QuorumLoop {
         runOrFail(this::advance);
     }
 
-    /// Runs a step to completion, or fails the replica. After a partial step, a vote that the core
-    /// recorded but did not persist could be cast twice, and a batch with assigned offsets could be
-    /// missing.
+    /// Runs a step to completion, or fails the replica. It is not safe to continue after a partial
+    /// step: the core may have recorded a vote that was not persisted, so that the replica could
+    /// vote twice, or a batch with assigned offsets may be missing from the log.
     private void runOrFail(Action step) throws IOException {
         try {
             step.run();
@@ -287,8 +289,8 @@ final class QuorumLoop {
         }
     }
 
-    /// Whether an election state need not be written, because the next one supersedes it before any
-    /// effect depends on it.
+    /// Whether the election state at index `at` need not be written, because a later one in
+    /// `effects` supersedes it before any effect depends on it.
     private static boolean isSuperseded(List<Effect> effects, int at) {
         for (Effect effect : effects.subList(at + 1, effects.size())) {
             if (effect instanceof Effect.PersistElection) {

@@ -5,7 +5,8 @@ import dev.odradek.base.measure.Histogram;
 import dev.odradek.base.measure.Meter;
 import dev.odradek.base.time.Clock;
 
-/// The metrics of a metadata quorum replica. Written on the quorum's queue and read by any thread.
+/// The metrics of a metadata quorum replica. Updated on the quorum's task queue; any thread may
+/// read them.
 public final class QuorumMeters {
     private static final long NONE = -1;
     private static final double MICROS_IN_MS = 1000;

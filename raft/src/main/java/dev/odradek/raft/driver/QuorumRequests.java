@@ -30,7 +30,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Handles requests from other nodes to the metadata quorum. The methods may be called from any
-/// thread, and respond on the quorum's queue.
+/// thread. The response callback runs on the quorum's task queue, or on the calling thread if that
+/// queue is full or closed.
 public final class QuorumRequests {
     private final String clusterId;
     private final Clock clock;
@@ -137,8 +138,8 @@ public final class QuorumRequests {
                                         .errorCode(ErrorCode.BROKER_NOT_AVAILABLE.code())));
     }
 
-    /// Adds a voter. Responds when the new voter set is committed, or when it is in the leader's
-    /// log if the request asks for no more.
+    /// Adds a voter. Responds when the new voter set is committed, or, if the request's
+    /// `ackWhenCommitted` is false, as soon as the leader has accepted the change.
     public void addRaftVoter(
             AddRaftVoterRequest request,
             RequestOrigin origin,
@@ -178,13 +179,13 @@ public final class QuorumRequests {
                 onDone);
     }
 
-    /// Upgrades `kraft.version`, which writes the voters to the log so that they can be changed.
-    /// May be called from any thread.
+    /// Upgrades `kraft.version`. The upgrade writes the voter set to the log, so that voters can be
+    /// added and removed afterwards. May be called from any thread.
     ///
     /// @param epoch the epoch in which the caller was notified that it leads
     /// @param validateOnly whether to only validate the upgrade
-    /// @param onDone called on the quorum's queue; with NONE once the upgrade is committed, or
-    ///   immediately if there is nothing to do
+    /// @param onDone called with NONE once the upgrade is committed, or immediately if there is
+    ///   nothing to do
     public void upgradeKraftVersion(
             int epoch, short version, boolean validateOnly, Consumer<KraftUpgradeResult> onDone) {
         handle(

@@ -4,7 +4,7 @@ import dev.odradek.raft.core.RaftCore;
 import dev.odradek.raft.core.ReplicaKey;
 import dev.odradek.raft.record.OffsetAndEpoch;
 
-/// A snapshot of the state of a metadata quorum replica.
+/// The state of a metadata quorum replica at one point in time.
 ///
 /// @param role Kafka's name for the role, such as `leader`, `follower` or `observer`
 /// @param leaderId -1 if no leader is known
@@ -23,7 +23,7 @@ public record QuorumStatus(
         int voters,
         int observers,
         boolean isChangingVoters) {
-    /// Called on the quorum's queue.
+    /// Must be called on the quorum's task queue.
     static QuorumStatus of(RaftCore core, OffsetAndEpoch logEnd, long nowMs) {
         ReplicaKey voted = core.voted();
         return new QuorumStatus(

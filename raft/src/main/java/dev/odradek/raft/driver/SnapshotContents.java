@@ -8,8 +8,8 @@ public interface SnapshotContents extends Iterable<CommittedBatch> {
     /// Returns the snapshot's end offset and the epoch of its last record.
     OffsetAndEpoch id();
 
-    /// Returns the append time of the last included record in milliseconds since the epoch, or 0 if
-    /// unknown.
+    /// Returns the append time of the last included record in milliseconds since the Unix epoch, or
+    /// 0 if unknown.
     long lastContainedLogTimestampMs();
 
     long sizeBytes();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes the snapshots of this replica, one at a time, on a worker.
+/// Writes the snapshots of this replica, one at a time, on a worker thread.
 @OwnedBy("the quorum's queue")
 final class SnapshotWrites implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SnapshotWrites.class);

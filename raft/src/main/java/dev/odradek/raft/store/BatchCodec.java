@@ -41,8 +41,8 @@ public final class BatchCodec {
     /// MAX_BATCH_SIZE_BYTES.
     public static final int BATCH_BYTES_MAX = 8 * 1024 * 1024;
 
-    // Kafka writes metadata uncompressed. This limit applies to batches that another tool has
-    // compressed.
+    // The maximum decompressed size of a batch. Kafka writes metadata uncompressed, so this limit
+    // matters only for batches that another tool has compressed.
     private static final long DECOMPRESSED_BYTES_MAX = 16L * BATCH_BYTES_MAX;
     private static final short CONTROL_VERSION = 0;
 

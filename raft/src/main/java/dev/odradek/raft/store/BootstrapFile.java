@@ -21,7 +21,8 @@ public final class BootstrapFile {
     /// Returns the records with which an empty metadata log begins: the data records of the
     /// snapshot at offset 0, or if there are none, those of `bootstrap.checkpoint`.
     ///
-    /// @return empty if formatting left none; the log then begins with the latest features
+    /// @return an empty list if formatting wrote no such records; the log then begins with the
+    ///   latest features
     /// @throws MetadataFileException if a file is corrupt
     public static List<VersionedRecord> initialRecords(Disk disk, Path metadataLogDir)
             throws IOException {
@@ -59,7 +60,7 @@ public final class BootstrapFile {
         return records;
     }
 
-    /// @param nowMs the timestamp of the batches, in milliseconds since the epoch
+    /// @param nowMs the timestamp of the batches, in milliseconds since the Unix epoch
     public static void write(
             Disk disk, Path logDirectory, List<VersionedRecord> records, long nowMs)
             throws IOException {

@@ -5,7 +5,8 @@ import java.util.List;
 
 /// A decoded batch of the metadata log or of a snapshot.
 ///
-/// @param appendTimestampMs the largest timestamp in the batch, in milliseconds since the epoch
+/// @param appendTimestampMs the largest timestamp in the batch, in milliseconds since the Unix
+///   epoch
 /// @param records the metadata records; empty for a control batch
 /// @param quorumRecords the control records; empty for a data batch
 public record MetadataBatch(

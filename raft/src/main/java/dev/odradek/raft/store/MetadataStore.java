@@ -200,9 +200,9 @@ public final class MetadataStore implements LogView, AutoCloseable {
         return true;
     }
 
-    /// Registers a snapshot that is durable under its final name. The file is deleted instead if a
-    /// newer snapshot has replaced the log in the meantime, because the log would no longer
-    /// continue from it.
+    /// Registers a snapshot that is durable under its final name. If a newer snapshot has replaced
+    /// the log in the meantime, the file is deleted instead, because it ends before the log start
+    /// offset.
     public void onSnapshotWritten(OffsetAndEpoch id) throws IOException {
         if (id.offset() < startOffset()) {
             disk.delete(files.path(id));
@@ -218,12 +218,13 @@ public final class MetadataStore implements LogView, AutoCloseable {
         deleteSnapshotsBefore(id);
     }
 
-    /// Deletes the oldest snapshot, and the log before its successor, while the snapshot is too old
-    /// or the total size is too large. The latest snapshot is always kept.
+    /// Applies retention. As long as the oldest snapshot is too old, or the log and the snapshots
+    /// together are too large, deletes the oldest snapshot and advances the log start offset to the
+    /// next snapshot. The latest snapshot is always kept.
     ///
     /// @param retentionBytes `metadata.max.retention.bytes`, negative for no limit
     /// @param retentionMs `metadata.max.retention.ms`, negative for no limit
-    /// @param nowMs the current time, in milliseconds since the epoch
+    /// @param nowMs the current time, in milliseconds since the Unix epoch
     /// @return whether anything was deleted
     public boolean clean(long retentionBytes, long retentionMs, long nowMs) throws IOException {
         boolean cleaned = false;

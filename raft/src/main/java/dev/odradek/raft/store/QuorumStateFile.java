@@ -39,8 +39,9 @@ public final class QuorumStateFile {
 
     private final Disk disk;
     private final Path path;
-    // The parent directory, which must be synced once: the metadata directory may be new, and a
-    // voter can vote before its log has flushed anything. Null once it has been synced.
+    // The parent directory, until it has been fsynced after the first write; null afterwards. The
+    // fsync is needed because the metadata directory may be new, and a voter can vote before any
+    // flush of its log has made that directory durable.
     private @Nullable Path unsyncedParent;
 
     /// @param directory `<metadata.log.dir>/__cluster_metadata-0`
@@ -66,8 +67,8 @@ public final class QuorumStateFile {
         }
     }
 
-    /// Returns the state for which [#format] produces exactly this text, or null if no state does.
-    /// This keeps a restart from loading the JSON parser.
+    /// Returns the state for which [#format] produces exactly this text, or null if there is no
+    /// such state. This fast path avoids loading the JSON parser at startup.
     static @Nullable ElectionState matchOwnFormat(String text) {
         var voters = new ArrayList<Object>();
         var fields = new HashMap<String, Object>(Map.of("currentVoters", voters));

@@ -29,7 +29,7 @@ public final class SnapshotFiles {
 
     /// Creates a snapshot and writes its header.
     ///
-    /// @param nowMs the timestamp of the batches, in milliseconds since the epoch
+    /// @param nowMs the timestamp of the batches, in milliseconds since the Unix epoch
     /// @param uniqueSuffix distinguishes the temporary file from other attempts at the same
     ///   snapshot
     /// @param kraftVersion the `kraft.version` at the snapshot's end offset
@@ -57,7 +57,7 @@ public final class SnapshotFiles {
     /// Writes the bootstrap snapshot of a dynamic quorum: at offset 0, without data records.
     /// Creates the directory if it is missing. Source: Kafka 4.3.1 Formatter.
     ///
-    /// @param nowMs the current time, in milliseconds since the epoch
+    /// @param nowMs the current time, in milliseconds since the Unix epoch
     public void writeBootstrap(short kraftVersion, VoterSet voters, long nowMs) throws IOException {
         disk.createDirectories(directory);
         try (var writer =

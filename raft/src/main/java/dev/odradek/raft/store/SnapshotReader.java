@@ -61,7 +61,7 @@ public final class SnapshotReader implements Iterator<MetadataBatch>, AutoClosea
     }
 
     /// Returns the append time of the last log record that the snapshot covers, in milliseconds
-    /// since the epoch, or 0 if unknown.
+    /// since the Unix epoch, or 0 if unknown.
     public long lastContainedLogTimestampMs() {
         return lastContainedLogTimestampMs;
     }

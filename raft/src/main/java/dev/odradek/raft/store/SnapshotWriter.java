@@ -44,7 +44,7 @@ public final class SnapshotWriter implements AutoCloseable {
     /// @param partial the temporary file; replaced if it exists
     /// @param target the final path
     /// @param epoch the epoch of all batches
-    /// @param nowMs the timestamp of all batches, in milliseconds since the epoch
+    /// @param nowMs the timestamp of all batches, in milliseconds since the Unix epoch
     /// @param batchBytesMax the maximum size of a data batch
     SnapshotWriter(Disk disk, Path partial, Path target, int epoch, long nowMs, int batchBytesMax)
             throws IOException {

@@ -37,10 +37,13 @@ public final class StoredRecords {
 
     /// Whether the data records of a snapshot are part of the cluster's state.
     ///
-    /// Those of the snapshot at offset 0 are not: they are the output of formatting, which counts
-    /// only once the first active controller has appended it to the log (KIP-1170). The exception
-    /// is a log that does not begin with bootstrap records. Earlier releases of this broker wrote
-    /// such logs on top of that snapshot.
+    /// This is true of every snapshot except the one at offset 0. That snapshot holds the bootstrap
+    /// records written by formatting, which take effect only when the first active controller
+    /// appends them to the log (KIP-1170).
+    ///
+    /// However, earlier releases of this broker wrote the log on top of that snapshot without
+    /// appending the bootstrap records. So if the log begins with other data records, the snapshot
+    /// at offset 0 is part of the state.
     public static boolean isState(MetadataStore store, OffsetAndEpoch snapshot) throws IOException {
         if (!snapshot.equals(OffsetAndEpoch.ZERO)) {
             return true;

@@ -2,8 +2,8 @@
 /// the `<offset>-<epoch>.checkpoint` snapshots. The package also handles `bootstrap.checkpoint` in
 /// each log directory. All formats are those of Apache Kafka 4.3.1.
 ///
-/// Threads: owned by the quorum's queue, except that a snapshot is written on the thread that
-/// supplies its records.
+/// Not thread-safe: used only on the quorum's task queue, except that a snapshot is written on the
+/// thread that supplies its records.
 @NullMarked
 package dev.odradek.raft.store;
 
