@@ -32,8 +32,8 @@ public final class GroupOperations {
 
     private GroupOperations() {}
 
-    /// Builds the table. Request handlers ensure that a request for several groups only names
-    /// groups of one partition.
+    /// Builds the table. The broker's request handlers ensure that all groups named in one request
+    /// belong to the same partition of `__consumer_offsets`.
     public static OperationTable<GroupCoordinatorShard> of(GroupCoordinatorSettings settings) {
         var table = new OperationTable<GroupCoordinatorShard>();
 

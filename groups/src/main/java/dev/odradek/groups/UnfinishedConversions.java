@@ -14,8 +14,8 @@ import java.util.Set;
 final class UnfinishedConversions {
     private final Set<String> groupIds = new HashSet<>();
 
-    /// The ID of the consumer group that the previous record deleted, or empty if it was any other
-    /// record.
+    /// The ID of the consumer group that the previous record deleted, or empty if that record
+    /// deleted no consumer group.
     private String lastDeletedGroupId = "";
 
     private boolean isLoaded;
@@ -41,7 +41,8 @@ final class UnfinishedConversions {
         }
     }
 
-    /// Returns the IDs of the detected groups. Called once the log is loaded.
+    /// Returns the IDs of the converted groups that still need a rebalance. Called once the log is
+    /// loaded.
     Set<String> take() {
         isLoaded = true;
         Set<String> found = Set.copyOf(groupIds);

@@ -27,7 +27,7 @@ final class HeterogeneousAssignment {
         }
     }
 
-    /// Orders the most constrained topics first.
+    /// Orders topics by most partitions per subscriber, then by fewest subscribers.
     private static final Comparator<Topic> MOST_CONSTRAINED_FIRST =
             Comparator.comparingDouble(Topic::partitionsPerSubscriber)
                     .reversed()

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Set;
 
 /// The uniform assignment for a group whose members all subscribe to the same topics. Each member's
-/// quota is `partitions / members`, and the remainder goes, one each, to the first members that
-/// need it. Members above their quota release partitions, and members below it take unassigned
-/// ones.
+/// quota is `partitions / members`. The remaining partitions raise the quota of some members by
+/// one, preferably of members that already own that many. Members above their quota release
+/// partitions, and members below it take unassigned partitions.
 final class HomogeneousAssignment {
     private record UnassignedPartition(Uuid topicId, int partition) {}
 
@@ -51,7 +51,8 @@ final class HomogeneousAssignment {
             }
             int missing = quota - kept;
             if (getsExtra && missing > 0 && membersLeft > extraPartitions) {
-                // A later member may already own the extra partition.
+                // Leave the extra partition to a later member, which may already own enough
+                // partitions to keep it.
                 getsExtra = false;
                 missing--;
             }

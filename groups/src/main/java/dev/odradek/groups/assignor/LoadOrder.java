@@ -3,9 +3,10 @@ package dev.odradek.groups.assignor;
 import java.util.Arrays;
 import java.util.Comparator;
 
-/// The subscribers of a topic, sorted by load and accessed from both ends. The caller increments
-/// the load of each member returned as the lightest and decrements that of the heaviest, so one
-/// cursor per end is enough to maintain the order:
+/// The subscribers of a topic, sorted by load (the number of assigned partitions) and accessed from
+/// both ends. The caller increments the load of each member returned as the lightest and decrements
+/// the load of each member returned as the heaviest, so one cursor per end is enough to maintain
+/// the order:
 ///
 /// ```
 ///   loads   3 3 2 2 5 7 7 6 6
@@ -24,7 +25,7 @@ final class LoadOrder {
 
     private int lastHeaviest;
 
-    /// Members from this index on have no partition to give up.
+    /// The exclusive end index of the donors, the members that may still give up a partition.
     private int donorsEnd;
 
     /// @param members indexes into `loads`, ascending

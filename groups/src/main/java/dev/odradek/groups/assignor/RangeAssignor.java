@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Assigns each member a contiguous range of every topic that it subscribes to. Members have the
-/// same order for all topics, so topics with equal partition counts are co-partitioned.
+/// Assigns each member a contiguous range of partitions from every topic that it subscribes to.
+/// Members have the same order for all topics, so topics with equal partition counts are
+/// co-partitioned.
 ///
 /// Source of the results: Kafka 4.3.1 RangeAssignor.
 public final class RangeAssignor implements Assignor {

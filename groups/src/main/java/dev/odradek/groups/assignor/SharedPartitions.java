@@ -72,7 +72,7 @@ final class SharedPartitions<P> {
         }
     }
 
-    /// Revokes the partition from the members that exceed the target number per partition.
+    /// Revokes the partition from members until no more than `membersPerPartition` hold it.
     private void revokeExcess(P partition, Set<Integer> members) {
         Iterator<Integer> all = members.iterator();
         for (int more = members.size() - membersPerPartition; more > 0; more--) {

@@ -58,7 +58,7 @@ public final class ClassicGroup implements Group {
     /// Whether the leader's assignment for this generation is being written to the log.
     private boolean assigning;
 
-    /// Null if the members' subscriptions are unknown.
+    /// The topics that the members subscribe to, or null if their subscriptions are unknown.
     private @Nullable Set<String> subscribedTopics;
 
     /// During the initial rebalance: whether a member joined since the timer was scheduled.
@@ -165,8 +165,8 @@ public final class ClassicGroup implements Group {
         this.state = hasMembers ? GroupState.STABLE : GroupState.EMPTY;
     }
 
-    /// Restores the members and assignments of a converted group. The group becomes stable at
-    /// `generation`.
+    /// Restores the members and assignments of a group that is converted from a consumer group. The
+    /// group becomes stable at `generation`.
     void restore(int generation, List<MemberSnapshot> memberships, long nowMs) {
         this.generation = generation;
         for (MemberSnapshot membership : memberships) {
@@ -328,7 +328,8 @@ public final class ClassicGroup implements Group {
         return longest;
     }
 
-    /// @return [ErrorCode#NONE] if the member exists and owns the instance ID, if one is given
+    /// @return [ErrorCode#NONE] if the member exists and, when `instanceId` is not null, is the
+    ///   member registered under that instance ID
     ErrorCode checkMember(@Nullable String memberId, @Nullable String instanceId) {
         if (instanceId != null) {
             String holder = memberIdByInstance.get(instanceId);

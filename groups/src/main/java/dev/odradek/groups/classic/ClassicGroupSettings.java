@@ -12,9 +12,9 @@ public record ClassicGroupSettings(
         int maxSize,
         int sessionTimeoutMinMs,
         int sessionTimeoutMaxMs) {
-    /// How long a new member's JoinGroup may stay pending. The member has no ID yet and cannot send
-    /// heartbeats, so its session timeout does not apply; a dead client is detected only when it
-    /// fails to retry after this timeout. Source: Kafka 4.3.1
+    /// How long a new member's JoinGroup may stay pending. The member has not received its ID yet
+    /// and cannot send heartbeats, so its session timeout does not apply. A dead client is
+    /// therefore detected only when it fails to retry after this timeout. Source: Kafka 4.3.1
     /// GroupCoordinatorConfig.CLASSIC_GROUP_NEW_MEMBER_JOIN_TIMEOUT_MS.
     static final int NEW_MEMBER_JOIN_TIMEOUT_MS = 5 * 60 * 1000;
 }

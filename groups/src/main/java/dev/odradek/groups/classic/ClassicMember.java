@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 /// A member of a classic group.
 @OwnedBy("coordinator queue")
 final class ClassicMember {
-    /// The empty assignment.
     static final byte[] NO_ASSIGNMENT = new byte[0];
 
     /// The immutable identity of a member.

@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The classic protocol for the groups of a shard. Handles heartbeats, record replay and timers,
-/// and has one delegate for each larger API.
+/// The classic protocol for the groups of a shard. Handles heartbeats, record replay and timers
+/// itself, and delegates JoinGroup, SyncGroup, LeaveGroup and DescribeGroups to classes of the same
+/// names.
 @OwnedBy("coordinator queue")
 public final class ClassicProtocol {
     private final GroupDirectory directory;
@@ -151,11 +152,12 @@ public final class ClassicProtocol {
         directory.remove(group.groupId());
     }
 
-    /// Creates a classic group from a converted group whose members all use the classic protocol.
+    /// Creates the classic group that replaces a consumer group whose members all use the classic
+    /// protocol.
     ///
     /// @param members at least one member; all must have a protocol in common
-    /// @param currentAssignments the current assignments of the members that own something other
-    ///   than their target until they rejoin
+    /// @param currentAssignments by member ID, the current assignment of each member that has not
+    ///   reached its target assignment; the member keeps it until it rejoins
     /// @param rebalances whether the members must rejoin because their current assignments differ
     ///   from the target
     public void createFromConversion(

@@ -11,7 +11,7 @@ import java.util.Map;
 ///
 /// Source: Kafka 4.3.1 GroupCoordinatorRecordHelpers and GroupMetadataManager.replay.
 public final class ClassicRecords {
-    /// The version that Kafka 4.3.1 writes, regardless of metadata.version.
+    /// The version of GroupMetadataValue that Kafka 4.3.1 writes, regardless of metadata.version.
     private static final int VALUE_VERSION = 3;
 
     private ClassicRecords() {}

@@ -62,7 +62,7 @@ public final class JoinGroup {
         this.memberIdSuffix = memberIdSuffix;
     }
 
-    /// @param future may not be completed until the group's join phase ends
+    /// @param future receives the response, possibly only when the group's join phase ends
     public void join(
             ClientContext client,
             JoinGroupRequest request,
@@ -108,7 +108,7 @@ public final class JoinGroup {
         if (!canAccept(group, knownMember(group, join.request()))) {
             group.remove(memberId);
             join.reject("", ErrorCode.GROUP_MAX_SIZE_REACHED);
-            // The rebalance may have been waiting for this member only.
+            // The rebalance may have been waiting only for the member that was just removed.
             rebalances.completeJoinIfAllJoined(group, join.result());
         } else if (group.isIn(GroupState.DEAD)) {
             join.reject(memberId, ErrorCode.COORDINATOR_NOT_AVAILABLE);
@@ -249,8 +249,8 @@ public final class JoinGroup {
         }
     }
 
-    /// Returns whether a static consumer rejoins with a different subscription, which its
-    /// assignment does not cover.
+    /// Returns whether a static consumer rejoins with different subscribed topics, in which case
+    /// its existing assignment is out of date.
     private static boolean changesTopics(
             Join join, List<AssignmentProtocol> before, String protocol) {
         if (!ClassicGroup.CONSUMER_PROTOCOL_TYPE.equals(join.request().protocolType())) {
@@ -338,8 +338,9 @@ public final class JoinGroup {
                 holder != null && request.memberId().isEmpty() ? holder : request.memberId());
     }
 
-    /// Returns whether the group can accept the member. During the join phase only members that
-    /// have rejoined count, so the last ones are rejected if the maximum size was lowered.
+    /// Returns whether the group can accept the member. During the join phase, only members that
+    /// have rejoined count toward the maximum size. If that maximum was lowered, the members that
+    /// rejoin last are therefore rejected.
     private boolean canAccept(ClassicGroup group, @Nullable ClassicMember member) {
         return switch (group.state()) {
             case EMPTY, DEAD -> true;

@@ -189,7 +189,7 @@ final class Rebalances {
         group.remove(member.memberId());
     }
 
-    /// Completes all pending SyncGroup requests with the assignment, or with `error`.
+    /// Completes all pending SyncGroup requests with each member's assignment, or with `error`.
     void completePendingSyncs(ClassicGroup group, ErrorCode error, CoordinatorResult result) {
         for (ClassicMember member : group.members()) {
             var response =

@@ -24,7 +24,8 @@ public final class SyncGroup {
         this.onRebalanced = onRebalanced;
     }
 
-    /// @param future for a follower, completed when the leader's assignment is committed
+    /// @param future receives the response; during a rebalance, only when the leader's assignment
+    ///   is committed
     public void sync(
             SyncGroupRequest request,
             ResponseFuture<SyncGroupResponse> future,
@@ -54,8 +55,8 @@ public final class SyncGroup {
             }
             case STABLE -> {
                 markSynced(group, member, result);
-                // Kafka omits this, so it can expire a member that has just received its
-                // assignment.
+                // Kafka does not extend the session here, so it can expire a member that has just
+                // received its assignment.
                 ClassicSessions.extend(group, member, result);
                 result.complete(
                         future,

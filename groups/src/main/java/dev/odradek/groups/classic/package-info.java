@@ -4,7 +4,7 @@
 ///
 /// Files: records of type 2 (GroupMetadata) in `__consumer_offsets`.
 ///
-/// Threads: the shard's owner.
+/// Threads: not thread-safe; used only on the coordinator's task queue.
 @NullMarked
 package dev.odradek.groups.classic;
 

@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves the members of a consumer group that use the classic protocol. Each such member
 /// rebalances independently: a heartbeat response makes it rejoin, JoinGroup reconciles it, and
-/// SyncGroup returns its assignment. It is never the leader.
+/// SyncGroup returns its assignment. No member is the group leader, because the coordinator
+/// computes the assignment.
 ///
 /// Source: Kafka 4.3.1 GroupMetadataManager.classicGroupJoinToConsumerGroup and related methods.
 public final class ClassicMembers {
@@ -129,8 +130,8 @@ public final class ClassicMembers {
                 : check(group, request.memberId(), request.groupInstanceId());
     }
 
-    /// Returns whether all classic members support the protocol, so that it can be used after a
-    /// downgrade.
+    /// Returns whether all classic members support the protocol, so that the group can still use it
+    /// after a downgrade to a classic group.
     private static boolean isSupportedByAll(ConsumerGroup group, String protocol) {
         for (ConsumerMember member : group.members()) {
             ClassicMemberMetadata classic = member.profile().classic();
@@ -170,7 +171,8 @@ public final class ClassicMembers {
             if (epochs.assignment() >= epochs.group()) {
                 member = members.reconcile(group, member, subscriptionChanged, owned, view, result);
             }
-            // A stable classic group would never finish a reconciliation that is in progress.
+            // Rebalance after the downgrade if any member is still reconciling, because a stable
+            // classic group would never finish that reconciliation.
             boolean rebalances =
                     !group.members().stream()
                             .allMatch(each -> each.current().isReconciledTo(epochs.group()));
@@ -316,8 +318,8 @@ public final class ClassicMembers {
         return false;
     }
 
-    /// Gives a member that must rejoin its rebalance timeout to do so, unless the timer is already
-    /// running.
+    /// Starts the timer within which the member must rejoin, unless it is already running. The
+    /// timer lasts for the member's rebalance timeout.
     private static void awaitJoin(
             ConsumerGroup group, ConsumerMember member, CoordinatorResult result) {
         if (group.pendingRejoin().add(member.memberId())) {

@@ -58,7 +58,8 @@ public final class ConsumerGroup extends HeartbeatGroup {
 
     private long nextResolveAtMs;
 
-    /// @param fastPath invalidated before every change to the group
+    /// @param fastPath the heartbeat fast path, whose entries for this group are invalidated before
+    ///   every change to the group
     ConsumerGroup(String groupId, UndoLog undo, HeartbeatFastPath fastPath) {
         this.groupId = groupId;
         this.fastPath = fastPath;
@@ -75,7 +76,7 @@ public final class ConsumerGroup extends HeartbeatGroup {
 
     // Members
 
-    /// Returns a live view, which must not be held across a change.
+    /// Returns a live view of the members. The caller must not keep it while the group changes.
     Collection<ConsumerMember> members() {
         return members.view().values();
     }
@@ -205,8 +206,8 @@ public final class ConsumerGroup extends HeartbeatGroup {
         }
     }
 
-    /// Returns whether the group has no work to do until a member or a topic changes. Never true
-    /// with regex subscriptions, which are resolved periodically.
+    /// Returns whether the target assignment is up to date and stays so until a member or a topic
+    /// changes. Never true with regex subscriptions, because they are resolved periodically.
     boolean isSettled() {
         return epochs().group() == epochs().assignment() && membersByRegex.isEmpty();
     }
@@ -221,7 +222,8 @@ public final class ConsumerGroup extends HeartbeatGroup {
 
     // Subscriptions
 
-    /// Returns a live view, which must not be held across a change.
+    /// Returns a live view of the resolved regular expressions. The caller must not keep it while
+    /// the group changes.
     Map<String, ResolvedRegex> regexes() {
         return regexes.view();
     }
@@ -241,8 +243,8 @@ public final class ConsumerGroup extends HeartbeatGroup {
         return count == null ? 0 : count;
     }
 
-    /// Returns the subscribed regular expressions as a live view, which must not be held across a
-    /// change.
+    /// Returns a live view of the subscribed regular expressions. The caller must not keep it while
+    /// the group changes.
     Set<String> subscribedRegexes() {
         return membersByRegex.view().keySet();
     }
@@ -278,7 +280,7 @@ public final class ConsumerGroup extends HeartbeatGroup {
         isResolving = value;
     }
 
-    /// Returns the earliest time of the next regex resolution, after the last one failed.
+    /// Returns the earliest time at which a failed regex resolution may be retried.
     long nextResolveAtMs() {
         return nextResolveAtMs;
     }

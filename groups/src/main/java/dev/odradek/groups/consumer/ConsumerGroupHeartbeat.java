@@ -320,7 +320,8 @@ public final class ConsumerGroupHeartbeat {
         ConsumerGroupHeartbeatResponse response =
                 HeartbeatFastPath.response(
                         memberId, updated.epoch(), settings.of(request.groupId()));
-        // A full request gets a full response.
+        // A request that sets the rebalance timeout, the subscription and the owned partitions
+        // always receives the assignment, even if it is unchanged.
         boolean isFull =
                 request.rebalanceTimeoutMs() != UNCHANGED
                         && (request.subscribedTopicNames() != null

@@ -23,7 +23,8 @@ public record ConsumerGroupSettings(
         return perGroup.apply(groupId);
     }
 
-    /// Returns the member's session timeout. A classic member chooses its own.
+    /// Returns the member's session timeout: the value that a classic member sent in JoinGroup,
+    /// otherwise the group's setting.
     int sessionTimeoutMs(ConsumerGroup group, ConsumerMember member) {
         var classic = member.profile().classic();
         return classic == null

@@ -32,7 +32,7 @@ public final class ConsumerGroups {
     private final ClassicMembers classicMembers;
 
     /// @param classicMaxSize the maximum size of a classic group
-    /// @param executor brings the results of asynchronous lookups back into the shard
+    /// @param executor runs the callbacks of asynchronous lookups as operations of the shard
     /// @param newMemberId supplies a unique ID on each call
     /// @param onRebalance called when a group rebalances
     public ConsumerGroups(
@@ -94,13 +94,13 @@ public final class ConsumerGroups {
         return classicMembers;
     }
 
-    /// Returns whether this is a non-empty consumer group, whose classic protocol requests go to
-    /// [#classicMembers].
+    /// Returns whether `groupId` names a consumer group with members. Classic protocol requests for
+    /// such a group go to [#classicMembers].
     public boolean hasMembers(String groupId) {
         return store.get(groupId) instanceof ConsumerGroup group && !group.isEmpty();
     }
 
-    /// Returns whether this is a consumer group without members.
+    /// Returns whether `groupId` names a consumer group without members.
     public boolean isEmpty(String groupId) {
         return store.get(groupId) instanceof ConsumerGroup group && group.isEmpty();
     }

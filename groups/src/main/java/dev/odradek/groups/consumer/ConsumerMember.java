@@ -43,8 +43,9 @@ record ConsumerMember(String memberId, MemberProfile profile, CurrentAssignment 
         return profile.rebalanceTimeoutMs();
     }
 
-    /// Returns whether the revocation timeout applies. A classic member must rejoin instead, and a
-    /// static member that has left temporarily has only its session timeout.
+    /// Returns whether the member must revoke partitions within its rebalance timeout. False for a
+    /// classic member, which has a timer to rejoin instead, and for a static member that has left
+    /// temporarily, to which only the session timeout applies.
     @Override
     public boolean isRevoking() {
         return current.state() == MemberState.UNREVOKED_PARTITIONS

@@ -157,7 +157,8 @@ final class ConsumerRecords {
                 value);
     }
 
-    /// Returns the target assignment in hash tables, whose iteration order the assignors depend on.
+    /// Returns the target assignment as a `HashMap` of `HashSet`s, because the assignors' results
+    /// depend on their iteration order.
     static Map<Uuid, Set<Integer>> target(ConsumerGroupTargetAssignmentMemberValue value) {
         var target = new HashMap<Uuid, Set<Integer>>();
         value.topicPartitions()

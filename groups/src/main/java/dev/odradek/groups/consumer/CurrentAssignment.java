@@ -9,8 +9,8 @@ import java.util.TreeMap;
 /// @param epoch the target assignment epoch that the member has reached;
 ///   [dev.odradek.groups.heartbeat.MemberEpochs#LEAVING_TEMPORARILY] while a static member has left
 ///   temporarily
-/// @param previousEpoch the member's previous epoch, kept because it may not have received the
-///   latest one yet
+/// @param previousEpoch the member's previous epoch, kept because the member may not have received
+///   the latest epoch yet
 /// @param assigned the partitions that the member may consume, with the epoch in which each was
 ///   assigned
 /// @param revoking the partitions pending revocation, with the epoch in which each was assigned

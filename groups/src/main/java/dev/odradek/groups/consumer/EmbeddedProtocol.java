@@ -56,7 +56,8 @@ public final class EmbeddedProtocol {
             return null;
         }
         try {
-            // Later versions only append fields.
+            // A newer version can be read as the highest known version, because later versions only
+            // append fields.
             return read.read(new MessageReader(buffer), (short) Math.min(version, highestVersion));
         } catch (MalformedMessageException _) {
             return null;
@@ -94,7 +95,8 @@ public final class EmbeddedProtocol {
                         .add(partition.partition());
             }
         }
-        // An upgrade validates only the subscription of the protocol that the group had selected.
+        // The subscription may be malformed, because the upgrade to a consumer group validates only
+        // the subscription for the protocol that the classic group had selected.
         int subscriptionVersion =
                 subscription.length < Short.BYTES
                         ? 0

@@ -88,7 +88,8 @@ public final class HeartbeatFastPath {
     /// Adds the member to the fast path if it is eligible. All records of its group must be
     /// committed.
     ///
-    /// @param topicsVersion the topics version that the group was checked against
+    /// @param topicsVersion the [TopicsView#contentVersion] of the topic metadata that the group's
+    ///   assignment reflects
     void add(ConsumerGroup group, ConsumerMember member, long topicsVersion) {
         if (member.usesClassicProtocol()
                 || !group.isSettled()
@@ -112,7 +113,7 @@ public final class HeartbeatFastPath {
                                 : others.plus(member.memberId(), entry));
     }
 
-    /// Removes all members of a group that is about to change.
+    /// Removes the fast path entries of a group that is about to change.
     void invalidate(String groupId) {
         if (byGroup.containsKey(groupId)) {
             byGroup = byGroup.minus(groupId);

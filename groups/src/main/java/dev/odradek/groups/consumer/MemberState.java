@@ -16,7 +16,7 @@ enum MemberState {
     STABLE(0),
     UNREVOKED_PARTITIONS(1),
     UNRELEASED_PARTITIONS(2),
-    /// A state written by a later release.
+    /// An unrecognized state code, written by a later release.
     UNKNOWN(127);
 
     private final byte code;

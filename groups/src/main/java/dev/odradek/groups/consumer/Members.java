@@ -57,7 +57,8 @@ final class Members {
                         old.profile(),
                         new CurrentAssignment(
                                 0, 0, current.state(), current.assigned(), current.revoking()));
-        // Keep the old member's timers: they do nothing now, but are needed if the write fails.
+        // Keep the old member's timers. They have no effect once that member is removed, but are
+        // needed again if these records fail to commit.
         store.write(ConsumerRecords.memberTombstones(groupId, old.memberId()), result);
         store.write(ConsumerRecords.profile(groupId, member), result);
         store.write(
@@ -124,7 +125,7 @@ final class Members {
     }
 
     /// Updates the group epoch and the target assignment of a group in which only classic members
-    /// send heartbeats. In other groups, consumer protocol heartbeats do this.
+    /// send heartbeats. In other groups, ConsumerGroupHeartbeat requests trigger these updates.
     void assignForClassicMembers(ConsumerGroup group, CoordinatorResult result) {
         TopicsView view = topics.get();
         boolean isChecked = group.isChecked(view.contentVersion());
@@ -194,14 +195,15 @@ final class Members {
         regexes.deleteUnused(group, result);
         var _ = assignments.maybeBumpEpoch(group, true, view, result);
         if (group.isEmpty()) {
-            // No timestamp, so that the next member does not wait for the assignment interval.
+            // Write a timestamp of 0, so that the next member to join does not wait for the
+            // assignment interval.
             store.write(
                     ConsumerRecords.assignmentEpoch(groupId, group.epochs().group(), 0), result);
         }
     }
 
-    /// Restarts the members' timers, which the current operation cancels, if its records are not
-    /// committed.
+    /// Restarts the members' timers if the records of the current operation fail to commit. Needed
+    /// because the operation cancels timers, which a rollback does not restore.
     void restartTimersOnFailure(String groupId, CoordinatorResult result) {
         result.whenCommitted((error, next) -> {
             if (error != ErrorCode.NONE) {
@@ -210,7 +212,8 @@ final class Members {
         });
     }
 
-    /// Starts the timers of all members, as after a load.
+    /// Starts the session and revocation timers of all members, for example after the shard is
+    /// loaded.
     void startTimers(String groupId, CoordinatorResult result) {
         ConsumerGroup group = store.get(groupId);
         if (group != null) {

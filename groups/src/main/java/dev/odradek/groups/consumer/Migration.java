@@ -196,8 +196,8 @@ final class Migration {
         return null;
     }
 
-    /// Returns the member's assignment, which is empty if it has never synced, or null if
-    /// malformed.
+    /// Returns the member's assignment, or null if it is malformed. The assignment is empty if the
+    /// member has not received one through SyncGroup.
     private static @Nullable ConsumerProtocolAssignment assignment(MemberSnapshot member) {
         return member.assignment().length == 0
                 ? new ConsumerProtocolAssignment()
@@ -230,7 +230,9 @@ final class Migration {
                 && members.size() <= classicMaxSize;
     }
 
-    /// @param members the remaining members
+    /// Replaces a consumer group with a classic group.
+    ///
+    /// @param members the members that stay in the group
     /// @param rebalances whether the members must rejoin because their current assignments differ
     ///   from the target
     void downgrade(

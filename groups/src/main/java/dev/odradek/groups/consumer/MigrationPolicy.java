@@ -5,9 +5,11 @@ import java.util.Locale;
 /// Controls whether groups can change protocol while they have members. Source: KIP-848.
 public enum MigrationPolicy {
     DISABLED(false, false),
-    /// Allows classic to consumer, when the first consumer protocol member joins.
+    /// Allows converting a classic group to a consumer group when the first consumer protocol
+    /// member joins.
     UPGRADE(true, false),
-    /// Allows consumer to classic, when the last consumer protocol member leaves.
+    /// Allows converting a consumer group to a classic group when the last consumer protocol member
+    /// leaves.
     DOWNGRADE(false, true),
     BIDIRECTIONAL(true, true);
 

@@ -93,7 +93,8 @@ final class Reconciliation {
         CurrentAssignment current = member.current();
         var assigned = new TreeMap<>(current.assigned());
         assigned.keySet().removeIf(partition -> !subscribed.contains(partition.topicId()));
-        // A member with no subscriptions drops its previous epoch, as in Kafka's records.
+        // Treat a member without subscriptions as changed, so that its previous epoch is set to its
+        // current epoch, as in the records that Kafka writes.
         boolean hasNoSubscription =
                 group.topicsOf(member).isEmpty() && current.revoking().isEmpty();
         if (assigned.size() == current.assigned().size() && !hasNoSubscription) {

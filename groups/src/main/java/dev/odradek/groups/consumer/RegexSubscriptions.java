@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps resolved regular expressions up to date. They are resolved when a member subscribes with a
-/// new one, when topics are created, and periodically, because Describe permissions can change too.
+/// Keeps the topics that match each subscribed regular expression up to date. The expressions are
+/// resolved when a member subscribes with a new expression, when topics are created, and
+/// periodically, because Describe permissions can change too.
 ///
 /// Source: Kafka 4.3.1 GroupMetadataManager.maybeUpdateRegularExpressions.
 final class RegexSubscriptions {
@@ -91,7 +92,7 @@ final class RegexSubscriptions {
         }
         ResolvedRegex last = group.regexes().values().iterator().next();
         if (nowMs < last.atMs()) {
-            // The clock was set back, or that of the previous coordinator was ahead.
+            // The clock was set back, or the previous coordinator's clock was ahead.
             return true;
         }
         return nowMs > last.atMs() + MIN_REFRESH_INTERVAL_MS
@@ -114,7 +115,8 @@ final class RegexSubscriptions {
         } else {
             changed = write(group, resolved, next);
         }
-        // A member that switched to an expression with no matching topics still has its old target.
+        // A member that switched to an expression with no matching topics still has its old target
+        // assignment, so the epoch must be bumped although no matches changed.
         boolean isDue = changed || hasUnsubscribedTargets(group, topics.get());
         if (resolved != null || isDue) {
             var _ = assignments.maybeBumpEpoch(group, isDue, topics.get(), next);

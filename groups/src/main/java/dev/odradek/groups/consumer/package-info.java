@@ -6,12 +6,13 @@
 ///                           (trigger)       (desired state)       (revoke first, then assign)
 /// ```
 ///
-/// A record takes effect as soon as an operation writes it ([ConsumerGroupStore#write]), so the
-/// rest of the operation sees it. The undo log reverts it if it does not reach the log.
+/// A record is applied to the in-memory state as soon as an operation writes it
+/// ([ConsumerGroupStore#write]), so the rest of the operation sees the change. The undo log reverts
+/// the change if the record cannot be written to the partition.
 ///
 /// Files: records of types 3 to 8 and 16 (ConsumerGroup...) in `__consumer_offsets`.
 ///
-/// Threads: the shard's owner.
+/// Threads: not thread-safe; used only on the coordinator's task queue.
 ///
 /// Source: Kafka 4.3.1 GroupMetadataManager; KIP-848, KIP-1251 (per-partition assignment epochs).
 @NullMarked

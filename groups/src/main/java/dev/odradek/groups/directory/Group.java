@@ -22,7 +22,7 @@ public interface Group {
     /// Returns whether the group has no members.
     boolean isEmpty();
 
-    /// Returns the number of members, or 0 if this node does not track them.
+    /// Returns the number of members, or 0 if the group type does not track them.
     default int memberCount() {
         return 0;
     }

@@ -7,7 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// All groups of a shard by id.
+/// All groups of a shard, by group ID.
 @OwnedBy("coordinator queue")
 public final class GroupDirectory {
     private final UndoMap<String, Group> groups;

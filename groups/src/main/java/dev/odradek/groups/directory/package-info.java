@@ -3,7 +3,7 @@
 ///
 /// Files: none; see `groups.shard`.
 ///
-/// Threads: the shard's owner.
+/// Threads: not thread-safe; used only on the coordinator's task queue.
 @NullMarked
 package dev.odradek.groups.directory;
 

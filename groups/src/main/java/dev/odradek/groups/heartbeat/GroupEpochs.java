@@ -2,10 +2,13 @@ package dev.odradek.groups.heartbeat;
 
 /// The epochs of a group and of its target assignment.
 ///
-/// @param group increases with every change that requires a new target assignment
+/// @param group the group epoch, which increases with every change that requires a new target
+///   assignment
 /// @param metadataHash the [TopicsHash] of the subscribed topics when `group` last increased
-/// @param assignment the group epoch of the target assignment; -1 if that was deleted
-/// @param assignedAtMs wall time of the target assignment; 0 if there was none
+/// @param assignment the group epoch that the target assignment was computed for, or -1 if the
+///   target assignment was deleted
+/// @param assignedAtMs the wall-clock time at which the target assignment was computed, or 0 if no
+///   time was recorded
 public record GroupEpochs(int group, long metadataHash, int assignment, long assignedAtMs) {
     public static final GroupEpochs INITIAL = new GroupEpochs(1, 0, 1, 0);
 

@@ -65,7 +65,7 @@ public record HeartbeatError(ErrorCode error, String message) {
         return fencedEpoch(type, received, known, "");
     }
 
-    /// @param detail continues the first sentence of the message
+    /// @param detail text appended to the first sentence of the message
     public static HeartbeatError fencedEpoch(
             GroupType type, int received, int known, String detail) {
         return new HeartbeatError(

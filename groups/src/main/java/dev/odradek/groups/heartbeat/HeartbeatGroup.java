@@ -7,8 +7,8 @@ import dev.odradek.wire.ErrorCode;
 /// A group whose members send heartbeats and whose assignment the coordinator computes.
 @OwnedBy("coordinator queue")
 public abstract class HeartbeatGroup implements Group {
-    // The topics version that was last hashed for this group, and the resulting hash. Not
-    // persisted.
+    // The [TopicsView#contentVersion] at which this group's topics were last hashed, and the
+    // resulting hash. Not persisted.
     private long checkedVersion = -1;
     private long checkedHash;
 

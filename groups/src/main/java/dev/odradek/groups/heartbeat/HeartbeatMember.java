@@ -20,8 +20,8 @@ public interface HeartbeatMember {
         return -1;
     }
 
-    /// Returns whether the member uses the classic protocol, which only members of consumer groups
-    /// can.
+    /// Returns whether the member uses the classic protocol. Only consumer groups can have such
+    /// members.
     default boolean usesClassicProtocol() {
         return false;
     }

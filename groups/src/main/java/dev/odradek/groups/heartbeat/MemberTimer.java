@@ -15,7 +15,7 @@ public record MemberTimer(GroupType type, Kind kind, String groupId, String memb
         REVOCATION,
         /// JoinGroup, from a classic member of a consumer group that must rejoin.
         JOIN,
-        /// SyncGroup, from such a member after its join.
+        /// SyncGroup, from a classic member of a consumer group that has rejoined.
         SYNC
     }
 

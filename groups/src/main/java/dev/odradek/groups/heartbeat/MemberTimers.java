@@ -5,7 +5,7 @@ import dev.odradek.groups.directory.GroupType;
 import dev.odradek.groups.heartbeat.MemberTimer.Kind;
 import dev.odradek.groups.shard.CoordinatorResult;
 
-/// Starts and cancels each [MemberTimer], and decides what its expiry means.
+/// Starts and cancels each [MemberTimer], and decides whether an expired timer removes its member.
 public final class MemberTimers {
     private MemberTimers() {}
 

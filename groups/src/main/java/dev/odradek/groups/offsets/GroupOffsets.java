@@ -222,8 +222,8 @@ public final class GroupOffsets {
 
     /// Handles OffsetFetch.
     ///
-    /// @param request topics by name, or null topics for all. With `requireStable`, partitions with
-    ///   pending transactional offsets get an error
+    /// @param request identifies topics by name; a null topic list means all topics. With
+    ///   `requireStable`, partitions with pending transactional offsets get an error
     public OffsetFetchResponse fetch(OffsetFetchRequest request) {
         var response = new OffsetFetchResponse();
         for (OffsetFetchRequestGroup group : request.groups()) {
@@ -250,7 +250,8 @@ public final class GroupOffsets {
         };
     }
 
-    /// Builds the response to an OffsetFetch that failed outside the shard.
+    /// Builds the error response for an OffsetFetch that failed outside the shard, for example
+    /// because the shard is still loading.
     public static OffsetFetchResponse fetchError(
             OffsetFetchRequest request, int apiVersion, ErrorCode error) {
         var response = new OffsetFetchResponse();
@@ -304,8 +305,8 @@ public final class GroupOffsets {
         return offsets.size();
     }
 
-    /// Returns a group's committed offsets, excluding open transactions, as a live view that must
-    /// not be held across a change.
+    /// Returns a live view of a group's committed offsets, excluding those of open transactions.
+    /// The caller must not keep the view while the offsets change.
     public Map<TopicPartition, CommittedOffset> of(String groupId) {
         return offsets.of(groupId);
     }
@@ -390,8 +391,9 @@ public final class GroupOffsets {
         return nowMs - sinceMs >= settings.retentionMs();
     }
 
-    /// A tombstone also deletes a partition's offsets in open transactions, so it is written only
-    /// if all of them are obsolete.
+    /// Deletes obsolete offsets. A tombstone also deletes the partition's offsets in open
+    /// transactions, so it is written only if the committed offset and all of those pending offsets
+    /// are obsolete.
     ///
     /// @param isObsolete tests an offset together with the name of its topic
     private void deleteIf(

@@ -100,8 +100,8 @@ final class OpenTransactions {
         return partitions;
     }
 
-    /// Returns the groups with offsets in open transactions, as a live view that must not be held
-    /// across a change.
+    /// Returns a live view of the IDs of the groups with offsets in open transactions. The caller
+    /// must not keep the view while the transactions change.
     Set<String> groupIds() {
         return groups.view().keySet();
     }

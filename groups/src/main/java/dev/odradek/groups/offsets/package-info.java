@@ -3,7 +3,7 @@
 ///
 /// Files: records of types 0 and 1 (OffsetCommit) in `__consumer_offsets`.
 ///
-/// Threads: the shard's owner.
+/// Threads: not thread-safe; used only on the coordinator's task queue.
 @NullMarked
 package dev.odradek.groups.offsets;
 

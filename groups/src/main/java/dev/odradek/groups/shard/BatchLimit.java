@@ -11,7 +11,7 @@ public interface BatchLimit {
     boolean surelyFits(List<EncodedRecord> records);
 
     /// Returns whether records that must stay together fit into one batch. An implementation may
-    /// measure them exactly, and reports records that do not fit.
+    /// measure their exact size, and is responsible for reporting records that do not fit.
     ///
     /// @param firstKey the key of the first record, which names the group, transaction or partition
     default boolean admits(Message firstKey, List<EncodedRecord> records) {

@@ -12,8 +12,9 @@ public interface ClientContext {
     /// The version of the request.
     int apiVersion();
 
-    /// Returns whether the request comes from this broker itself. Unlike on a connection, no other
-    /// request is then blocked behind the response.
+    /// Returns whether the request comes from this broker itself. A delayed response to such a
+    /// request holds up no other request, unlike on a network connection, where responses are sent
+    /// in order.
     default boolean isThisBroker() {
         return false;
     }

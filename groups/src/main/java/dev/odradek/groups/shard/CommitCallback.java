@@ -7,6 +7,6 @@ import dev.odradek.wire.ErrorCode;
 public interface CommitCallback {
     /// @param error [ErrorCode#NONE] if the records are committed, otherwise the reason that they
     ///   are not in the log
-    /// @param next collects the outcome of the callback
+    /// @param next collects the records, responses and timers that the callback produces
     void onCommit(ErrorCode error, CoordinatorResult next);
 }

@@ -83,7 +83,7 @@ public final class CoordinatorOperation<S, Q extends Message, R extends Message>
         return fastPath.tryRespond(shard, client, request);
     }
 
-    /// See [Handler#decide].
+    /// See [Handler#handle].
     public void handle(
             S shard,
             ClientContext client,

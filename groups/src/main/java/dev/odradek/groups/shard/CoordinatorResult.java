@@ -15,7 +15,8 @@ public final class CoordinatorResult {
         static final long CANCELED = -1;
     }
 
-    /// @param startsUnit whether a batch may end before this record
+    /// @param startsUnit whether this record starts a unit, a run of records that must be written
+    ///   in the same batch
     record Appended(CoordinatorRecord record, boolean isReplayed, boolean startsUnit) {}
 
     /// @param response null if the request fails with `error`

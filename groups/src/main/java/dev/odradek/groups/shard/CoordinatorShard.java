@@ -4,8 +4,8 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.Map;
 
 /// The state and logic of a coordinator for one partition of its internal topic. All durable state
-/// is applied through [#replay]; other state, such as pending requests and timers, is lost with the
-/// shard. A table of [Operation]s defines the requests that it serves.
+/// is applied through [#replay]; other state, such as pending requests and timers, is lost when the
+/// shard is unloaded. An [OperationTable] defines the requests that the shard serves.
 public interface CoordinatorShard {
     /// Applies a record.
     ///

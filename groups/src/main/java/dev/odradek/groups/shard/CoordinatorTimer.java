@@ -1,6 +1,7 @@
 package dev.odradek.groups.shard;
 
-/// The timers of one shard, implemented by the shard's owner, which has the clock.
+/// The timers of one shard. Implemented by the coordinator runtime, because a shard has no clock of
+/// its own.
 public interface CoordinatorTimer {
     /// Schedules a call to the shard with `key` after `delayMs`, which is at least 0. Replaces any
     /// timer with the same key.

@@ -2,7 +2,7 @@ package dev.odradek.groups.shard;
 
 import java.util.function.LongConsumer;
 
-/// The services that a shard receives from its owner.
+/// The services that the coordinator runtime provides to a shard.
 ///
 /// @param undo the undo log in which the shard records its changes
 /// @param leaderEpoch the leader epoch of the shard's partition, by which other components
@@ -12,7 +12,7 @@ import java.util.function.LongConsumer;
 ///   committed
 public record ShardContext(
         UndoLog undo, int leaderEpoch, ShardExecutor executor, LongConsumer discard) {
-    /// Creates the context of a shard whose log is compacted.
+    /// Creates the context of a shard whose log is compacted and therefore needs no `discard`.
     public ShardContext(UndoLog undo, int leaderEpoch, ShardExecutor executor) {
         this(undo, leaderEpoch, executor, _ -> {});
     }

@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
 ///    \-----------------unload--------------/
 /// ```
 ///
-/// While the shard is active, each operation leaves its records in [#pending]. The owner writes
+/// While the shard is active, each operation leaves its records in [#pending]. The caller writes
 /// them in batches that end only where [#pendingUnitEnd] allows, and reports the outcome through
 /// [#appended] or [#appendFailed]. A response waits until all earlier records are committed
-/// ([#committed]); if there are none pending or in flight, it is sent immediately. A client
+/// ([#committed]), and is sent immediately if no records are pending or in flight. A client
 /// therefore never sees state that a failover could roll back.
 ///
-/// The in-memory state is ahead of the log by the pending batch. If that batch cannot be appended,
-/// the replayed changes are undone, and the shard handles any other changes in its
-/// [CoordinatorResult#whenCommitted] callbacks.
+/// The in-memory state already includes the pending records, which are not in the log yet. If they
+/// cannot be appended, the replayed changes are undone, and the shard handles any other changes in
+/// its [CoordinatorResult#whenCommitted] callbacks.
 @OwnedBy("coordinator queue")
 public final class ShardCore<S extends CoordinatorShard> {
     enum Phase {
@@ -125,9 +125,9 @@ public final class ShardCore<S extends CoordinatorShard> {
         execute(nowMs, NO_TRANSACTION, action);
     }
 
-    /// Like [#execute(long, BiConsumer)], for records that belong to a producer's transaction. They
-    /// form a batch of their own, so no other records may be pending before or after them until
-    /// they are appended.
+    /// Like [#execute(long, BiConsumer)], for records that belong to a producer's transaction.
+    /// These records form a batch of their own, so nothing may be pending at the call, and the
+    /// caller must append them before it runs another operation.
     public void executeInTransaction(
             long nowMs, long producerId, BiConsumer<S, CoordinatorResult> action) {
         Invariant.check(pending.isEmpty(), "transactional records must form a batch of their own");
@@ -162,8 +162,8 @@ public final class ShardCore<S extends CoordinatorShard> {
         }
     }
 
-    /// Ends a producer's transaction. Nothing may be pending; the owner must write the marker next
-    /// and report the outcome as it does for pending records.
+    /// Ends a producer's transaction. No records may be pending. The caller must write the
+    /// transaction marker next and report the outcome through [#appended] or [#appendFailed].
     ///
     /// @param future completes when the marker is committed
     public void endTransaction(
@@ -393,7 +393,8 @@ public final class ShardCore<S extends CoordinatorShard> {
         if (nextDeadlineMs != Long.MAX_VALUE) {
             timers.schedule(COMMIT_TIMEOUT, nextDeadlineMs - nowMs);
         } else if (!inFlight.isEmpty()) {
-            // More responses may still be attached to the in-flight records.
+            // Keep the timer running, because later operations may still attach responses to the
+            // in-flight records.
             timers.schedule(COMMIT_TIMEOUT, limits.commitTimeoutMs());
         }
     }

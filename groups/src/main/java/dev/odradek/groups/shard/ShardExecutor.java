@@ -2,7 +2,7 @@ package dev.odradek.groups.shard;
 
 import java.util.function.Consumer;
 
-/// Lets a shard continue on its own queue after an asynchronous call.
+/// Lets a shard continue on the coordinator's task queue after an asynchronous call.
 @FunctionalInterface
 public interface ShardExecutor {
     /// Enqueues an operation on the shard, after those already queued. May be called on any thread.

@@ -2,9 +2,9 @@ package dev.odradek.groups.shard;
 
 import java.util.ArrayList;
 
-/// Reverts changes whose records are not in the log yet. A shard records the inverse of each
-/// replayed change. [ShardCore] discards the inverses once the records are appended, or runs them
-/// in reverse order if the append fails.
+/// Reverts changes whose records are not in the log yet. For each replayed change, the shard
+/// records an inverse: an action that undoes the change. [ShardCore] discards the inverses once the
+/// records are appended, or runs them in reverse order if the append fails.
 public final class UndoLog {
     private final ArrayList<Runnable> inverses = new ArrayList<>();
     private boolean recording;

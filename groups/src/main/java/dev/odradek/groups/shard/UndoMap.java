@@ -48,7 +48,7 @@ public final class UndoMap<K, V> {
         return before;
     }
 
-    /// Returns a live view, which must not be held across a change.
+    /// Returns a live, unmodifiable view. The caller must not keep it while the map changes.
     public Map<K, V> view() {
         return Collections.unmodifiableMap(entries);
     }

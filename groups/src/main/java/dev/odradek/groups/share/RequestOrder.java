@@ -9,9 +9,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 
-/// Keeps a group's initializations and deletions of share state from overtaking each other. Each is
-/// retried on its own schedule, and a deletion carries no epoch by which the share coordinator
-/// could order them. Requests of the same API run concurrently.
+/// Keeps a group's requests to initialize share state and its requests to delete share state from
+/// overtaking each other. They could otherwise be reordered, because each request is retried on its
+/// own schedule and a deletion carries no epoch by which the share coordinator could order them.
+/// Requests of the same API run concurrently.
 @OwnedBy("coordinator queue")
 final class RequestOrder {
     private final Map<String, Lane> lanes = new HashMap<>();

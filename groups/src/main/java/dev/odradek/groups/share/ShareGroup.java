@@ -33,8 +33,8 @@ public final class ShareGroup extends HeartbeatGroup {
     private final UndoValue<GroupEpochs> epochs;
     private final UndoValue<StatePartitions> state;
 
-    /// The latest initialization of each partition, until it succeeds. Not persisted: the next
-    /// coordinator starts over with the current group epoch.
+    /// The latest initialization of each partition that has not succeeded yet. Not persisted: the
+    /// next coordinator starts over with the current group epoch.
     private final UndoMap<SharePartitionKey, Initialization> pending;
 
     /// The wall-clock time of the last [ShareStateLifecycle#audit].
@@ -49,7 +49,7 @@ public final class ShareGroup extends HeartbeatGroup {
         pending = new UndoMap<>(undo);
     }
 
-    /// Returns a live view, which must not be held across a change.
+    /// Returns a live view of the members. The caller must not keep it while the group changes.
     Collection<ShareMember> members() {
         return members.view().values();
     }
@@ -82,8 +82,8 @@ public final class ShareGroup extends HeartbeatGroup {
         epochs.set(newEpochs);
     }
 
-    /// Returns the target assignment of each member as a live view, which must not be held across a
-    /// change.
+    /// Returns a live view of the target assignments by member ID. The caller must not keep it
+    /// while the group changes.
     Map<String, Map<Uuid, Set<Integer>>> targets() {
         return targets.view();
     }

@@ -136,8 +136,8 @@ public final class ShareGroupHeartbeat {
                 : checkEpoch(member, request.memberEpoch());
     }
 
-    /// Also accepts the previous epoch, because the response that carried the latest one may have
-    /// been lost.
+    /// Validates the member epoch. Also accepts the previous epoch, because the response that
+    /// carried the latest epoch may have been lost.
     private static @Nullable HeartbeatError checkEpoch(ShareMember member, int received) {
         if (received == member.epoch()
                 || (received < member.epoch() && received == member.previousEpoch())) {
@@ -187,7 +187,8 @@ public final class ShareGroupHeartbeat {
                         .memberId(updated.memberId())
                         .memberEpoch(updated.epoch())
                         .heartbeatIntervalMs(settings.of(request.groupId()).heartbeatIntervalMs());
-        // A full request gets a full response.
+        // A request that sets the subscription always receives the assignment, even if it is
+        // unchanged.
         boolean isFull = request.subscribedTopicNames() != null;
         return isFull || !updated.assigned().equals(before.assigned())
                 ? response.assignment(assignment(updated))
@@ -231,7 +232,8 @@ public final class ShareGroupHeartbeat {
         Set<String> names = group.topics();
         for (var topic : group.state().initialized().entrySet()) {
             String name = topic.getValue().name();
-            // A topic may have been deleted while the group had no coordinator.
+            // Compare the topic ID too, because the topic may have been deleted while the group had
+            // no coordinator.
             if (names.contains(name)
                     && view.idOf(name).equals(topic.getKey())
                     && !topic.getValue().partitions().equals(assigned.get(topic.getKey()))) {
@@ -348,7 +350,8 @@ public final class ShareGroupHeartbeat {
                         TopicsHash.of(group.topics(), topics.get())),
                 result);
         if (group.isEmpty()) {
-            // No timestamp, so that the next member does not wait for the assignment interval.
+            // Write a timestamp of 0, so that the next member to join does not wait for the
+            // assignment interval.
             store.write(ShareRecords.assignmentEpoch(groupId, group.epochs().group(), 0), result);
         }
         MemberTimers.cancel(group, memberId, result);

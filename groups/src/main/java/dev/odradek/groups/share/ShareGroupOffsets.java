@@ -53,8 +53,8 @@ public final class ShareGroupOffsets {
         this.topics = topics;
     }
 
-    /// Returns the partitions that have share state, without their offsets. An unknown group has
-    /// none.
+    /// Returns the partitions that have share state, without their offsets. The result is empty for
+    /// an unknown group.
     ///
     /// @param request a request for a single group
     public DescribeShareGroupOffsetsResponse initialized(DescribeShareGroupOffsetsRequest request) {

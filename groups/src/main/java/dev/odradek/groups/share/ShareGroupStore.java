@@ -82,7 +82,8 @@ final class ShareGroupStore {
         write(ShareRecords.state(group.groupId(), state), result);
     }
 
-    /// @param nowMs 0 if another node wrote the record
+    /// @param nowMs the wall-clock time at which the record is written, or 0 if it is replayed
+    ///   while the shard is loading
     /// @return false if the record is not a share group record
     boolean replay(CoordinatorRecord record, long nowMs) {
         Message value = record.value();

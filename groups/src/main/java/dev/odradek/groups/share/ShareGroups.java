@@ -114,8 +114,10 @@ public final class ShareGroups {
     /// Deletes the share state of groups that are about to be deleted. Non-empty groups and groups
     /// of other types are skipped.
     ///
-    /// @param waiting the future that depends on `then`
-    /// @param then receives the errors of the groups whose state could not be deleted
+    /// @param waiting the future that `then` completes; it fails instead if the shard is unloaded
+    ///   first
+    /// @param then called when all deletions have finished, with the errors of the groups whose
+    ///   state could not be deleted
     public void deleteShareState(
             List<String> groupIds,
             ResponseFuture<?> waiting,

@@ -31,8 +31,8 @@ import java.util.function.BiFunction;
 ///
 /// Source: Kafka 4.3.1 GroupCoordinatorRecordHelpers.
 final class ShareRecords {
-    /// Share group members are always stable because they move to their target assignment in one
-    /// step.
+    /// The member state code for "stable". Share group members are always stable because they move
+    /// to their target assignment in one step.
     private static final byte STABLE = 0;
 
     private ShareRecords() {}
@@ -200,7 +200,8 @@ final class ShareRecords {
         return CoordinatorRecord.of(key, value, 0);
     }
 
-    /// Maps each topic to an element, with topics and partitions in sorted order.
+    /// Converts each topic and its partitions to a list element with `topic`. Topics and partitions
+    /// are in sorted order.
     static <T> List<T> byTopic(
             Map<Uuid, Set<Integer>> partitions, BiFunction<Uuid, List<Integer>, T> topic) {
         var topics = new ArrayList<T>();

@@ -21,19 +21,20 @@ import java.util.stream.Collectors;
 
 /// Initializes the share state of a group's partitions at the share coordinators.
 ///
-/// A request that timed out can still arrive later. Three rules make that harmless:
+/// A request that timed out can still reach a share coordinator later. Three rules make that
+/// harmless:
 ///
-/// - A retry repeats the [Initialization], a reset has a new epoch, and only a response to a
-///   partition's latest initialization makes it assignable. A late request is therefore either a
-///   duplicate or fenced.
-/// - A late initialization for a deleted group leaves state that fences the next group with that
-///   ID. That group bumps its epoch above the state epoch.
-/// - A late deletion removes state that is in use. [#audit] detects this and initializes the state
-///   again.
+/// - A retry repeats the same [Initialization], and an offset reset uses a new state epoch, so a
+///   late request is either a duplicate or fenced. Only the response to a partition's latest
+///   initialization makes the partition assignable.
+/// - A late initialization for a deleted group leaves state behind, whose epoch fences the next
+///   group with the same ID. The new group then bumps its epoch above that state epoch and retries.
+/// - A late deletion can remove state that is in use. [#audit] detects this and initializes the
+///   state again.
 @OwnedBy("coordinator queue")
 final class ShareStateLifecycle {
-    /// The highest stored state epoch that a group adopts. A higher one would leave too little room
-    /// before overflow.
+    /// The highest stored state epoch above which a group bumps its own epoch when it is fenced. A
+    /// higher limit would leave too little room before the group epoch overflows.
     private static final int MAX_ADOPTED_EPOCH = Integer.MAX_VALUE / 2;
 
     private final ShareGroupStore store;
@@ -65,8 +66,8 @@ final class ShareStateLifecycle {
     }
 
     /// Initializes partitions that members subscribe to and that have no state yet. A partition
-    /// that was added to a topic of the group starts at offset 0, because producers may write to it
-    /// before the first fetch (KAFKA-20742).
+    /// that was added to a topic that the group already consumes starts at offset 0, because
+    /// producers may write to it before the first fetch (KAFKA-20742).
     void initialize(ShareGroup group, Map<Uuid, Topic> topics, CoordinatorResult result) {
         StatePartitions state = group.state();
         initialize(
@@ -107,7 +108,8 @@ final class ShareStateLifecycle {
     /// Replaces the state of partitions with an empty state at the given start offsets.
     ///
     /// @param offsets the start offset of every partition in `topics`
-    /// @param waiting the future that depends on `then`
+    /// @param waiting the future that `then` completes; it fails instead if the records are not
+    ///   committed or the shard is unloaded
     void reset(
             ShareGroup group,
             Map<Uuid, Topic> topics,
@@ -209,7 +211,8 @@ final class ShareStateLifecycle {
     }
 
     /// Verifies, at most once per `intervalMs`, that the share coordinators still have state for
-    /// the group's partitions. A leader cannot serve a partition without that state.
+    /// the group's partitions, and initializes missing state again. The partition leader cannot
+    /// serve share fetches without that state.
     void audit(ShareGroup group, TopicsView view, long intervalMs, CoordinatorResult result) {
         String groupId = group.groupId();
         StatePartitions state = group.state();

@@ -10,10 +10,11 @@ import java.util.Set;
 /// The partitions of a group that have share state, according to the group's records.
 ///
 /// @param initializing partitions whose initialization was requested; a partition whose offset is
-///   being altered may also be initialized
+///   being altered may also be in `initialized`
 /// @param initialized partitions that may be assigned to members
 /// @param deleting the names, by ID, of the topics whose share state is being deleted
-/// @param atMs the wall-clock time of the last change, or 0 if another node made it
+/// @param atMs the wall-clock time of the last change, or 0 if nothing has changed since the shard
+///   was loaded
 record StatePartitions(
         Map<Uuid, Topic> initializing,
         Map<Uuid, Topic> initialized,
@@ -71,7 +72,8 @@ record StatePartitions(
         return has(initialized, topicId, partition);
     }
 
-    /// Returns whether the partition was added to a topic that the group already knew.
+    /// Returns whether the partition was added to its topic after the group began to initialize
+    /// share state for that topic.
     boolean isAdded(Uuid topicId, int partition) {
         return initialized.containsKey(topicId)
                 || (initializing.containsKey(topicId) && !has(initializing, topicId, partition));

@@ -31,15 +31,16 @@ import java.util.function.IntFunction;
 /// new shard operation. A request is sent only after the records of its operation are committed, so
 /// that the next coordinator can resume the work.
 ///
-/// In all methods, `waiting` is the future of the client that depends on `then`. It fails if the
-/// records are lost or the shard is unloaded.
+/// In all methods, `then` handles the response, and `waiting` is the future of the client request
+/// that `then` completes. `waiting` fails instead if the records are not committed or the shard is
+/// unloaded.
 @OwnedBy("coordinator queue")
 final class StateRequests {
     private final ShareStates states;
     private final ShardExecutor executor;
     private final RequestOrder order = new RequestOrder();
 
-    /// One entry per outstanding request.
+    /// The futures of the waiting clients, one entry per outstanding request.
     private final List<ResponseFuture<?>> waitingClients = new ArrayList<>();
 
     /// The stored state of a partition.
@@ -150,7 +151,8 @@ final class StateRequests {
         });
     }
 
-    /// Continues on the shard's queue. May be called on any thread.
+    /// Runs `action` as a new operation on the coordinator's task queue. May be called on any
+    /// thread.
     private void resume(ResponseFuture<?> waiting, Consumer<CoordinatorResult> action) {
         executor.submit(
                 waiting,

@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
 ///   redundant --> | needed, from the oldest of the latest snapshots
 /// ```
 ///
-/// The topic is not compacted. Instead, each share partition is snapshotted periodically, and the
-/// records before the oldest of all latest snapshots can be deleted.
+/// The topic is not compacted. Instead, each share partition is snapshotted periodically, and needs
+/// only its latest snapshot and the updates after it. All records before the oldest snapshot that
+/// is still needed can therefore be deleted.
 ///
 /// Source: Kafka 4.3.1 ShareCoordinatorShard, ShareCoordinatorOffsetsManager.
 @OwnedBy("coordinator queue")
@@ -51,9 +52,11 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
 
     /// @param leaderEpochSeen the highest leader epoch seen
     /// @param stateEpochSeen the highest state epoch seen
-    /// @param updateCount the number of updates since the last snapshot that was due
-    /// @param neededFrom the offset of the record that the later updates build on
-    /// @param hasProgress whether a leader has changed the state since it was initialized
+    /// @param updateCount the number of updates counted toward `updatesPerSnapshot`; only a
+    ///   snapshot written at that limit resets it
+    /// @param neededFrom the log offset of the oldest record needed to rebuild this state, normally
+    ///   the latest snapshot
+    /// @param hasProgress whether a partition leader has changed the state since it was initialized
     private record PartitionEntry(
             ShareState state,
             int leaderEpochSeen,
@@ -163,7 +166,9 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
                                 state,
                                 Math.max(before.leaderEpochSeen(), state.leaderEpoch()),
                                 Math.max(before.stateEpochSeen(), state.stateEpoch()),
-                                // A snapshot that was not due does not postpone the next one.
+                                // Reset the update count only at the limit, so that a snapshot
+                                // written for another reason does not postpone the next regular
+                                // snapshot.
                                 before.updateCount() >= settings.updatesPerSnapshot()
                                         ? 0
                                         : before.updateCount(),
@@ -229,9 +234,9 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
         }
     }
 
-    /// Writes new snapshots of idle share partitions, so that their old snapshots do not prevent
-    /// pruning. Skipped if the latest snapshots of all partitions are already cold snapshots,
-    /// because nothing has changed since.
+    /// Writes cold snapshots, which repeat the unchanged state of idle share partitions so that
+    /// their old snapshots do not prevent pruning. Skipped if the latest snapshot of every share
+    /// partition is already a cold snapshot.
     private void snapshotCold(CoordinatorResult result) {
         boolean allCold =
                 entries.view().values().stream()
@@ -249,8 +254,8 @@ public final class ShareCoordinatorShard implements CoordinatorShard {
                 });
     }
 
-    /// Prunes the log once the current records are committed. Uncommitted records may still be
-    /// lost, so they do not make older ones redundant.
+    /// Prunes the log once the records written so far are committed. Uncommitted records may still
+    /// be lost, so they do not make older records redundant.
     private void prune(CoordinatorResult result) {
         long neededFrom = neededFrom();
         if (neededFrom > 0) {

@@ -15,10 +15,11 @@ import java.util.List;
 /// @param leaderEpoch the epoch of the last partition leader that read the state
 /// @param startOffset the offset below which delivery is complete; -1 until the group starts
 ///   consuming
-/// @param deliveryCompleteCount the number of offsets from `startOffset` on whose delivery is
-///   complete; -1 if unknown
-/// @param batches the states of previously delivered records from `startOffset` on
-/// @param writtenMs later than `createdMs` in a cold snapshot, which repeats unchanged state
+/// @param deliveryCompleteCount the number of offsets at or after `startOffset` for which delivery
+///   is complete; -1 if unknown
+/// @param batches the delivery states of previously delivered records at or after `startOffset`
+/// @param writtenMs the time at which the snapshot was written; later than `createdMs` only in a
+///   cold snapshot, which repeats the unchanged state of an idle share partition
 record ShareState(
         int snapshotEpoch,
         int stateEpoch,
@@ -45,7 +46,8 @@ record ShareState(
                 snapshot.writeTimestamp());
     }
 
-    /// Returns the state after an update whose snapshot is missing.
+    /// Returns the state built from an update alone, for a share partition that has no preceding
+    /// snapshot in the log.
     static ShareState of(ShareUpdateValue update) {
         return new ShareState(
                 update.snapshotEpoch(),

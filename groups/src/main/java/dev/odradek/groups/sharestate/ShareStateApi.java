@@ -12,8 +12,9 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// One of the share state APIs in [ShareStateApis]. They all have the same structure, which this
-/// class splits into share partitions, because each share partition has its own coordinator.
+/// One of the share state APIs in [ShareStateApis]. Their requests and responses all have the
+/// structure below. This class splits the messages by share partition and reassembles them, because
+/// share partitions can have different coordinators.
 ///
 /// ```
 /// request:  group ID, topics (ID, partitions)       response:  results (topic ID, partitions)

@@ -27,8 +27,8 @@ final class ShareStateHandlers {
     private ShareStateHandlers() {}
 
     /// Replaces the state with an empty one at the given start offset. A request that timed out is
-    /// retried, and either copy may arrive last, after members have already settled records. Such a
-    /// duplicate succeeds without changing anything.
+    /// retried, so the original or the retry may arrive after members have already acknowledged
+    /// records. Such a duplicate succeeds without changing anything.
     static InitializeShareGroupStateResponse.PartitionResult initialize(
             ShareCoordinatorShard shard,
             SharePartitionKey key,
@@ -58,10 +58,13 @@ final class ShareStateHandlers {
         return partitionResult;
     }
 
-    /// Returns whether the request is a duplicate. Only a reset discards progress, and a reset has
-    /// an offset and a new state epoch, because the group epoch is bumped when the members that
-    /// made the progress leave. A stored start offset counts as progress within its epoch, because
-    /// a snapshot alone does not show which request set it.
+    /// Returns whether the request is a duplicate that must not discard the stored progress. Only
+    /// an offset reset may discard progress. A reset always carries a start offset, and has a new
+    /// state epoch because the group epoch is bumped when the members that made the progress leave.
+    ///
+    /// For a request without a start offset, a stored start offset with the same state epoch also
+    /// counts as progress, because a snapshot does not show whether an initialization or the
+    /// partition leader set it.
     private static boolean isDuplicate(
             InitializeShareGroupStateRequest.PartitionData request,
             ShareState state,
@@ -73,8 +76,9 @@ final class ShareStateHandlers {
         return hasProgress && sameEpoch && request.stateEpoch() != NO_EPOCH;
     }
 
-    /// Merges a leader's changes into the state. Writes can arrive out of order after a timeout, so
-    /// the state only moves forward.
+    /// Merges a partition leader's changes into the state. Writes can arrive out of order after a
+    /// timeout, so a write never lowers the start offset or makes an acknowledged or archived
+    /// record available again.
     static WriteShareGroupStateResponse.PartitionResult write(
             ShareCoordinatorShard shard,
             SharePartitionKey key,
@@ -113,16 +117,16 @@ final class ShareStateHandlers {
         return new WriteShareGroupStateResponse.PartitionResult().partition(key.partition());
     }
 
-    /// Returns whether the write belongs to a deleted group with the same ID. A leader writes with
-    /// the state epoch that it read, so only such a group can have a higher epoch than the current
-    /// one.
+    /// Returns whether the write was meant for the state of a deleted group with the same ID. A
+    /// partition leader writes with the state epoch that it read, so an epoch higher than the
+    /// stored one can only come from such a group.
     private static boolean isOfDeletedState(
             WriteShareGroupStateRequest.PartitionData request, ShareState state) {
         return state.stateEpoch() != NO_EPOCH && request.stateEpoch() > state.stateEpoch();
     }
 
-    /// Prevents an update from lowering the start offset, or the number of completed deliveries
-    /// after the same start offset.
+    /// Prevents an update from lowering the start offset. If the start offset is unchanged, also
+    /// prevents it from lowering `deliveryCompleteCount`.
     private static void keepPosition(ShareUpdateValue update, ShareState state) {
         long startOffset = update.startOffset();
         if (startOffset == StateBatches.SAME_START_OFFSET || startOffset == state.startOffset()) {
@@ -134,7 +138,8 @@ final class ShareStateHandlers {
         }
     }
 
-    /// Returns the state and fences leaders with an earlier epoch than the requester's.
+    /// Returns the state, and stores the requester's leader epoch so that leaders with an earlier
+    /// epoch are fenced.
     static ReadShareGroupStateResponse.PartitionResult read(
             ShareCoordinatorShard shard,
             SharePartitionKey key,

@@ -15,8 +15,9 @@ final class StateBatches {
     /// Overlays newer batches on the known ones.
     ///
     /// A sweep in offset order merges neighboring batches until none overlap. As in Kafka, the
-    /// sweep never revisits a batch, so two adjacent batches that become equal later remain
-    /// separate. Source: Kafka 4.3.1 PersisterStateBatchCombiner.
+    /// sweep never revisits a batch that it has passed, so two adjacent batches can remain separate
+    /// although they end up with the same delivery state and count. Source: Kafka 4.3.1
+    /// PersisterStateBatchCombiner.
     ///
     /// @param startOffset offsets below this are dropped; [#SAME_START_OFFSET] drops none
     /// @return the batches in offset order
@@ -55,10 +56,13 @@ final class StateBatches {
         return combined;
     }
 
-    /// Adds the batches that keep settled records settled in [#combine], where the higher delivery
-    /// count wins. A late release can have a higher count than the acceptance that followed it, if
-    /// the leader reloaded the state in between. The correction is written to the log, so Kafka
-    /// replays it to the same state.
+    /// Returns `newer` plus corrective batches that keep acknowledged and archived records in that
+    /// terminal state.
+    ///
+    /// They are needed because [#combine] lets the higher delivery count win. If the partition
+    /// leader reloaded the state between releasing a record and accepting it, the release can have
+    /// the higher count and would make the record available again. The corrective batches are
+    /// written to the log, so Kafka replays the log to the same state.
     ///
     /// @param known non-overlapping batches in offset order
     static List<StateBatch> keepSettled(List<StateBatch> known, List<StateBatch> newer) {
@@ -141,8 +145,8 @@ final class StateBatches {
             return fragments.remove();
         }
 
-        /// Adds two overlapping batches as non-overlapping pieces. The greater delivery state wins
-        /// where they overlap.
+        /// Adds two overlapping batches as non-overlapping pieces. Where they overlap, the greater
+        /// batch according to [StateBatch#compareDelivery] wins.
         void overlay(StateBatch one, StateBatch other) {
             boolean oneWins = one.compareDelivery(other) > 0;
             StateBatch whole = oneWins ? one : other;

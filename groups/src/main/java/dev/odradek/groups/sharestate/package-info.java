@@ -1,8 +1,8 @@
 /// The share coordinator, which stores the state of the partitions that share groups consume.
 ///
-/// Files: records of `__share_group_state`, written through the shard's owner.
+/// Files: none directly; the coordinator runtime writes a shard's records to `__share_group_state`.
 ///
-/// Threads: the shard's owner.
+/// Threads: a shard is not thread-safe and is used only on the coordinator's task queue.
 @NullMarked
 package dev.odradek.groups.sharestate;
 

@@ -5,8 +5,8 @@ import dev.odradek.groups.heartbeat.MemberEpochs;
 /// The current assignment and reconciliation state of a member.
 ///
 /// @param epoch the target assignment epoch that the member has reached
-/// @param previousEpoch the member's previous epoch, kept because it may not have received the
-///   latest one yet
+/// @param previousEpoch the member's previous epoch, kept because the member may not have received
+///   the latest epoch yet
 /// @param revoking the tasks pending revocation
 record CurrentTasks(
         int epoch,

@@ -307,8 +307,8 @@ final class HeartbeatProcessor {
         if (isNew && member.profile().endpoint() != null) {
             group.bumpEndpointsEpoch();
         }
-        // Resend the assignment if the member owns other tasks: the last response may have been
-        // lost, and its tasks would never be run.
+        // Also resend the assignment if the tasks that the member reports differ from it. The last
+        // response may have been lost, and the tasks that it assigned would otherwise never run.
         TaskSet owned = owned(request);
         if (isNew || (owned != null && !owned.equals(assigned.tasks()))) {
             response.activeTasks(taskIds(assigned.active().keySet()))

@@ -14,8 +14,9 @@ public interface InternalTopics {
     ///   progress
     /// @param heartbeatIntervalMs the interval after which the member's next heartbeat repeats this
     ///   call
-    /// @param onStarted called on any thread with the reason that the topics cannot be created, for
-    ///   the member's log, or with an empty string if none is known
+    /// @param onStarted called on any thread with the reason that the topics cannot be created, or
+    ///   with an empty string if no reason is known; the reason is passed to the member, which logs
+    ///   it
     void create(
             ClientContext member,
             Collection<CreatableTopic> topics,

@@ -16,7 +16,7 @@ enum MemberState {
     STABLE(1),
     UNREVOKED_TASKS(2),
     UNRELEASED_TASKS(3),
-    /// A state written by a later release.
+    /// An unrecognized state code, written by a later release.
     UNKNOWN(127);
 
     private final byte code;

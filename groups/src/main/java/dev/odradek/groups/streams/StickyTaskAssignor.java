@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/// Assigns each active task to one member and its standby tasks to others, so that members keep
-/// their previous tasks where possible and all have about the same number.
+/// Assigns each active task to one member and its standby tasks to members in other processes.
+/// Members keep their previous tasks where possible, and all get about the same number of tasks.
 ///
 /// Ties are broken by hash table iteration order. The tables have the same capacities as Kafka's,
 /// so moving a group between a Kafka coordinator and this one revokes no task needlessly.
@@ -130,7 +130,8 @@ final class StickyTaskAssignor {
         tasks.sort(BY_PARTITION);
         tasks.removeIf(task -> tryKeepActive(activeBefore.get(task), task));
         tasks.removeIf(task -> tryKeepActive(leastLoaded(standbyBefore.get(task), null), task));
-        // Adjacent tasks go to different processes.
+        // Assign the remaining tasks in task ID order, so that the tasks of one subtopology are
+        // spread across processes.
         tasks.sort(null);
         PriorityQueue<StreamsClient> byLoad = clientsByLoad();
         for (TaskId task : tasks) {
@@ -159,8 +160,10 @@ final class StickyTaskAssignor {
         return byLoad;
     }
 
-    /// Returns the least loaded of the members that previously had a standby of a task.
+    /// Returns the least loaded eligible member of `before`, or null if none is eligible.
     ///
+    /// @param before the members that had a standby of the task in the previous assignment, or null
+    ///   for none
     /// @param absent a task that the member's process must not have, or null for no restriction
     private static @Nullable Worker leastLoaded(
             @Nullable List<Worker> before, @Nullable TaskId absent) {

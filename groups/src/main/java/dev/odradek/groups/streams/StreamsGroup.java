@@ -30,12 +30,16 @@ import org.jspecify.annotations.Nullable;
 final class StreamsGroup extends HeartbeatGroup {
     /// The epochs of the group and of its target assignment.
     ///
-    /// @param group increases with every change that requires a new target assignment
+    /// @param group the group epoch, which increases with every change that requires a new target
+    ///   assignment
     /// @param metadataHash the hash of the topology's topics when `group` last increased
-    /// @param validatedTopology the epoch of the topology whose topics all exist, or -1 for none
+    /// @param validatedTopology the topology epoch if all of the topology's topics exist and are
+    ///   compatible with it, otherwise -1
     /// @param assignmentConfigs the configs that the assignor uses
-    /// @param assignment the group epoch of the target assignment, or -1 if that was deleted
-    /// @param assignedAtMs the wall-clock time of the target assignment, or 0 if there was none
+    /// @param assignment the group epoch that the target assignment was computed for, or -1 if the
+    ///   target assignment was deleted
+    /// @param assignedAtMs the wall-clock time at which the target assignment was computed, or 0 if
+    ///   no time was recorded
     record Epochs(
             int group,
             long metadataHash,
@@ -104,7 +108,7 @@ final class StreamsGroup extends HeartbeatGroup {
 
     // Members and their tasks
 
-    /// Returns a live view, which must not be held across a change.
+    /// Returns a live view of the members. The caller must not keep it while the group changes.
     Collection<StreamsMember> members() {
         return members.view().values();
     }
@@ -161,7 +165,8 @@ final class StreamsGroup extends HeartbeatGroup {
         topology.set(Optional.ofNullable(newTopology));
     }
 
-    /// Returns the most recently resolved topology, or null if it has not been resolved yet.
+    /// Returns the topology as last resolved against the existing topics, or null if it has not
+    /// been resolved yet.
     @Nullable ConfiguredTopology configured() {
         return configured;
     }

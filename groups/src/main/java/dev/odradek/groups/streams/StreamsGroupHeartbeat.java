@@ -184,7 +184,8 @@ public final class StreamsGroupHeartbeat {
     // Missing internal topics
 
     /// Wraps `future` so that creation of the internal topics starts before the response is sent.
-    /// The response does not wait for the creation, but reports any known obstacle to it.
+    /// The response does not wait for the topics to be created. If a reason is already known why
+    /// they cannot be created, it is added to the MISSING_INTERNAL_TOPICS status.
     private ResponseFuture<StreamsGroupHeartbeatResponse> withTopicCreation(
             ClientContext client,
             List<CreatableTopic> missing,

@@ -58,7 +58,7 @@ public final class StreamsGroups {
         return describe;
     }
 
-    /// Returns whether this is a streams group without members.
+    /// Returns whether `groupId` names a streams group without members.
     public boolean isEmpty(String groupId) {
         return store.get(groupId) instanceof StreamsGroup group && group.isEmpty();
     }

@@ -4,7 +4,8 @@ import dev.odradek.groups.heartbeat.MemberTimers;
 import dev.odradek.groups.shard.CoordinatorResult;
 import dev.odradek.wire.ErrorCode;
 
-/// Removes the members of streams groups and starts the timers of those that remain.
+/// Removes members from streams groups, and starts the members' timers after a shard load or a
+/// failed removal.
 final class StreamsMembers {
     private final StreamsGroupStore store;
     private final StreamsSettings settings;
@@ -34,13 +35,15 @@ final class StreamsMembers {
                                 epochs.validatedTopology(),
                                 epochs.assignmentConfigs())));
         if (group.memberCount() == 1) {
-            // No timestamp, so that the next member does not wait for the assignment interval.
+            // The last member is leaving. Write a timestamp of 0, so that the next member to join
+            // does not wait for the assignment interval.
             result.append(StreamsRecords.assignmentEpoch(groupId, epochs.group() + 1, 0));
         }
         MemberTimers.cancel(group, member.memberId(), result);
     }
 
-    /// Starts the timers of all members, as after loading.
+    /// Starts the session and revocation timers of all members, for example after the shard is
+    /// loaded.
     void startTimers(String groupId, CoordinatorResult result) {
         StreamsGroup group = store.get(groupId);
         if (group != null) {

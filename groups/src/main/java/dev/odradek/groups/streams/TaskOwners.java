@@ -7,7 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks which Streams clients own each task, whether assigned or pending revocation. The threads
-/// of one client share a state directory, so a client may own a task at most once.
+/// of one client share a state directory, so only one of them may own a given task, in whatever
+/// role.
 final class TaskOwners {
     private final UndoMap<TaskId, String> active;
     private final UndoMap<TaskId, Set<String>> standby;

@@ -14,7 +14,8 @@ import java.util.Set;
 /// The topology of an application, as sent by its first member.
 ///
 /// @param subtopologies the subtopologies by ID; must not be modified. The hash table has the same
-///   capacity as Kafka's, because interdependent partition counts depend on its iteration order
+///   capacity as Kafka's, because the partition counts computed for internal topics can depend on
+///   its iteration order
 /// @param subtopologyByTopic the ID of the subtopology that reads each topic, by topic name
 record Topology(
         int epoch, Map<String, Subtopology> subtopologies, Map<String, String> subtopologyByTopic) {

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// source topics -> repartition topics -> copartition groups -> changelog topics -> tasks
 /// ```
 ///
-/// Apache Kafka brokers may have created the topics, so every count must match the one that they
-/// compute. Source: Kafka 4.3.1 InternalTopicManager, RepartitionTopics,
+/// Apache Kafka brokers may have created the internal topics, so every partition count must match
+/// the count that Kafka computes. Source: Kafka 4.3.1 InternalTopicManager, RepartitionTopics,
 /// CopartitionedTopicsEnforcer, ChangelogTopics.
 final class TopologySetup {
     private static final int MAX_NAMES_LISTED = 3;
@@ -40,7 +40,8 @@ final class TopologySetup {
     /// The partition counts of internal topics that have been determined so far.
     private final Map<String, Integer> partitionCounts = new HashMap<>();
 
-    /// The repartition topics with and without a partition count set by the application.
+    /// The repartition topics whose partition count the application set (`fixed`) and did not set
+    /// (`flexible`).
     private final Set<String> fixed = new HashSet<>();
 
     private final Set<String> flexible = new HashSet<>();
@@ -126,8 +127,9 @@ final class TopologySetup {
                         "Source topics " + summarize(missing) + " are missing.");
     }
 
-    /// A repartition topic has the partition count that the application set, or else that of the
-    /// largest input of the subtopology that writes it.
+    /// Determines the partition counts of the repartition topics. A topic gets the count that the
+    /// application set. If none was set, it gets the largest partition count among the input topics
+    /// of the subtopology that writes to it.
     private @Nullable Problem countRepartitions() {
         for (Subtopology subtopology : topology.subtopologies().values()) {
             for (TopicInfo topic : subtopology.repartitionSourceTopics()) {
@@ -227,7 +229,9 @@ final class TopologySetup {
             boolean isInternal = fixed.contains(name) || flexible.contains(name);
             (isInternal ? internal : external).put(name, partitions(name));
         }
-        // If the group has only internal topics, all counts that the application set must be equal.
+        // If the copartition group has only repartition topics, the partition counts that the
+        // application set decide. They must be equal across the whole topology, not only within
+        // this group.
         var deciding = new HashMap<String, Integer>(external);
         if (external.isEmpty()) {
             fixed.forEach(name -> deciding.put(name, partitions(name)));

@@ -51,7 +51,9 @@ final class UserEndpoints {
                         for (String name : new HashSet<>(Topology.sources(subtopology))) {
                             Uuid topicId = topics.idOf(name);
                             int count = topicId.isZero() ? 0 : topics.partitionCount(topicId);
-                            // The source topic with the most partitions sets the number of tasks.
+                            // A source topic may have fewer partitions than there are tasks,
+                            // because the source topic with the most partitions sets the number of
+                            // tasks.
                             List<Integer> existing =
                                     partitions.stream().filter(p -> p < count).toList();
                             if (!existing.isEmpty()) {

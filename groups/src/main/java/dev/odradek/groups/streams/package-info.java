@@ -2,14 +2,15 @@
 /// topology to the application's members. Members report their tasks with StreamsGroupHeartbeat and
 /// receive their assignment in the response.
 ///
-/// [dev.odradek.groups.streams.StreamsGroupHeartbeat] works on the in-memory state, and its records
-/// take effect after the operation. [dev.odradek.groups.streams.TopologySetup] determines the
-/// topics that a topology needs, [dev.odradek.groups.streams.StickyTaskAssignor] computes the
-/// target assignment, and [dev.odradek.groups.streams.TaskReconciliation] moves a member toward it.
+/// [dev.odradek.groups.streams.StreamsGroupHeartbeat] reads the in-memory state and produces
+/// records, which are applied to that state only after the operation.
+/// [dev.odradek.groups.streams.TopologySetup] determines the topics that a topology needs,
+/// [dev.odradek.groups.streams.StickyTaskAssignor] computes the target assignment, and
+/// [dev.odradek.groups.streams.TaskReconciliation] moves a member toward it.
 ///
-/// Files: records of `__consumer_offsets`, written through the shard's owner.
+/// Files: none directly; the coordinator runtime writes the records to `__consumer_offsets`.
 ///
-/// Threads: the shard's owner.
+/// Threads: not thread-safe; used only on the coordinator's task queue.
 @NullMarked
 package dev.odradek.groups.streams;
 

@@ -28,8 +28,9 @@ import java.util.List;
 /// handleVerifyPartitionsInTransaction.
 @OwnedBy("coordinator queue")
 public final class AddPartitionsToTxn {
-    /// The wait time for requests from other brokers. Their transactions share one response, so a
-    /// single slow completion would delay the first writes of all the others.
+    /// Requests from other brokers do not wait for the previous transaction to complete. Such a
+    /// request batches many transactions into one response, so one slow completion would delay the
+    /// first produce request of all the others.
     private static final long NO_WAIT = 0;
 
     private final TransactionCluster cluster;
@@ -123,8 +124,8 @@ public final class AddPartitionsToTxn {
         } else if (known.state().isPrepared() && requested.waitMs() == NO_WAIT) {
             result.fail(future, ErrorCode.CONCURRENT_TRANSACTIONS);
         } else if (known.state().isPrepared()) {
-            // Wait before validating the producer, whose new producer ID may only become valid on
-            // completion.
+            // Wait before validating the producer ID. If the producer was given a new ID, that ID
+            // becomes valid only when the previous transaction completes.
             waiters.await(
                     requested.transactionalId(),
                     future,

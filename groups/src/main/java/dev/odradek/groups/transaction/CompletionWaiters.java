@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 /// most completions take.
 @OwnedBy("coordinator queue")
 final class CompletionWaiters {
-    /// How long a client's request waits: longer than nearly all completions, and shorter than the
-    /// client's request timeout.
+    /// How long a client's request waits for the previous transaction to complete: longer than
+    /// nearly all completions take, and shorter than the client's request timeout.
     static final long CLIENT_WAIT_MS = 1_000;
 
     static final class Waiter {
@@ -55,8 +55,9 @@ final class CompletionWaiters {
         result.schedule(new WaitTimeout(transactionalId, waiter), waitMs);
     }
 
-    /// Called when the transaction has completed. Each waiting request runs as a separate operation
-    /// before the current records are written, so they share a batch.
+    /// Called when the transaction has completed. Each waiting request is retried as a separate
+    /// operation before the completion record is appended to the log, so their records share a
+    /// batch with it.
     void onCompleted(String transactionalId, CoordinatorResult result) {
         for (Waiter waiter : removeAll(transactionalId, result)) {
             executor.submit(waiter.future, waiter.retry);

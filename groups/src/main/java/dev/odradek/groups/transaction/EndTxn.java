@@ -74,11 +74,13 @@ final class EndTxn {
         }
     }
 
-    /// Ends the transaction and bumps the producer epoch. A retry is recognized by its previous
-    /// epoch, so an abort with the current epoch is a new abort even if no transaction is open: the
-    /// producer cannot know whether any partition was added.
+    /// Ends the transaction and bumps the producer epoch. A retry is recognized because it carries
+    /// the previous epoch. An abort with the current epoch is therefore a new abort, and is
+    /// accepted even if no transaction is open, because the producer cannot know whether any
+    /// partition was added.
     ///
-    /// @param freshProducerId a newly allocated producer ID, or -1 if none has been needed
+    /// @param freshProducerId a newly allocated producer ID for an exhausted epoch, or -1 if none
+    ///   has been allocated
     private void endWithNewEpoch(
             EndTxnRequest request,
             TransactionMetadata known,
@@ -106,7 +108,7 @@ final class EndTxn {
             result.complete(future, responseFor(known));
         } else if (isRetry && request.committed()) {
             // The coordinator aborted the transaction, for example after a timeout. Clients recover
-            // from being fenced, but not from an invalid state (KAFKA-20785).
+            // from PRODUCER_FENCED, but not from INVALID_TXN_STATE (KAFKA-20785).
             result.fail(future, ErrorCode.PRODUCER_FENCED);
         } else if (isRetry || (request.committed() && known.state() != TransactionState.ONGOING)) {
             result.fail(future, ErrorCode.INVALID_TXN_STATE);

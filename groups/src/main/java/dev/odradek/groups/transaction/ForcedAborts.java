@@ -24,7 +24,8 @@ final class ForcedAborts {
     private final TransactionCompleter completer;
     private final int checkMs;
 
-    /// @param checkMs timeouts are rounded up to a multiple of this interval
+    /// @param checkMs the interval in milliseconds to a multiple of which transaction timeouts are
+    ///   rounded up
     ForcedAborts(
             ShardExecutor executor,
             TransactionCluster cluster,
@@ -39,8 +40,8 @@ final class ForcedAborts {
     }
 
     /// Schedules the abort of a transaction that exceeds the producer's timeout. Setting the clock
-    /// back does not extend the timeout: timers are monotonic, and the wall clock matters only
-    /// after a failover.
+    /// back does not extend the timeout, because timers use a monotonic clock. The wall clock is
+    /// used only to compute the remaining time after a failover.
     void scheduleTimeout(
             String transactionalId, TransactionMetadata open, CoordinatorResult result) {
         // A producer in a two-phase commit has no timeout.

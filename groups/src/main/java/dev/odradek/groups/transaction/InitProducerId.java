@@ -45,7 +45,7 @@ final class InitProducerId {
         init(request, NO_PRODUCER_ID, future, result);
     }
 
-    /// @param freshProducerId a newly allocated producer ID, or -1 if none has been needed
+    /// @param freshProducerId a newly allocated producer ID, or -1 if none has been allocated
     private void init(
             InitProducerIdRequest request,
             long freshProducerId,
@@ -148,8 +148,8 @@ final class InitProducerId {
     }
 
     /// Returns whether the request carries a producer ID and epoch but another producer now owns
-    /// the transactional ID. Kafka checks the epoch only after it has aborted the other producer's
-    /// transaction.
+    /// the transactional ID. This is checked before any abort, unlike in Kafka, which checks the
+    /// epoch only after it has aborted the new owner's transaction.
     private static boolean isReplaced(InitProducerIdRequest request, TransactionMetadata known) {
         if (!isKnownProducer(request)) {
             return false;
@@ -160,8 +160,9 @@ final class InitProducerId {
         return !isSame && !isRetry(request, known);
     }
 
-    /// Returns whether the producer's epoch was already bumped and it missed the response. No other
-    /// producer can have initialized in between, because that would have cleared the last epoch.
+    /// Returns whether the request is a retry: the producer's epoch was already bumped, but the
+    /// producer missed the response. No other producer can have initialized in between, because
+    /// that would have cleared `lastProducerEpoch`.
     private static boolean isRetry(InitProducerIdRequest request, TransactionMetadata known) {
         boolean wasRotated =
                 request.producerId() == known.previousProducerId()

@@ -56,8 +56,8 @@ final class TransactionCompleter {
         this.waiters = waiters;
     }
 
-    /// Writes the prepare record, and starts writing markers once it is committed and no failover
-    /// can change the outcome.
+    /// Writes the prepare record. The markers are written only once that record is committed,
+    /// because until then a failover could change the outcome.
     void prepare(String transactionalId, TransactionMetadata prepared, CoordinatorResult result) {
         transactions.put(transactionalId, prepared, result);
         result.whenCommitted((error, next) -> {
@@ -144,9 +144,9 @@ final class TransactionCompleter {
         }
     }
 
-    /// Returns whether a partition needs no further marker. A partition with a later producer epoch
-    /// has already received its marker, or the transaction was abandoned there; Kafka leaves such a
-    /// transaction prepared forever.
+    /// Returns whether a marker write with this result needs no retry. INVALID_PRODUCER_EPOCH means
+    /// that the partition has seen a later producer epoch, so it already has its marker or the
+    /// transaction was abandoned there. Kafka instead leaves such a transaction prepared forever.
     private static boolean isSettled(ErrorCode error) {
         return switch (error) {
             case NONE,

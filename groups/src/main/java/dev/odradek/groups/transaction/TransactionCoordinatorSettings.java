@@ -8,8 +8,8 @@ package dev.odradek.groups.transaction;
 /// @param isTwoPhaseCommitEnabled whether producers may use two-phase commit, which has no timeout
 /// @param idExpirationMs the time after which an idle transactional ID expires
 /// @param idExpirationCheckMs the interval between checks for expired transactional IDs
-/// @param brokerWaitMs how long a broker that adds a partition waits for the previous transaction
-///   to complete
+/// @param brokerWaitMs how long an AddPartitionsToTxn request from this broker waits for the
+///   previous transaction to complete; requests from other brokers do not wait
 public record TransactionCoordinatorSettings(
         int maxTimeoutMs,
         int timeoutCheckMs,

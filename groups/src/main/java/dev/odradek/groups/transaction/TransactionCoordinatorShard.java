@@ -77,7 +77,8 @@ public final class TransactionCoordinatorShard implements CoordinatorShard {
                         prepared.put(transactionalId, known);
                     }
                 });
-        // Wait for the commit: the latest records, including a prepare record, may still be lost.
+        // Write markers only once the loaded log is committed, because its latest records,
+        // including a prepare record, may still be lost.
         result.whenCommitted((_, _) -> prepared.forEach(completer::begin));
         result.schedule(new IdExpiry(), settings.idExpirationCheckMs());
     }

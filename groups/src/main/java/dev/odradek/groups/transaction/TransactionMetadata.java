@@ -24,7 +24,8 @@ final class TransactionMetadata {
     static final long NO_PRODUCER_ID = -1;
     static final short NO_EPOCH = -1;
 
-    /// The highest epoch given to a producer. The one above it is reserved for fencing.
+    /// The highest epoch given to a producer. `Short.MAX_VALUE` is reserved for fencing that
+    /// producer.
     static final short LAST_EPOCH = Short.MAX_VALUE - 1;
 
     /// The `transaction.version` from which the epoch is bumped with every transaction (KIP-890).
@@ -219,13 +220,14 @@ final class TransactionMetadata {
         return producerId;
     }
 
-    /// Returns the producer ID of the previous state.
+    /// Returns the producer ID before the last state transition. It differs from [#producerId] only
+    /// if that transition replaced the ID.
     long previousProducerId() {
         return previousProducerId;
     }
 
     /// Returns the error for a request whose producer ID is not [#producerId]. An ID that was just
-    /// replaced because its epochs were exhausted is fenced, like any earlier epoch.
+    /// replaced because its epochs were exhausted gets PRODUCER_FENCED, as an earlier epoch would.
     ErrorCode errorForOtherId(long otherId) {
         return otherId != NO_PRODUCER_ID && otherId == previousProducerId
                 ? ErrorCode.PRODUCER_FENCED
@@ -273,7 +275,8 @@ final class TransactionMetadata {
         return new ArrayList<>(topics.values());
     }
 
-    /// Returns the start time of the latest transaction, or -1 before the first one.
+    /// Returns the start time of the latest transaction, or -1 if none has started since the last
+    /// InitProducerId.
     long startedAtMs() {
         return startedAtMs;
     }
@@ -282,7 +285,8 @@ final class TransactionMetadata {
         return updatedAtMs;
     }
 
-    /// Returns the `transaction.version` that the client supported at its last change.
+    /// Returns the `transaction.version` that the client used when partitions were last added or
+    /// the transaction was last ended.
     short clientVersion() {
         return clientVersion;
     }

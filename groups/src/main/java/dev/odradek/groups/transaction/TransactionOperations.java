@@ -19,8 +19,8 @@ import java.util.Objects;
 public final class TransactionOperations {
     private TransactionOperations() {}
 
-    /// Builds the table. Request handlers serve InitProducerId without a transactional ID
-    /// themselves, and split requests that name several IDs.
+    /// Builds the table. The broker's request handlers serve InitProducerId without a transactional
+    /// ID themselves, and split requests that name several transactional IDs.
     public static OperationTable<TransactionCoordinatorShard> of(
             TransactionCoordinatorSettings settings) {
         var table = new OperationTable<TransactionCoordinatorShard>();

@@ -7,8 +7,8 @@ import dev.odradek.wire.coordinator.TransactionLogValue;
 import dev.odradek.wire.coordinator.TransactionRecords;
 import org.jspecify.annotations.Nullable;
 
-/// Serializes and deserializes the records of `__transaction_state`. Values with a later version
-/// are skipped, as in Kafka 4.3.1 TransactionLog.
+/// Serializes and deserializes the records of `__transaction_state`. Values with a version newer
+/// than this release supports are skipped, as in Kafka 4.3.1 TransactionLog.
 public final class TransactionRecordCodec extends VersionedRecordCodec {
     public static final TransactionRecordCodec INSTANCE = new TransactionRecordCodec();
 

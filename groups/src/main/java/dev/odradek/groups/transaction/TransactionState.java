@@ -12,7 +12,8 @@ enum TransactionState {
     PREPARE_ABORT("PrepareAbort"),
     COMPLETE_COMMIT("CompleteCommit"),
     COMPLETE_ABORT("CompleteAbort"),
-    /// Never persisted and never entered. It exists because tools may filter by it.
+    /// Never persisted and never entered. Defined so that ListTransactions accepts it as a state
+    /// filter.
     DEAD("Dead"),
     /// Never persisted and never entered, like [#DEAD].
     PREPARE_EPOCH_FENCE("PrepareEpochFence");

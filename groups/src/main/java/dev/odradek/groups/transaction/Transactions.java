@@ -35,7 +35,8 @@ final class Transactions {
         return ids.get(transactionalId);
     }
 
-    /// Returns a live view, which must not be held across a change.
+    /// Returns a live view of the metadata by transactional ID. The caller must not keep it while
+    /// that metadata changes.
     Map<String, TransactionMetadata> all() {
         return ids.view();
     }

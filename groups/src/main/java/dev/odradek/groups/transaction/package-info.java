@@ -10,12 +10,12 @@
 ///                              EndTxn, timeout or a new producer
 /// ```
 ///
-/// A prepared transaction always completes: its markers are retried, by the next coordinator if
-/// necessary, until every partition has one.
+/// A prepared transaction always completes: the marker writes are retried, by the next coordinator
+/// if necessary, until every partition has its marker.
 ///
-/// Files: records of `__transaction_state`, written through the shard's owner.
+/// Files: none directly; the coordinator runtime writes a shard's records to `__transaction_state`.
 ///
-/// Threads: the shard's owner.
+/// Threads: a shard is not thread-safe and is used only on the coordinator's task queue.
 @NullMarked
 package dev.odradek.groups.transaction;
 
