@@ -32,7 +32,7 @@ public final class ActiveController implements ControllerChannel {
     private final int sessionTimeoutMs;
 
     /// @param local the controller in this process; never called on a node without one
-    /// @param queue the control loop, which owns the requests in flight
+    /// @param queue the task queue to which the state of requests in flight is confined
     /// @param sessionTimeoutMs `broker.session.timeout.ms`
     public ActiveController(
             LeaderView leader,

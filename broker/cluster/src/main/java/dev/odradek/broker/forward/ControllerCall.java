@@ -29,8 +29,8 @@ final class ControllerCall<Q extends Message, R extends Message> {
     private static final long BACKOFF_MS = 10;
     private static final long BACKOFF_MS_MAX = 100;
 
-    /// How often a pending request checks that its controller is still the leader. A hung process
-    /// keeps its connections open.
+    /// How often a pending request checks that its controller is still the leader. The check is
+    /// needed because a hung controller keeps its connections open, so the request would not fail.
     private static final long LEADER_CHECK_MS = 200;
 
     /// The timeout of a single attempt. Source: `controller.socket.timeout.ms` and its default.
@@ -46,7 +46,8 @@ final class ControllerCall<Q extends Message, R extends Message> {
     private final Consumer<R> onResponse;
     private final long deadlineNanos;
 
-    /// Shared with the local controller, which responds on its own queue.
+    /// Whether the call has completed. Atomic because the local controller responds on its own
+    /// thread.
     private final AtomicBoolean completed = new AtomicBoolean();
 
     private final ExponentialBackoff backoff = new ExponentialBackoff(BACKOFF_MS, BACKOFF_MS_MAX);

@@ -44,8 +44,8 @@ public interface ControllerChannel {
 
     /// Returns a channel that delays each response until this broker has applied the resulting
     /// metadata, so that a client that creates a topic finds it on this broker immediately. The
-    /// delay is bounded: a change to thousands of partitions gets its response before all of them
-    /// are served.
+    /// delay is bounded, so the response to a change of thousands of partitions may be sent before
+    /// the broker serves all of them.
     ///
     /// @param applied completes when this broker has applied everything that the controller has
     ///   committed so far

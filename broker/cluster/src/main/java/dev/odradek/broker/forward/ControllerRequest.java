@@ -112,7 +112,9 @@ sealed interface ControllerRequest<Q extends Message, R extends Message> {
                                     }));
         }
 
-        /// An envelope-level error concerns the two nodes; the client cannot act on it.
+        /// Extracts the response from an envelope. An unexpected envelope-level error becomes
+        /// UNKNOWN_SERVER_ERROR, because it concerns the broker and the controller, and the client
+        /// cannot act on it.
         private ControllerOutcome<R> read(
                 ForwardedRequest<Q, R> forwarded, EnvelopeResponse envelope) {
             ErrorCode error = ErrorCode.of(envelope.errorCode());

@@ -48,7 +48,8 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequest, En
     }
 
     /// @param principalBuilders returns the custom principal builder of a listener, or null if it
-    ///   has none; the same builder serialized the principals in envelopes
+    ///   has none; it deserializes the principal that the forwarding broker serialized with the
+    ///   same builder class
     public EnvelopeHandler(
             RequestDispatcher dispatcher,
             Function<String, @Nullable PrincipalBuilderAuthenticators> principalBuilders) {

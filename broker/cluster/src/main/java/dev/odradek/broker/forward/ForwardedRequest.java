@@ -13,8 +13,9 @@ import dev.odradek.wire.message.UpdateFeaturesResponse;
 
 /// One attempt to forward a client's request to a controller.
 ///
-/// The client chose its version from what this broker supports, and the controller may be an older
-/// release. The request is then forwarded at the controller's highest version.
+/// The client chose its request version from those that this broker supports, but the controller
+/// may run an older release. If the controller does not support that version, the request is
+/// forwarded at the controller's highest version.
 @OwnedBy("the channel's event loop")
 final class ForwardedRequest<Q extends Message, R extends Message>
         implements PeerChannel.RequestBuilder<EnvelopeRequest> {
@@ -63,7 +64,8 @@ final class ForwardedRequest<Q extends Message, R extends Message>
         return response;
     }
 
-    /// The client's version has no per-feature results, so a failure there would look like success.
+    /// Copies the first per-feature error to the top level. The client's response version has no
+    /// per-feature results, so the failure would otherwise look like a success.
     private static void promoteError(UpdateFeaturesResponse response) {
         for (var result : response.results()) {
             if (response.errorCode() == ErrorCode.NONE.code()

@@ -27,8 +27,8 @@ public final class QuorumChannels implements QuorumPeers {
     private final String listener;
     private final int timeoutMs;
 
-    /// @param listener the name of the controller listener that this node uses; for a replica
-    ///   without such a listener, its first is used
+    /// @param listener the name of the controller listener that this node uses; a replica without a
+    ///   listener of that name is contacted at its first endpoint
     /// @param timeoutMs `controller.quorum.request.timeout.ms`
     public QuorumChannels(PeerChannels channels, String listener, int timeoutMs) {
         this.channels = channels;
@@ -80,8 +80,8 @@ public final class QuorumChannels implements QuorumPeers {
                                 }));
     }
 
-    /// Replaces the records in the response with copies, because the quorum reads them on its own
-    /// queue after the frame is released.
+    /// Replaces the records in the response with copies, because the quorum reads them later on its
+    /// own task queue, after the network buffer has been released.
     private static Message detached(Message response) {
         switch (response) {
             case FetchResponse fetched ->
@@ -95,7 +95,7 @@ public final class QuorumChannels implements QuorumPeers {
                                     partition.unalignedRecords(
                                             copyOf(partition.unalignedRecords())));
             default -> {
-                // Other responses hold no views of the frame.
+                // Other responses hold no references to the network buffer.
             }
         }
         return response;

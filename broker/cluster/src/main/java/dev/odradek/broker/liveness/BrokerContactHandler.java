@@ -11,8 +11,8 @@ import dev.odradek.wire.message.BrokerHeartbeatResponse;
 import dev.odradek.wire.message.BrokerRegistrationRequest;
 import dev.odradek.wire.message.BrokerRegistrationResponse;
 
-/// Delegates broker requests to another handler, and records which broker the controller accepted
-/// on which connection.
+/// Delegates broker registrations and heartbeats to another handler. When the controller accepts
+/// one, records the broker and its connection in the [BrokerExitDetector].
 record BrokerContactHandler<Q extends Message, R extends Message>(
         RequestHandler<Q, R> delegate, BrokerExitDetector detector)
         implements DelegatingHandler<Q, R> {

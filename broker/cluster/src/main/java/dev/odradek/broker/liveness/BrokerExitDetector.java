@@ -17,13 +17,13 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// Detects that a broker process has exited, long before its session expires: the connection that
-/// carried its heartbeats closes, and its address refuses connections. A hung or partitioned
-/// process shows neither sign and is left to the session timeout, as is a broker that this node has
-/// never been able to reach.
+/// Detects that a broker process has exited, long before its session expires. There are two signs
+/// of an exit: the connection that carried the broker's heartbeats closes, and its address refuses
+/// connections. A hung or partitioned process shows neither sign, so it is only detected by the
+/// session timeout. The same applies to a broker that this node has never been able to reach.
 ///
-/// Connections from other broker implementations are not watched, because a live broker may close
-/// them.
+/// Connections from other broker implementations are not watched, because such a broker may close
+/// them while it is alive.
 ///
 /// Thread-safe: the broker of each connection is kept in a concurrent map, and each probe runs on
 /// one event loop.
@@ -86,9 +86,9 @@ public final class BrokerExitDetector {
         return watched;
     }
 
-    /// Probes every unfenced broker. A newly active controller has received no heartbeats yet, and
-    /// may have been elected because a process that was also a broker exited. May be called on any
-    /// thread.
+    /// Probes every unfenced broker. A newly active controller needs this because it has no
+    /// heartbeat connections to watch yet, and its predecessor may have run in the same process as
+    /// a broker. May be called on any thread.
     public void probeAll() {
         for (BrokerRegistration broker : image.get().brokers().values()) {
             if (!broker.fenced()) {

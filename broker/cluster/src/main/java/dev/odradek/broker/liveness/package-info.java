@@ -1,7 +1,8 @@
 /// Lets the active controller detect that a broker process has exited, long before the broker's
 /// session expires.
 ///
-/// Threads: any; each probe connection is owned by the event loop that it was given.
+/// May be called from any thread. Each probe connection is confined to the event loop on which it
+/// was opened.
 @NullMarked
 package dev.odradek.broker.liveness;
 

@@ -40,12 +40,12 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     private static final long REGISTRATION_BACKOFF_MS = 5;
     private static final long REGISTRATION_BACKOFF_MS_MAX = 100;
 
-    /// The heartbeat interval while waiting to be unfenced or to shut down, so that neither takes a
-    /// full regular interval.
+    /// The heartbeat interval while the broker waits to be unfenced or to shut down. It is short so
+    /// that neither step has to wait for a regular heartbeat.
     private static final long FAST_HEARTBEAT_MS = 20;
 
-    /// How long a broker rejected for its features waits for the metadata that explains the
-    /// rejection.
+    /// After its registration was rejected with UNSUPPORTED_VERSION, how long the broker waits for
+    /// a metadata image from which it can name the unsupported features.
     private static final long FEATURES_WAIT_MS_MAX = 5_000;
 
     /// The lifecycle state, with the value of Kafka's BrokerState metric.
@@ -156,12 +156,13 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     }
 
     /// Reports an offline log directory to the controller immediately, and again with each
-    /// heartbeat (KIP-858). Below `metadata.version` 3.7-IV2 it cannot be reported, so `onTimeout`
-    /// runs. May be called on any thread.
+    /// heartbeat (KIP-858). Below `metadata.version` 3.7-IV2 it cannot be reported, so the timeout
+    /// expires. May be called on any thread.
     ///
     /// @param timeoutMs the time allowed for the controller to acknowledge the report
-    /// @param onTimeout runs if that time is exceeded, because clients would otherwise wait
-    ///   indefinitely for this broker to lead the directory's partitions
+    /// @param onTimeout runs if that time is exceeded; the caller must then stop the broker,
+    ///   because clients would otherwise wait indefinitely for it to lead the directory's
+    ///   partitions
     public void directoryOffline(Uuid directory, long timeoutMs, Runnable onTimeout) {
         queue.execute(() -> {
             if (offlineDirectories.add(directory)) {
@@ -204,8 +205,8 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
     }
 
     /// Sends a heartbeat immediately when another broker enters controlled shutdown. That broker
-    /// waits until all others have applied the change, so that clients find the new leaders. Called
-    /// on the metadata queue.
+    /// cannot stop until the heartbeats of all other brokers show that they have applied the
+    /// change, which ensures that clients find the new leaders. Called on the metadata queue.
     @Override
     public void onImage(ImageDelta delta, ClusterImage image) {
         cluster = image;
@@ -302,7 +303,8 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
                         .wantFence(!ready || wantsFence)
                         .wantShutDown(state == State.CONTROLLED_SHUTDOWN)
                         .offlineLogDirs(offline);
-        // The list is complete only once the dynamic settings have been applied.
+        // The list of cordoned directories is complete only once the dynamic settings have been
+        // applied.
         if (ready && level.isCordonedLogDirsSupported()) {
             request.cordonedLogDirs(cordonedDirectories);
         }
@@ -366,9 +368,10 @@ public final class BrokerLifecycle implements MetadataPublisher.Subscriber {
         queue.schedule(nextHeartbeatDelayMs(error), () -> sendHeartbeatIfLatest(number));
     }
 
-    /// A registration from before `metadata.version` 3.7-IV2 lists no log directories, so the
-    /// controller could not act on a failure of one. After the upgrade the broker registers again,
-    /// as the same incarnation, which amends the registration.
+    /// Registers again after an upgrade to `metadata.version` 3.7-IV2 or later. An earlier
+    /// registration lists no log directories, so the controller could not act on a directory
+    /// failure. The broker uses the same incarnation ID, so the controller amends the existing
+    /// registration.
     private void registerDirectoriesIfMissing() {
         ClusterImage image = cluster;
         BrokerRegistration own = image.broker(brokerId);

@@ -166,7 +166,8 @@ public final class ClusterMetadata implements AutoCloseable {
         return follower;
     }
 
-    /// Runs `task` on the metadata queue, between two images.
+    /// Runs `task` on the metadata queue, so that it never overlaps with the application of an
+    /// image.
     public void betweenImages(Runnable task) {
         queue.execute(task);
     }

@@ -9,7 +9,8 @@ import dev.odradek.raft.driver.SnapshotContents;
 
 /// Measures how another listener of the metadata log processes batches.
 ///
-/// Threads: the histograms may be read on any thread; otherwise as for any [QuorumListener].
+/// The histograms may be read on any thread. The callbacks run on the same thread as those of any
+/// other [QuorumListener].
 public final class MeasuredListener implements QuorumListener {
     private final QuorumListener measured;
     private final Clock clock;

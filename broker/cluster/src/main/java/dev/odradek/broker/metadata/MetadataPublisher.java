@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Follows the metadata log and passes each new image to the subscribers, in order, before
-/// publishing it. A partition is therefore served by the time a client learns of it. The log's
-/// content at startup is delivered as a single image.
+/// Follows the metadata log, and passes each new image to the subscribers, in order, before
+/// publishing it in the [MetadataCache]. This broker therefore already serves a partition by the
+/// time a client learns of it. Everything that is in the log at startup is delivered as a single
+/// image.
 @OwnedBy("the metadata queue; the loader is owned by the quorum queue")
 public final class MetadataPublisher implements QuorumListener {
     private static final Logger log = LoggerFactory.getLogger(MetadataPublisher.class);
@@ -167,7 +168,8 @@ public final class MetadataPublisher implements QuorumListener {
     public void onLeaderChange(LeaderAndEpoch leader) {
         releaseWhenCaughtUp();
         for (Consumer<LeaderAndEpoch> listener : leaderListeners) {
-            // An exception here would stop the node, like an unreadable metadata log.
+            // Catch the listener's exceptions, because the quorum would treat them like an
+            // unreadable metadata log and stop the node.
             bugs.run("applying a change of the quorum leader", () -> listener.accept(leader));
         }
     }

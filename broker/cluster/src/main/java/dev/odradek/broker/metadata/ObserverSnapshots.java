@@ -33,7 +33,8 @@ public final class ObserverSnapshots {
     /// Called when a batch has been replayed.
     void onBatch(ImageLoader loader, long sizeBytes) {
         ClusterImage image = loader.image();
-        // While the log is replayed at startup, a snapshot would already be out of date.
+        // Write no snapshot while the log is being replayed at startup, because it would already be
+        // out of date.
         if (trigger.onRecords(sizeBytes)
                 && !loader.isHeld()
                 && loader.transactionStartOffset() < 0

@@ -20,7 +20,7 @@ public record ControllerChannels(ControllerChannel active, ControllerChannel awa
 
     /// @param local the controller in this process, or [ControllerChannel#NONE]
     /// @param remote channels to the controllers on other nodes
-    /// @param loop owner of the requests in flight
+    /// @param loop the event loop to which the state of requests in flight is confined
     public static ControllerChannels open(
             NodeContext node, ControllerChannel local, PeerChannels remote, TaskQueue loop) {
         BrokerConfig config = node.config();

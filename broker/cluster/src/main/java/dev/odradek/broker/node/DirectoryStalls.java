@@ -44,7 +44,7 @@ public final class DirectoryStalls {
     /// The duration of a stall when it was last logged and when it was last sampled.
     private record Reported(long loggedMs, long sampledMs) {}
 
-    /// @param environment its disk must come from [#watched]
+    /// @param environment the node's environment, whose disk must have been wrapped with [#watched]
     public DirectoryStalls(BrokerConfig config, NodeEnvironment environment) {
         this.disk = environment.disk();
         this.isBroker = config.isBroker();
@@ -96,15 +96,15 @@ public final class DirectoryStalls {
         return queue;
     }
 
-    /// Adds a listener that is notified of each sample of a stall and of its end. May be called on
-    /// any thread.
+    /// Adds a listener that is notified each time the watchdog finds a directory stalled, and once
+    /// more when the stall ends. May be called on any thread.
     public void subscribe(Consumer<DiskActivity> listener) {
         listeners.add(listener);
     }
 
-    /// Returns a future that completes with `step`, a shutdown step that needs the metadata log, or
-    /// earlier if the metadata directory has been stalled for too long. May be called on any
-    /// thread.
+    /// Bounds the wait for a shutdown step that needs the metadata log. The returned future
+    /// completes when `step` does, or earlier if the metadata directory has been stalled for too
+    /// long. May be called on any thread.
     public CompletableFuture<Void> unlessMetadataStalls(CompletableFuture<Void> step) {
         CompletableFuture<Void> bounded = step.copy();
         subscribe(_ -> {

@@ -45,8 +45,9 @@ public final class MembershipPart implements NodePart {
         return lifecycle.brokerEpoch();
     }
 
-    /// Whether clients find this broker in the metadata of `image`. The heartbeat response that
-    /// unfences the broker may arrive before or after that image.
+    /// Whether `image` shows this broker's current registration as unfenced, so that clients find
+    /// the broker in the metadata. The heartbeat response that unfences the broker may arrive
+    /// before or after that image.
     public boolean isUnfenced(ClusterImage image) {
         BrokerRegistration own = image.broker(brokerId);
         return own != null && own.epoch() == brokerEpoch() && !own.fenced();

@@ -15,13 +15,14 @@ import dev.odradek.broker.peer.PeerChannels;
 import dev.odradek.metadata.ClusterImage;
 import java.util.function.Consumer;
 
-/// The services that the parts of a node share. The node opens and closes them. A part passes on to
-/// its classes only the services that they use.
+/// The services that the parts ([NodePart]) of a node share. The node opens and closes them. A part
+/// passes on to its classes only the services that they use.
 ///
 /// @param config the static configuration from the properties file
 /// @param live the configuration including dynamic updates
 /// @param peers channels to other brokers
-/// @param lifecycleQueue owns the node's registrations and heartbeats, and their timers
+/// @param lifecycleQueue the task queue that runs the node's registrations and heartbeats, and
+///   their timers
 /// @param onStorageLost called when the metadata directory or the last log directory has failed;
 ///   the process must exit immediately
 public record NodeContext(

@@ -5,8 +5,9 @@ import dev.odradek.broker.dispatch.RequestHandler;
 import dev.odradek.broker.metadata.MetadataPublisher;
 import java.util.List;
 
-/// One feature of a node. Its constructor builds it from the [NodeContext] and from other parts.
-/// The node then calls these methods on all parts, in the order in which it lists them:
+/// A component of a node that implements one feature. Its constructor builds it from the
+/// [NodeContext] and from other parts. The node then calls each of these methods on all parts, in
+/// the order of its list of parts:
 ///
 /// ```
 /// subscribers(), handlers() -> [start] -> onStarted() -> stop() -> [network closes] -> close()

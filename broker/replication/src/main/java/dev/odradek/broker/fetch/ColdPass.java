@@ -8,11 +8,13 @@ import dev.odradek.broker.fetch.PartitionReads.Step;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Continues a pass over a fetch's partitions on the workers of [ColdReads]. A worker blocks only
-/// on its own log directory, and hands the pass off when it needs another.
+/// Continues a pass over a fetch's partitions ([PartitionReads]) on the worker threads of
+/// [ColdReads], because the next read would block on a disk. A worker blocks only on its own log
+/// directory. When the pass needs another directory, it is handed to that directory's workers.
 ///
-/// The event loop can [#takeBack] the pass while a worker is blocked. The worker accesses the pass
-/// only under this object's monitor, and reads from disk outside of it.
+/// The event loop can [#takeBack] the pass while a worker is blocked. This is safe because the
+/// worker accesses the pass only while holding this object's monitor, and does not hold the monitor
+/// while reading from disk.
 final class ColdPass {
     /// The number of blocking reads after which a worker yields to other readers of its directory.
     private static final int READS_PER_TURN = 16;
@@ -57,7 +59,8 @@ final class ColdPass {
         isTakenBack = true;
     }
 
-    /// Releases the reads of a pass that the loop can no longer take back.
+    /// Releases the results read so far, unless the pass was taken back. Called when the event loop
+    /// has shut down.
     synchronized void releaseUnlessTakenBack() {
         if (!isTakenBack) {
             isTakenBack = true;
@@ -81,7 +84,8 @@ final class ColdPass {
         }
     }
 
-    /// @return whether the pass needs another turn, in `directory`
+    /// @return whether the pass is incomplete and must be queued again, for the workers of
+    ///   `directory`
     private boolean continueReading() {
         Path own = logDirectory();
         int waitingReads = 0;

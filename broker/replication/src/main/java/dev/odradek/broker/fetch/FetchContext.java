@@ -83,7 +83,7 @@ sealed interface FetchContext {
     }
 
     /// A counter that increases with each event on a watched partition. Always 0 if the context
-    /// watches none.
+    /// watches no partitions.
     default long changes() {
         return 0;
     }
@@ -99,7 +99,8 @@ sealed interface FetchContext {
     /// Stops the notifications started by [#watch].
     default void unwatch(PartitionListener fetch) {}
 
-    /// Counts the fetch in the metrics of its topics, unless the session does so.
+    /// Counts the fetch in the request metrics of its topics. Does nothing for an incremental
+    /// fetch, which its session counts.
     default void countFetch() {}
 
     /// Builds the response.

@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 /// loop, once.
 @OwnedBy("the event loop of its connection; missingBytes is shared")
 final class FetchInProgress implements PartitionListener {
-    /// Half of the clients' default `fetch.max.wait.ms`.
+    /// How long a fetch waits for a slow disk before it continues with its other partitions. Half
+    /// of the clients' default `fetch.max.wait.ms`.
     static final long DISK_WAIT_MS = 250;
 
     private final FetchContext context;
@@ -52,13 +53,14 @@ final class FetchInProgress implements PartitionListener {
     private final TaskQueue loop;
     private final Consumer<FetchResponse> onResponse;
 
-    /// The fetch wakes up when this reaches 0 or less. A long, so that repeated decrements cannot
-    /// wrap around.
+    /// The number of bytes still needed to reach the fetch's minimum. The fetch wakes up when this
+    /// reaches 0 or less. It is a long so that repeated decrements cannot wrap around.
     private final AtomicLong missingBytes = new AtomicLong();
 
     private List<Partition> watched = List.of();
-    // Partitions that were unknown when the fetch arrived. They do not end the wait, or the client
-    // would retry in a tight loop. A partition that is deleted later does end it.
+    // Partitions that were already unknown when the fetch arrived. Their errors do not complete the
+    // fetch early, because the client would then retry in a tight loop. A partition that is deleted
+    // while the fetch waits does complete it.
     private Set<SessionPartition> initiallyUnknown = Set.of();
     private long changesSeen;
     private @Nullable ScheduledTask timer;
@@ -69,7 +71,8 @@ final class FetchInProgress implements PartitionListener {
     private boolean completed;
     private @Nullable ColdPass coldPass;
     private @Nullable ScheduledTask diskTimer;
-    // Log directories in which a read of this fetch is overdue. Also read by workers.
+    // Log directories in which a read of this fetch has taken longer than DISK_WAIT_MS. Also read
+    // by worker threads.
     private volatile Set<Path> overdue = Set.of();
 
     FetchInProgress(
@@ -99,8 +102,8 @@ final class FetchInProgress implements PartitionListener {
     public void onProgress(int sizeBytes) {
         long before = missingBytes.getAndAdd(-(long) sizeBytes);
         if (before > 0 && before <= sizeBytes) {
-            // A full or stopped event loop rejects the task. That must not fail the append, and on
-            // a full loop the timer still fires.
+            // A full or stopped event loop rejects the task, which must not fail the append. If the
+            // loop is only full, the fetch still completes when its timer fires.
             loop.offer(this::wake);
         }
     }
@@ -360,7 +363,8 @@ final class FetchInProgress implements PartitionListener {
     }
 
     /// Whether the fetch may keep waiting despite the partition's error. Never true for a follower,
-    /// which retries the partition itself, and whose replication a producer may be waiting for.
+    /// because it retries the partition itself and a producer may be waiting for it to replicate
+    /// that partition.
     private boolean canWaitDespiteError(PartitionRead read) {
         return read.isUnknown()
                 && !params.fetcher().isFollower()

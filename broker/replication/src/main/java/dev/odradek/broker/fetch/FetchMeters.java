@@ -12,7 +12,8 @@ import java.util.List;
 ///
 /// Thread-safe.
 public final class FetchMeters {
-    /// Marks a time that has not been read yet. Most fetches find no data and never need the clock.
+    /// Sentinel for a clock that has not been read yet. Most fetches find no data and never need
+    /// the clock.
     private static final long NOT_YET = Long.MIN_VALUE;
 
     private final Clock clock;

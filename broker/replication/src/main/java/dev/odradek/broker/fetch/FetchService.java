@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// Serves fetches: finds the session, reads the partitions, and parks the fetch if there is too
 /// little data.
 ///
-/// Threads: a fetch runs on the event loop that received it; reads of data that is not in memory
-/// run on the workers of [ColdReads].
+/// A fetch runs on the event loop that received it. Reads of data that is not in memory run on the
+/// worker threads of [ColdReads].
 public final class FetchService {
     private static final byte READ_COMMITTED = 1;
 

@@ -32,7 +32,8 @@ final class FetchSession {
     static final int INITIAL_EPOCH = 0;
     static final int FINAL_EPOCH = -1;
 
-    /// Matches the tick interval of meters.
+    /// How often the session adds its fetches to the per-topic metrics. Matches the tick interval
+    /// of meters.
     private static final long COUNT_MS = 5_000;
 
     private final int id;
@@ -145,8 +146,8 @@ final class FetchSession {
     }
 
     /// Forces all partitions to be read again if the follower's broker epoch or the permissions
-    /// have changed. Only a read updates the follower's broker epoch on the leader (KIP-903) or
-    /// reports a revoked permission.
+    /// have changed. This is needed because the leader records a follower's broker epoch (KIP-903),
+    /// and reports a revoked permission, only when a partition is read.
     ///
     /// @param epoch the follower's broker epoch; -1 if not provided
     /// @param permissionCount the current

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe. Only session creation takes the monitor.
 public final class FetchSessions {
-    /// Sessions may shrink, so the result of a search for a victim is reused only for this long.
+    /// How long a cached [Rejection] is reused at most. The time is limited because sessions may
+    /// shrink and so become evictable.
     private static final long REJECTION_MS = 1_000;
 
     private final int slots;
@@ -23,12 +24,12 @@ public final class FetchSessions {
     private final Map<Integer, FetchSession> sessions = new ConcurrentHashMap<>();
     private Runnable onEviction = () -> {};
 
-    /// A client without a session requests one with every fetch. Caching the last rejection saves
-    /// each of these fetches a scan of all sessions.
+    /// The last failed attempt to create a session, or null. A client without a session requests
+    /// one with every fetch, so this cache saves each of those fetches a scan of all sessions.
     private volatile @Nullable Rejection rejection;
 
-    /// Records that no session could be evicted for a new session of this priority, and that none
-    /// becomes evictable by age before `untilMs`.
+    /// Records that no session could be evicted for a new session of this priority, and that no
+    /// session becomes evictable by age before `untilMs`.
     private record Rejection(Priority priority, long untilMs) {}
 
     /// @param slots the maximum number of sessions (`max.incremental.fetch.session.cache.slots`); 0

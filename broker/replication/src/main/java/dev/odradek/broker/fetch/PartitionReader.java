@@ -202,8 +202,8 @@ final class PartitionReader {
         }
     }
 
-    /// Whether the slice can be sent without disk I/O. It cannot be dropped once the response has
-    /// started.
+    /// Whether the slice can be sent without disk I/O. This must be checked in advance, because a
+    /// slice cannot be dropped once the response is being sent.
     private static boolean isResident(LogSlice slice) {
         return slice.isEmpty()
                 || slice.lease().file().isResident(slice.position(), slice.sizeBytes());
@@ -227,7 +227,9 @@ final class PartitionReader {
         return false;
     }
 
-    /// Returns an empty result without a source, because more records would not end the wait.
+    /// Returns a result without records, for a partition that is throttled or on a slow disk. The
+    /// result has no source partition, so the fetch does not watch it: new records would be
+    /// withheld too.
     private static PartitionRead withheld(SessionPartition requested, LogOffsets offsets) {
         PartitionData data = data(requested, offsets).records(BufferedRecords.EMPTY);
         data.abortedTransactions(null);
@@ -292,8 +294,8 @@ final class PartitionReader {
         return new PartitionRead(requested, data, partition);
     }
 
-    /// As in Kafka, the aborted transactions are null after a failed read, and an empty list for an
-    /// unknown partition.
+    /// Returns the result of a failed read. As in Kafka, the aborted transactions are null, except
+    /// for an unknown partition, where they are an empty list.
     static PartitionRead failed(SessionPartition requested, ErrorCode error) {
         PartitionRead read =
                 new PartitionRead(

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 
-/// One pass over the partitions of a fetch. One thread may start it and another finish it if the
-/// first would block, but two never run it concurrently.
+/// One pass over the partitions of a fetch, which reads each partition in order. If a read would
+/// block the thread that started the pass, another thread may finish it, but two threads never run
+/// it concurrently.
 final class PartitionReads implements Runnable {
     private final List<SessionPartition> requested;
     private final FetchParams params;
@@ -19,7 +20,8 @@ final class PartitionReads implements Runnable {
     private final List<PartitionRead> reads;
     private int bytes;
 
-    // Computed lazily when a directory is slow. Racing threads compute the same value.
+    // Whether the partitions span several log directories. Computed lazily, once a directory is
+    // slow. Racing threads compute the same value.
     private volatile Spread spread = Spread.UNKNOWN;
 
     private enum Spread {
@@ -49,13 +51,13 @@ final class PartitionReads implements Runnable {
         this.reads = new ArrayList<>(requested.size());
     }
 
-    /// Reads the remaining partitions. If the fetch has partitions elsewhere, those in a slow
-    /// directory return only records that are in memory.
+    /// Reads the remaining partitions. If the fetch spans several log directories, a partition in a
+    /// slow directory returns records only if they are in memory.
     ///
     /// @throws dev.odradek.base.disk.NotResidentException if a non-blocking read needs the disk;
     ///   earlier results are kept
-    /// @throws FetchAuthorization.UnknownYetException if the next partition needs a blocking
-    ///   authorizer call; earlier results are kept
+    /// @throws FetchAuthorization.AuthorizationPendingException if the next partition needs a
+    ///   blocking authorizer call; earlier results are kept
     @Override
     public void run() {
         Predicate<Path> isSkipped = this::isSkipped;

@@ -46,8 +46,8 @@ final class SessionPartition {
             ReadBound bound) {
 
         /// Whether the partition is still in this state.
-        @SuppressWarnings("ReferenceEquality") // Every change creates a new object, and equals() is
-        // expensive.
+        @SuppressWarnings("ReferenceEquality") // Every change creates a new object,
+        // and equals() is expensive.
         boolean isCurrent() {
             return source.leadership() == leadership
                     && source.log() == log
@@ -156,7 +156,8 @@ final class SessionPartition {
         return state != null && state.bound() == bound && state.isCurrent();
     }
 
-    /// Marks the partition as quiet after an empty read, unless it has changed since.
+    /// Called after an empty read. Marks the partition as quiet (see [#isQuiet]), unless it has
+    /// changed since that read.
     void markQuietIfUnchanged(Partition source, ReadBound bound) {
         Leadership leadership = source.leadership();
         PartitionLog log = source.log();

@@ -30,7 +30,8 @@ public final class BatchAppender {
     private final Clock clock;
     private final BooleanSupplier recordsChecked;
 
-    /// A validator is used only within one call, so one per thread is sufficient.
+    /// One validator per thread is sufficient, because a validator is used only for the duration of
+    /// one call.
     private final ThreadLocal<BatchValidator> validators;
 
     /// The time and memory used to rebuild batches.

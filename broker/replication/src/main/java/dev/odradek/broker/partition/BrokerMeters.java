@@ -95,7 +95,8 @@ public final class BrokerMeters {
         return topics;
     }
 
-    /// Returns the meters of a topic, for one of its partitions to keep.
+    /// Returns the meters of a topic, creating them if necessary. Each partition keeps a reference
+    /// to the result.
     TopicMeters topic(String name) {
         return topics.computeIfAbsent(name, _ -> new TopicMeters(this));
     }
@@ -126,13 +127,14 @@ public final class BrokerMeters {
         return deletions;
     }
 
-    /// The rate at which a partition's records were not acknowledged in time, for all partitions
-    /// combined.
+    /// The rate of produce requests that timed out waiting for replication, counted once per
+    /// partition and summed over all partitions.
     public Meter expiredProduces() {
         return expiredProduces;
     }
 
-    /// A view of the same rate per partition, for partitions where this has happened.
+    /// A view of [#expiredProduces] by partition. Only partitions that have had a timeout have an
+    /// entry.
     public Map<TopicPartition, Meter> expiredProducesByPartition() {
         return expiredProducesByPartition;
     }

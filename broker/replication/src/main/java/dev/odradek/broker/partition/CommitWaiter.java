@@ -6,7 +6,7 @@ import dev.odradek.wire.ErrorCode;
 /// committed it.
 @FunctionalInterface
 public interface CommitWaiter {
-    /// @param error [ErrorCode#NONE] if the records are committed; otherwise they may or may not
-    ///   survive
+    /// @param error [ErrorCode#NONE] if the records are committed; after any other error they may
+    ///   still be committed later, or be truncated
     void onComplete(ErrorCode error);
 }

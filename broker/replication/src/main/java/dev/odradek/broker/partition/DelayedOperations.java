@@ -8,23 +8,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// The delayed operations of a partition. Produce requests wait until their records are committed
-/// or flushed as required, deletions wait until all replicas have applied them, and fetches, as
-/// listeners, wait for more data.
+/// or flushed as required, DeleteRecords requests wait until all live replicas have applied them,
+/// and fetches, as listeners, wait for more data.
 ///
-/// The operations that a change completes are collected under the partition's lock, and notified
-/// after it is released.
+/// When the partition changes, the operations that can now complete are collected under the
+/// partition's lock, and notified after it is released.
 @OwnedBy("the partition's lock; listeners are added, removed and notified without it")
 final class DelayedOperations {
     private final OffsetWaiters commitWaiters = new OffsetWaiters();
     private final OffsetWaiters flushWaiters = new OffsetWaiters();
-    // These wait until no replica has records below an offset.
+    // DeleteRecords requests, each waiting until no live replica has records below its offset.
     private final OffsetWaiters deletionWaiters = new OffsetWaiters();
     private final PartitionListeners listeners = new PartitionListeners();
     private final PartitionListeners endListeners = new PartitionListeners();
     // The approximate size of the records between the high watermark and the log end offset.
     private long uncommittedBytes;
 
-    /// The operations that a change completes.
+    /// The delayed operations that can complete after a change to the partition.
     ///
     /// @param waiters the waiters to notify
     /// @param result the result passed to the waiters

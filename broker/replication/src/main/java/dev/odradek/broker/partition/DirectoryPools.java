@@ -76,7 +76,8 @@ public final class DirectoryPools implements AutoCloseable {
         return ColdReads.logDirectory(partition.log().directory());
     }
 
-    /// The jobs of one request. Directories run in parallel, and each runs its jobs in order.
+    /// The jobs of one request. Jobs for different log directories run in parallel, and jobs for
+    /// the same directory run in order.
     public final class Batch {
         private final Map<Path, List<Runnable>> jobs = new LinkedHashMap<>();
         private final AtomicInteger running = new AtomicInteger();

@@ -15,7 +15,8 @@ final class FollowerProgress {
     /// The caught-up time of a follower that has never been in sync.
     static final long NEVER_CAUGHT_UP_MS = Long.MIN_VALUE / 2;
 
-    // No fetch has reported an epoch yet. This differs from -1, which old followers report.
+    // No fetch has reported a broker epoch yet. This differs from -1, which is the value for
+    // followers that predate KIP-903.
     private static final long NO_EPOCH = Long.MIN_VALUE;
 
     private final int brokerId;
@@ -92,10 +93,10 @@ final class FollowerProgress {
         return endOffset == leaderEnd || nowMs - caughtUpMs <= lagMsMax;
     }
 
-    /// Whether the follower may join the ISR. Its broker must be eligible and have the same epoch
-    /// as the one that fetched, since a restarted broker may have lost data (KIP-903). A follower
-    /// whose log directory is offline or full replicates nothing more, even if it is at the log end
-    /// offset.
+    /// Whether the follower may join the ISR. Its broker must be eligible, and its registered
+    /// broker epoch must match the epoch in its fetches, because a restarted broker may have lost
+    /// data (KIP-903). A follower whose log directory is offline or full is not eligible even at
+    /// the log end offset, because it cannot replicate any further records.
     boolean isEligible(BrokerStates brokers) {
         return brokerEpoch != NO_EPOCH
                 && brokers.isEligible(brokerId)

@@ -18,8 +18,8 @@ final class Followers {
         this.context = context;
     }
 
-    /// Starts a leader epoch. All follower progress is discarded, and ISR members get the full lag
-    /// time to fetch.
+    /// Starts a leader epoch. All follower progress is discarded. ISR members count as caught up
+    /// now, so they have the full maximum lag time to send their first fetch.
     void begin(Leadership.Leading leading, PartitionRegistration registration) {
         all = List.of();
         updateReplicas(leading, registration);
@@ -80,9 +80,9 @@ final class Followers {
     }
 
     /// Returns the lowest log end offset among the ISR members, the replicas in a pending ISR
-    /// expansion, and those about to join.
+    /// expansion, and the replicas about to join the ISR.
     ///
-    /// @param ownOffset the offset up to which the leader's own copy counts
+    /// @param ownOffset the offset that counts for the leader's own replica
     /// @param leaderEnd the leader's log end offset
     long minEndOffset(Leadership.Leading leading, long ownOffset, long leaderEnd) {
         long common = ownOffset;
@@ -96,7 +96,8 @@ final class Followers {
         return common;
     }
 
-    /// An ineligible replica must not hold back the high watermark (KAFKA-15021).
+    /// Whether the follower is caught up and eligible for the ISR. Eligibility is checked because
+    /// an ineligible replica must not hold back the high watermark (KAFKA-15021).
     private boolean isAboutToJoin(FollowerProgress follower, long leaderEnd) {
         return follower.isCaughtUp(
                         leaderEnd, context.clock().monotonicMs(), context.lagMsMax().getAsLong())

@@ -39,11 +39,11 @@ import org.jspecify.annotations.Nullable;
 ///             controller elects another, or none
 /// ```
 ///
-/// The partition's lock is never held during I/O, so any thread may take it. A thread that changes
-/// the log holds the [WriteLock] instead, which it acquires only while the broker has the role that
-/// the change requires. Leadership may change during such a write:
+/// The partition's lock is never held during I/O, so any thread may take it. A thread that writes
+/// to the log holds the [WriteLock] instead, and can acquire it only while the broker has the
+/// required role (leader or follower). Leadership may change while such a write is in progress:
 ///
-/// | change | immediately | when the write has returned |
+/// | change | immediately | when the write has finished |
 /// | --- | --- | --- |
 /// | to follower | waiters and waiting writers fail | the write is not acknowledged; fetching begins ([#whenWritten]) |
 /// | to leader | the old leader is no longer followed | the epoch begins at the log end offset |
@@ -65,7 +65,8 @@ public final class Partition {
             new Leadership.Following(-1, PartitionRegistration.NO_LEADER);
     // The controller's latest registration, shared with the metadata image; null before the first.
     private volatile @Nullable PartitionRegistration registration;
-    // A pending election of this broker, which takes effect when the write in progress returns.
+    // A registration that makes this broker the leader, deferred until the log write in progress
+    // finishes; null if there is none.
     private @Nullable PartitionRegistration pendingElection;
     // The first epoch of this broker's current uninterrupted leadership.
     private int leaderSinceEpoch;
@@ -185,7 +186,7 @@ public final class Partition {
     /// Releases the write lock, begins any pending leader epoch, releases the partition's lock, and
     /// then notifies the waiters.
     ///
-    /// @param byWrite the waiters that the write has completed
+    /// @param byWrite the delayed operations that can complete as a result of the write
     private void endWriteAndUnlock(Completed byWrite) {
         List<Runnable> tasks;
         Completed byElection = null;
@@ -209,9 +210,9 @@ public final class Partition {
         }
     }
 
-    /// Runs `task` on the writer's thread when the write in progress has returned. A follower must
-    /// not report its position before then, because a write from an earlier epoch may still change
-    /// it.
+    /// Runs `task` on the writing thread once the log write in progress has finished. A follower
+    /// must not report its fetch position before then, because a write from an earlier epoch may
+    /// still change the log end offset.
     ///
     /// @param task must not block or throw
     /// @return false if no write is in progress, in which case `task` is not run
@@ -227,7 +228,8 @@ public final class Partition {
         }
     }
 
-    /// Like [#whenWritten], but only if a leader epoch of this broker is waiting for that write.
+    /// Like [#whenWritten], but only if a new leader epoch of this broker is deferred until the log
+    /// write in progress finishes. Otherwise returns false.
     public boolean whenEpochBegins(Runnable task) {
         lock.lock();
         try {
@@ -283,11 +285,11 @@ public final class Partition {
                 : checkLeader(currentLeaderEpoch);
     }
 
-    /// Appends one validated batch as the leader, and commits it if no other replica needs to have
-    /// it. Appends by coordinators are metered here, those by producers in [BatchAppender]. Blocks
-    /// on the disk, so it must not be called on an event loop.
+    /// Appends one validated batch as the leader, and commits it at once if no follower has to
+    /// replicate it first. Appends by coordinators are recorded in the metrics here, and appends by
+    /// producers in [BatchAppender]. Blocks on the disk, so it must not be called on an event loop.
     ///
-    /// @param batch its base offset and leader epoch are set in place; not retained
+    /// @param batch the batch, whose base offset and leader epoch are set in place; not retained
     /// @param acksAll whether to reject the batch if the ISR is smaller than `min.insync.replicas`
     public AppendOutcome append(ByteBuf batch, AppendOrigin origin, boolean acksAll) {
         return append(batch, origin, acksAll, ANY_EPOCH, VerificationGuard.NONE, 0);
@@ -537,10 +539,12 @@ public final class Partition {
     }
 
     /// Applies the controller's registration of the partition, unless it is older than the current
-    /// state. Does not wait for a write in progress: a leader epoch of this broker then begins when
-    /// the write returns ([#whenEpochBegins]).
+    /// state. Does not wait for a log write in progress. If the registration starts a leader epoch
+    /// of this broker during such a write, the epoch begins when the write finishes
+    /// ([#whenEpochBegins]).
     ///
-    /// @return whether this broker became the leader, or began a new epoch as the leader
+    /// @return whether a leader epoch of this broker began in this call; false if the epoch was
+    ///   deferred
     public boolean apply(PartitionRegistration registration) {
         Completed completed = Completed.NOTHING;
         boolean begins = false;
@@ -588,8 +592,8 @@ public final class Partition {
         return commit(leading);
     }
 
-    /// Defers a leader epoch until the write in progress returns. A leader stays in its old epoch
-    /// until then, as if the metadata had arrived later.
+    /// Defers a leader epoch until the log write in progress finishes. If this broker is already
+    /// the leader, it stays in its old epoch until then, as if the metadata had arrived later.
     private void deferEpoch(PartitionRegistration registration) {
         pendingElection = registration;
         if (!isLeader()) {
@@ -616,7 +620,8 @@ public final class Partition {
                 && registration.leaderEpoch() < pendingElection.leaderEpoch();
     }
 
-    /// Whether a registration is stale. AlterPartition responses may be ahead of the metadata log.
+    /// Whether a registration is older than the current state. This can happen because
+    /// AlterPartition responses may be ahead of the metadata log.
     private static boolean isStale(PartitionRegistration registration, Leadership before) {
         return registration.leaderEpoch() < before.epoch()
                 || (before instanceof Leadership.Leading same
@@ -671,8 +676,9 @@ public final class Partition {
         return ErrorCode.NONE;
     }
 
-    /// Checks the followers if this broker is the leader: removes lagging replicas from the ISR
-    /// and, as other brokers start and stop, re-evaluates which may join and which must be waited
+    /// Re-evaluates the ISR and the high watermark if this broker is the leader. Proposes the
+    /// removal of lagging followers from the ISR. Because other brokers start and stop, it also
+    /// checks again which followers may join the ISR and which ones delayed operations must wait
     /// for.
     public void checkFollowers() {
         if (!(leadership instanceof Leadership.Leading known) || known.replicas().size() == 1) {
@@ -700,8 +706,8 @@ public final class Partition {
         propose(change);
     }
 
-    /// Removes and returns the waiters whose deletion all replicas have applied. The caller holds
-    /// the lock.
+    /// Removes and returns the DeleteRecords waiters whose offset all live replicas have reached.
+    /// The caller holds the lock.
     private List<CommitWaiter> completedDeletions() {
         return delayed.awaitsDeletion() ? delayed.onDeletion(leader.lowWatermark(log)) : List.of();
     }

@@ -36,10 +36,11 @@ final class PartitionLeader {
     private @Nullable Proposal pending;
     // Whether the controller's response left the outcome of the pending proposal undetermined.
     private boolean outcomeUnknown;
-    // The partition epoch of an ISR that a response reported ahead of the metadata, if replicas
-    // outside that ISR may still be eligible leaders: one has just left it, or it was too small to
-    // commit. `min.insync.replicas` may also have been raised without this broker knowing yet, so
-    // nothing is committed until the metadata reaches this epoch.
+    // The partition epoch that the metadata must reach before the high watermark advances again, or
+    // NONE. It is set when an AlterPartition response reports a new ISR ahead of the metadata, and
+    // either a replica has just left the ISR or the previous ISR was too small to commit. Replicas
+    // outside the ISR may then still be eligible leaders (ELR), because `min.insync.replicas` may
+    // have been raised without this broker knowing yet.
     private int awaitedPartitionEpoch = NONE;
 
     /// An ISR change to propose.
@@ -73,7 +74,8 @@ final class PartitionLeader {
 
     /// Applies a partition change that keeps the leader epoch.
     Leading update(PartitionRegistration registration, Leading before) {
-        // Metadata that only repeats an earlier response says nothing about a later proposal.
+        // Only a newer partition epoch resolves the pending proposal. Metadata with the same epoch
+        // merely repeats the response to an earlier proposal.
         if (registration.partitionEpoch() > before.partitionEpoch()) {
             pending = null;
         }

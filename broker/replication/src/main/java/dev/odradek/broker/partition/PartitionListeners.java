@@ -3,7 +3,8 @@ package dev.odradek.broker.partition;
 import dev.odradek.base.check.OwnedBy;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// The listeners of a partition. Without listeners, an append costs one volatile read.
+/// The listeners of a partition. When there are no listeners, notifying them of an append costs
+/// only one volatile read.
 @OwnedBy("any thread")
 final class PartitionListeners {
     private final CopyOnWriteArrayList<PartitionListener> listeners = new CopyOnWriteArrayList<>();

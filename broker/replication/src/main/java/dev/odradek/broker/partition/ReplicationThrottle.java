@@ -19,7 +19,8 @@ public final class ReplicationThrottle {
 
     private static final long BURST_MS = 1_000;
 
-    /// Matches the window of Kafka's `replication.quota.window.num` and
+    /// The maximum time for which bytes in excess of the quota delay replication. Matches the quota
+    /// window given by Kafka's `replication.quota.window.num` and
     /// `replication.quota.window.size.seconds`.
     private static final long DEBT_MS_MAX = 10_000;
 

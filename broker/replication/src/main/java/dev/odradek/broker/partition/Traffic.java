@@ -32,7 +32,7 @@ public enum Traffic {
 
     /// The granularity at which traffic is counted, in addition to the broker-wide total.
     public enum Scope {
-        /// Per topic of which this broker leads a partition.
+        /// Per topic, while this broker leads at least one partition of the topic.
         LEADER,
         /// Per topic with a replica on this broker.
         REPLICA,

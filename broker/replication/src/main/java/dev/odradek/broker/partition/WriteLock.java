@@ -7,15 +7,17 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
-/// Exclusive permission to change a partition's log, held during I/O by one thread at a time.
+/// The exclusive permission to write to a partition's log. One thread at a time holds it, for the
+/// duration of its I/O.
 ///
-/// It is state guarded by the partition's lock, not a second lock. A writer checks the leadership
-/// and acquires it in one step, and a leadership change sees whether a write is in progress and
-/// fails the waiting writers. Every method is called with the partition's lock held.
+/// This is state guarded by the partition's lock, not an independent lock, so every method must be
+/// called with the partition's lock held. A writer can therefore check the leadership and acquire
+/// the write lock atomically. Likewise, a leadership change can see whether a write is in progress,
+/// and fail the writers that are waiting.
 @OwnedBy("the partition's lock")
 final class WriteLock {
     private final Lock partitionLock;
-    // Created for the first thread that waits; most partitions never have one.
+    // Created lazily, when a thread first waits. On most partitions no thread ever does.
     private @Nullable Condition changed;
     private @Nullable Purpose heldFor;
     private long endOffsetBefore;
@@ -70,7 +72,8 @@ final class WriteLock {
         afterRelease.add(task);
     }
 
-    /// Waits, without the partition's lock, until the write ends or [#wakeWaiters] is called.
+    /// Waits until the write ends or [#wakeWaiters] is called. The partition's lock is released
+    /// during the wait.
     @SuppressWarnings("WaitNotInLoop") // Each caller has a loop with its own condition.
     void await() {
         if (changed == null) {

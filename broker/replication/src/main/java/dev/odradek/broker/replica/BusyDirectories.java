@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The log directories in which a fetcher is waiting for appends or flushes. A position must not be
-/// reported to the leader until they have finished.
+/// Tracks the log directories in which a replica fetcher is waiting for appends or flushes. The
+/// fetcher must not report a partition's new fetch offset to the leader until these have finished.
 ///
-/// The next fetch normally waits for them, so the fetch session does not change on healthy disks.
-/// If a directory takes longer than [#LATE_AFTER_MS], all its partitions are excluded until it is
-/// done, and the other directories continue. A stalled directory therefore holds only the responses
-/// that were in flight.
+/// The next fetch normally waits for them, so the fetch session does not change while the disks are
+/// healthy. A directory that takes longer than [#LATE_AFTER_MS] is considered late. All its
+/// partitions are then excluded from fetches until it is done, and the other directories continue.
+/// A stalled directory therefore keeps in memory only the responses that were already in flight.
 @OwnedBy("the fetcher's event loop")
 final class BusyDirectories {
     static final int LATE_AFTER_MS = 10;
@@ -43,7 +43,8 @@ final class BusyDirectories {
         this.fetcher = fetcher;
     }
 
-    /// Counts an operation in the directory of `lane`, until [Directory#end].
+    /// Records the start of an append or flush in the log directory of `lane`. The caller must call
+    /// [Directory#end] when it has finished.
     Directory begin(WriteLane lane) {
         Directory directory = busy.computeIfAbsent(lane, Directory::new);
         directory.operations++;
@@ -85,7 +86,9 @@ final class BusyDirectories {
         return true;
     }
 
-    /// The log may have moved to another directory since its append was submitted.
+    /// Returns the busy directory of the partition, or null if its directory is idle. An append in
+    /// progress takes precedence, because the log may have moved to another directory since the
+    /// append was submitted.
     private @Nullable Directory directoryOf(FollowedPartition partition) {
         return partition.appendsIn != null ? partition.appendsIn : busy.get(partition.lane());
     }
@@ -106,8 +109,8 @@ final class BusyDirectories {
             return lane;
         }
 
-        /// Called when an operation does not finish immediately. The fast path never gets here, so
-        /// it sets no timer.
+        /// Starts the timer that marks this directory as late. Called only when an operation does
+        /// not finish immediately, so the fast path needs no timer.
         void delayed() {
             if (lateTimer == null) {
                 lateTimer = loop.schedule(LATE_AFTER_MS, this::onLate);

@@ -38,8 +38,8 @@ final class FetchedAppends {
         final FollowedPartition partition;
         final PartitionData data;
         final ByteBuf records;
-        // Whether the response is for an earlier position, in which case only the leader's offsets
-        // apply.
+        // Whether the response is for an earlier fetch offset. If so, only the leader's high
+        // watermark and log start offset are applied.
         final boolean isLate;
         // Null if the leader epoch has ended or the append failed.
         @Nullable AppendOutcome outcome;

@@ -29,8 +29,8 @@ final class FollowedPartition {
     private final Partition partition;
     private final int leaderEpoch;
     private final Key key;
-    // Whether the partition is in the leader's fetch session, and the position last sent, with the
-    // request that sent it.
+    // Whether the partition is in the leader's fetch session. The next three fields are the number
+    // of the request that last sent the partition's position, and the offsets that it sent.
     boolean inSession;
     long sentInRequest;
     long sentOffset = -1;
@@ -39,19 +39,21 @@ final class FollowedPartition {
     boolean paused;
     // Whether it is paused only until its log directory is no longer busy.
     boolean waitsForDirectory;
-    // The directory of its append in progress, and a response that has arrived in the meantime.
+    // The directory in which an append for this partition is in progress, or null. A response that
+    // arrives during that append is kept in `deferred`.
     BusyDirectories.@Nullable Directory appendsIn;
     @Nullable PartitionData deferred;
-    // Whether committed records are missing. A replica that is about to be in sync is never
-    // throttled.
+    // Whether this replica lacks committed records. Only then may it be throttled, so a replica
+    // that is about to join the ISR never is.
     boolean isBehind;
-    // Whether the leader has checked this log for divergence, after which it holds only records
-    // that the leader has.
+    // Whether the leader has checked this log for divergence. From then on, the log holds only
+    // records that the leader also has.
     boolean isValidated;
     int failures;
-    // These two fields are read by any thread. Whether appending the leader's data failed.
+    // Whether appending the leader's data failed. This field and `lag` may be read by any thread.
     volatile boolean hasFailed;
-    // The number of committed records missing after the last response; -1 before the first.
+    // The number of committed records that this replica lacked after the last response; -1 before
+    // the first response.
     volatile long lag = -1;
     @Nullable ScheduledTask backoffTask;
     private volatile boolean isRetired;
@@ -68,8 +70,9 @@ final class FollowedPartition {
         this.key = new Key(partition.topicId(), partition.topicPartition().partition());
     }
 
-    /// Cancels log changes that have not started, because they could invalidate a position that
-    /// another fetcher reports. May be called on any thread.
+    /// Cancels the log changes of this instance that have not started yet. Another fetcher may take
+    /// over the partition, and a late change would invalidate the position that it reports. May be
+    /// called on any thread.
     void retire() {
         isRetired = true;
     }
@@ -88,7 +91,7 @@ final class FollowedPartition {
         return partition;
     }
 
-    /// The write lane of the log's directory.
+    /// The [WriteLane] that runs the writes of the log's directory.
     WriteLane lane() {
         return partition.log().writes();
     }
@@ -159,7 +162,8 @@ final class FollowedPartition {
     private static void adoptLeaderOffsets(PartitionLog followed, PartitionData data) {
         followed.highWatermark(data.highWatermark());
         if (data.logStartOffset() > followed.logStartOffset()) {
-            // Rejected until this log has reached that offset; the next response repeats it.
+            // The log rejects this call until it has reached that offset. That is harmless, because
+            // the next response carries the offset again.
             followed.deleteRecordsBefore(data.logStartOffset());
         }
     }
@@ -194,8 +198,8 @@ final class FollowedPartition {
     /// never the high watermark (KIP-101). If the leader's epoch is unknown here, the next fetch
     /// tries an older epoch (KIP-279). Runs on a worker.
     ///
-    /// @param leaderEpochEnd the leader's largest epoch not above that of the last local record,
-    ///   and its end offset on the leader
+    /// @param leaderEpochEnd the leader's largest epoch that does not exceed the epoch of the last
+    ///   local record, and the end offset of that epoch on the leader
     /// @return whether the log changed
     boolean truncate(EpochEndOffset leaderEpochEnd) {
         Boolean changed =

@@ -32,8 +32,8 @@ final class LeaderOffsetLookup {
         this.partition = partition;
     }
 
-    /// Sends both requests at once, because a request sent later could be queued behind a waiting
-    /// fetch.
+    /// Sends the ListOffsets requests for both offsets at once, because a request sent later could
+    /// be queued behind a fetch that is waiting on the leader.
     void query(BoundsCallback callback) {
         long[] start = {UNKNOWN};
         offset(OffsetForTime.EARLIEST, found -> start[0] = found);

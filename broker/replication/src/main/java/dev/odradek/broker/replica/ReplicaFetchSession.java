@@ -90,8 +90,8 @@ final class ReplicaFetchSession {
         requests++;
         int requestEpoch = epoch;
         int sessionId = id;
-        // The first request does not wait, because its response brings the session ID that is
-        // needed to add partitions while a fetch is waiting.
+        // The first request asks the leader not to wait. Its response carries the session ID,
+        // without which no partition can be added while a fetch is waiting.
         int waitMsMax = id == 0 && !sessionDenied ? 0 : settings.waitMsMax();
         epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
         var topics = topics();

@@ -148,7 +148,8 @@ final class ReplicaFetcher
 
     private void activate(FollowedPartition partition) {
         if (partition.partition().whenWritten(() -> run(() -> paused.resume(partition)))) {
-            // A write from an earlier epoch or fetcher may still change the position.
+            // A log write from an earlier epoch or fetcher is still in progress and may change the
+            // fetch offset.
             exclude(partition);
             return;
         }
@@ -207,7 +208,8 @@ final class ReplicaFetcher
         return false;
     }
 
-    /// Processes an outcome. Fetching continues even if that fails.
+    /// Processes the response to a fetch request, or its failure. Fetching continues even if the
+    /// processing throws.
     private void process(PeerOutcome<FetchResponse> outcome, long request) {
         try {
             onOutcome(outcome, request);
@@ -267,7 +269,8 @@ final class ReplicaFetcher
             case FETCH_SESSION_ID_NOT_FOUND,
                     INVALID_FETCH_SESSION_EPOCH,
                     FETCH_SESSION_TOPIC_ID_ERROR -> {
-                // A superseded request also gets one of these errors, and is ignored.
+                // A superseded request also gets one of these errors, so reset the session only for
+                // the latest request.
                 if (request == session.requests()) {
                     session.reset(partitions.values());
                 }
@@ -311,8 +314,9 @@ final class ReplicaFetcher
         paused.pause(partition);
     }
 
-    /// Handles a response for an earlier position. Its records are dropped, but its high watermark
-    /// and log start offset are applied, because the leader reports them only once.
+    /// Handles a response for an earlier fetch offset. Its records are dropped, but its high
+    /// watermark and log start offset are applied, because an incremental fetch reports each change
+    /// only once.
     private void onStaleResponse(FollowedPartition partition, PartitionData data) {
         if (partition.canAdoptOffsets(data)) {
             appends.add(new Append(partition, data, Unpooled.EMPTY_BUFFER, true));
@@ -321,6 +325,8 @@ final class ReplicaFetcher
         }
     }
 
+    /// Adds the partition to the next request if its position has changed, unless it is paused.
+    ///
     /// @return whether the position differs from the one last sent to the leader
     private boolean reportPosition(FollowedPartition partition) {
         boolean hasMoved = partition.hasPositionChanged();
@@ -356,7 +362,8 @@ final class ReplicaFetcher
         }
     }
 
-    /// Keeps the replica out of the ISR. If it skipped the remote records and became the leader, it
+    /// Handles OFFSET_MOVED_TO_TIERED_STORAGE by pausing the partition, which keeps this replica
+    /// out of the ISR. If the replica skipped the remote records and later became the leader, it
     /// would advance the log start offset, and the other brokers would delete those records.
     private void awaitLocalRecords(FollowedPartition partition) {
         if (!partition.hasFailed) {
@@ -416,7 +423,8 @@ final class ReplicaFetcher
             ByteBuf records,
             @Nullable AppendOutcome outcome) {
         if (outcome == null) {
-            // The leader epoch has ended, and the new leader is about to be applied.
+            // The leader epoch has ended, and the metadata that names the new leader is about to be
+            // applied.
             paused.pause(partition);
         } else if (partition.beginsWithinBatch(outcome)) {
             ByteBuf copy = Unpooled.copiedBuffer(records);

@@ -61,7 +61,8 @@ public final class ReplicaFetchers implements Replicator {
         }
     }
 
-    /// The partitions assigned to one fetcher, which is created once its leader's address is known.
+    /// The partitions assigned to one fetcher. The fetcher is created only once its leader's
+    /// address is known.
     private static final class FetcherAssignment {
         private final Map<TopicPartition, FollowedPartition> partitions = new LinkedHashMap<>();
         private final Map<TopicPartition, FollowedPartition> added = new LinkedHashMap<>();

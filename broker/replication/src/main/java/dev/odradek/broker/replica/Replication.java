@@ -16,12 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Replication on this node: the fetchers for the partitions that it follows, and the ISR checks
-/// for those that it leads.
+/// for the partitions that it leads.
 ///
 /// ```
-/// onImage()               -> updates broker states; partitions are then applied through replicator()
-/// every half of the lag   -> proposes ISR shrinks for followers that have lagged for too long
-/// close()                 -> stops fetching
+/// onImage()  -> updates broker states; partitions are then applied through replicator()
+/// timer      -> proposes ISR shrinks for lagging followers, every replica.lag.time.max.ms / 2
+/// close()    -> stops fetching
 /// ```
 @OwnedBy("the metadata queue; follower checks run on their own queue")
 public final class Replication implements AutoCloseable {

@@ -34,8 +34,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The replicas on this broker: creates and deletes them according to the metadata, replicates
-/// records from their leaders, and hands them over when a log directory fills up, stalls or fails.
+/// Manages the replicas on this broker: creates and deletes them according to the metadata, and
+/// replicates records from their leaders. When a log directory fills up, stalls or fails, its
+/// partitions are handed over to other brokers.
 public final class ReplicationPart implements NodePart {
     private static final int QUEUE_CAPACITY = 100_000;
 
@@ -140,8 +141,8 @@ public final class ReplicationPart implements NodePart {
 
     @Override
     public List<MetadataPublisher.Subscriber> subscribers() {
-        // The replica applier comes last: it creates logs, which must avoid cordoned directories,
-        // and `min.insync.replicas` must be known before the ISR is applied.
+        // The replica applier comes last for two reasons: the logs that it creates must avoid
+        // cordoned directories, and `min.insync.replicas` must be known before it applies the ISR.
         return List.of(
                 new CordonedDirectories(node.live(), logs(), lifecycle::directoriesCordoned),
                 replication::onImage,

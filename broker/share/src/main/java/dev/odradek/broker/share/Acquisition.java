@@ -11,8 +11,9 @@ import java.util.List;
 /// The selection matches Kafka's, offset for offset. Source: Kafka 4.3.1 SharePartition.
 @OwnedBy("its share-partition's monitor")
 final class Acquisition {
-    /// The lowest delivery count at which a record, or one of its neighbors, is suspected of making
-    /// consumers fail. Such records are delivered in smaller batches.
+    /// The minimum for `suspiciousDeliveries`, the delivery count from which a record, or one of
+    /// its neighbors, is suspected of making consumers fail. Such records are delivered in smaller
+    /// batches.
     private static final int SUSPICIOUS_DELIVERIES_MIN = 2;
 
     private final InFlightRecords records;

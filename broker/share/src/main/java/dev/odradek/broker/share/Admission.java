@@ -19,11 +19,12 @@ sealed interface Admission {
     record Turn(long offset, ReadBound bound, long inFlightUntil, Progress progress)
             implements Admission {}
 
-    /// The progress of a share-partition. A reader gains nothing from another turn until it
-    /// changes.
+    /// A snapshot of how far a share-partition has advanced. After a turn that acquired nothing,
+    /// another turn is pointless until this value changes.
     ///
-    /// @param end the end of the readable log
-    /// @param changes the number of other events that may have made records available
+    /// @param end the end offset of the readable part of the log
+    /// @param changes the number of events, other than appends, that may have made records
+    ///   available
     record Progress(long end, long changes) {
         static final Progress NOTHING = new Progress(-1, -1);
     }

@@ -51,8 +51,8 @@ final class InFlightBatch {
         return null;
     }
 
-    /// Returns the last offset up to which all records are settled, or `firstOffset - 1` if the
-    /// first record is not.
+    /// Returns the last offset up to which all records are settled ([RecordRange#isSettled]), or
+    /// `firstOffset - 1` if the first record is not.
     long settledUntil() {
         long until = firstOffset - 1;
         for (RecordRange each = ranges; each != null && each.isSettled(); each = each.next) {

@@ -7,8 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The window of records that have been delivered to a share group and are not settled yet.
-/// [Acquisition] and [Settlement] change the states of the records in it.
+/// The window of records that have been delivered to a share group and are not settled yet. A
+/// record is settled once it has been accepted or archived and no write of that state is pending.
+/// [Acquisition] and [Settlement] change the states of the records in the window.
 ///
 /// ```
 ///   offsets:  ... 41 | 42 ............. 97 | 98 ...
@@ -16,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 ///                     startOffset           endOffset + 1
 /// ```
 ///
-/// Records are kept in the batches of their first delivery, and each batch in ranges of equal
-/// state, so the cost grows with the number of distinct states, not of records.
+/// Records are grouped in the batches of their first delivery, and each batch is split into offset
+/// ranges whose records have the same state. The cost therefore grows with the number of such
+/// ranges, not with the number of records.
 ///
 /// Source: Kafka 4.3.1 SharePartition.
 @OwnedBy("its share-partition's monitor")
@@ -174,8 +176,8 @@ final class InFlightRecords {
         }
         // No gap is left in the window.
         unknownFrom = NONE;
-        // No acknowledgement will advance the start offset past records that were archived without
-        // a delivery, or were settled under the previous leader.
+        // Advance the start offset here, because no acknowledgement will arrive for records that
+        // were archived without a delivery or were settled under the previous leader.
         return advance() && size() < config.recordLocksMax();
     }
 
@@ -226,7 +228,8 @@ final class InFlightRecords {
         return count;
     }
 
-    /// Whether gaps between the batches may hold records to deliver.
+    /// Whether gaps between the batches loaded from the share coordinator may still hold records to
+    /// deliver. See `unknownFrom`.
     boolean hasUnknownGaps() {
         return unknownFrom != NONE && unknownTo == endOffset;
     }
@@ -285,7 +288,8 @@ final class InFlightRecords {
                 from = Math.max(from, endOffset + 1);
                 endOffset = from;
             } else {
-                // The log has no records between two batches, unless that gap is unknown.
+                // The log has no records in the gap between two batches, unless that gap dates from
+                // the previous leader (see hasUnknownGaps).
                 long next = batches.getFirst().firstOffset();
                 from = Math.max(from, hasUnknownGaps() ? Math.min(unknownFrom, next) : next);
             }

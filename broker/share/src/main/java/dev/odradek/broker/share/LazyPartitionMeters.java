@@ -4,8 +4,8 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.time.Clock;
 import org.jspecify.annotations.Nullable;
 
-/// Creates and registers the meters of a share-partition on its first read, because most partitions
-/// are idle.
+/// Creates and registers the meters of a share-partition only when the partition is first read,
+/// because most share-partitions are idle.
 @OwnedBy("its share-partition's monitor")
 final class LazyPartitionMeters {
     private final SharePartition owner;

@@ -4,8 +4,8 @@ import dev.odradek.base.check.OwnedBy;
 import dev.odradek.base.task.ScheduledTask;
 import org.jspecify.annotations.Nullable;
 
-/// A single timer for all acquisition locks of a share-partition. It fires no later than the
-/// earliest lock expires.
+/// A single timer for all acquisition locks of a share-partition. It fires no later than the expiry
+/// of the earliest lock.
 @OwnedBy("its share-partition's monitor")
 final class LockTimer {
     private final ShareContext context;

@@ -20,7 +20,8 @@ final class RecordRange {
     /// The time at which the acquisition lock of `member` expires, or 0 if there is no lock.
     long lockedUntilMs;
 
-    /// The unwritten change that produced the current state, or null if the state has been written.
+    /// The change that produced the current state and is still being written to the share
+    /// coordinator, or null if no write is pending.
     @Nullable StateChange change;
 
     /// Whether the records stay archived even if `change` cannot be written.

@@ -6,9 +6,9 @@ import dev.odradek.wire.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Ends the acquisition of [InFlightRecords], on an acknowledgement, a member's departure, or the
-/// expiry of a lock. Each operation returns a [StateChange] that the caller writes and then passes
-/// to [#complete].
+/// Ends the acquisition of records in [InFlightRecords] when they are acknowledged, their member
+/// leaves, or their lock expires. Each operation returns a [StateChange] that the caller writes to
+/// the share coordinator and then passes to [#complete].
 ///
 /// Source: Kafka 4.3.1 SharePartition.
 @OwnedBy("its share-partition's monitor")
@@ -33,7 +33,8 @@ final class Settlement {
         this.nowMs = nowMs;
     }
 
-    /// Applies all of a member's acknowledgements or none. A renewed lock stays renewed either way.
+    /// Applies a member's acknowledgements atomically: if one is rejected, the others are rolled
+    /// back. Lock renewals are the exception, and are never rolled back.
     Outcome acknowledge(String member, List<Acknowledgement> acknowledgements) {
         var change = new StateChange(member);
         for (Acknowledgement each : acknowledgements) {

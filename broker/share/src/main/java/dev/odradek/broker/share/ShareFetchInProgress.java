@@ -14,7 +14,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// One fetch of a share group member, from its first read to the acquisition of its records.
+/// One fetch of a share group member, from its first read to the acquisition of its records. Only
+/// one fetch at a time may read a share-partition, so the fetch must first be granted a turn by its
+/// [TurnQueue].
 ///
 /// ```
 ///   start -> read the partitions that grant a turn -> enough -> acquire records -> completed
@@ -24,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// A read that would block on disk I/O is handed to a worker thread, after which the fetch resumes
-/// on its event loop. Partitions in a stalled log directory are skipped if the fetch has other
-/// partitions.
+/// on its event loop. Partitions in a stalled log directory are skipped if the fetch also has
+/// partitions in other directories.
 @OwnedBy("the event loop of its connection, or a worker thread during a read from disk")
 final class ShareFetchInProgress implements ShareReader {
     private static final Path NO_DIRECTORY = Path.of("");
@@ -44,10 +46,11 @@ final class ShareFetchInProgress implements ShareReader {
     private long foundRecords;
     private int foundBytes;
     private @Nullable ScheduledTask timer;
-    // The number of partitions that had already failed when the wait began. They do not end the
-    // wait for the others, or the client would retry in a tight loop.
+    // The number of partitions that had already failed when the wait began. Their errors do not
+    // complete the fetch early, because the client would then retry in a tight loop.
     private int initialFailures;
-    // Whether the wait for an open partition has ended and been recorded.
+    // Whether the metrics already include the time that this fetch waited for an open partition
+    // (see ShareFetchMeters.PerGroupMeters).
     private boolean isAdmitted;
     private boolean timedOut;
     private boolean readingOnWorker;
@@ -265,7 +268,8 @@ final class ShareFetchInProgress implements ShareReader {
             acquiredNothing &= each.acquiredCount() == 0 && each.error() == ErrorCode.NONE;
         }
         if (acquiredNothing && !timedOut && limits.waitMsMax() > 0) {
-            // Everything that was read is archived. Later records may still be deliverable.
+            // All records that were read are archived, so none was acquired. Keep waiting, because
+            // later records may be deliverable.
             await();
             return;
         }

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// The meters for the fetches and acknowledgements of share groups. Source: KIP-1103.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class ShareFetchMeters {
     static final double MICROS_IN_MS = 1000;
 
@@ -25,8 +25,9 @@ public final class ShareFetchMeters {
     private final Map<String, PerGroupMeters> groups = new ConcurrentHashMap<>();
     private final Map<PartitionKey, SharePartitionMeters> partitions = new ConcurrentHashMap<>();
 
-    /// The contention among the members of a group. A partition is closed to a fetch while its
-    /// state is loading, another fetch is reading it, or its in-flight limit is reached.
+    /// Measures the contention among the members of a group. A partition is closed to a fetch while
+    /// its state is loading, another fetch is reading it, or its in-flight limit is reached.
+    /// Otherwise it is open.
     ///
     /// @param openPercent the percentage of each fetch's partitions that were open to it on
     ///   completion
@@ -73,7 +74,8 @@ public final class ShareFetchMeters {
         return groups;
     }
 
-    /// Returns a live view of the meters of the open share-partitions that have had data to read.
+    /// Returns a live view of the meters of the share-partitions that have had data to read and
+    /// have not been closed since.
     public Map<PartitionKey, SharePartitionMeters> partitions() {
         return partitions;
     }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// Handles the share sessions, fetches and acknowledgements of share group members. Source:
 /// KIP-932, Kafka 4.3.1 SharePartitionManager.
 ///
-/// Threads: a request runs on the event loop that received it.
+/// A request runs on the event loop that received it.
 public final class ShareFetchService {
     private static final byte RECORD_LIMIT = 1;
 
@@ -150,8 +150,8 @@ public final class ShareFetchService {
                 });
     }
 
-    /// A fetch that renews locks must not wait for records: the locks might expire meanwhile
-    /// (KIP-1222).
+    /// Whether the request asks for records or for a wait. A fetch that renews locks must do
+    /// neither, because the locks might expire in the meantime (KIP-1222).
     private static boolean wantsRecords(ShareFetchRequest request) {
         return request.maxBytes() != 0
                 || request.minBytes() != 0
@@ -212,8 +212,8 @@ public final class ShareFetchService {
 
         void start(ShareFetchRequest request, List<PartitionId> read, TopicAccess access) {
             int bytesMax = Math.min(request.maxBytes(), limits.responseBytesMax());
-            // After the connection has closed, no session would ever close the share-partitions
-            // opened here.
+            // Do not open share-partitions if the connection has already closed. Its session has
+            // ended, so nothing would ever close them.
             boolean isDisconnected = !client.connection().isOpen();
             if (isDisconnected || read.isEmpty() || bytesMax <= 0 || request.maxRecords() <= 0) {
                 onRead(List.of());

@@ -56,7 +56,8 @@ final class SharePartition implements PartitionListener {
     @GuardedBy("this")
     private final LazyPartitionMeters meters;
 
-    // Whether to close after the remaining reads and writes.
+    // Whether the share-partition should close once its remaining reads and state writes have
+    // finished.
     @GuardedBy("this")
     private boolean isUnused;
 
@@ -147,7 +148,7 @@ final class SharePartition implements PartitionListener {
         verifier.verify(isNewReader);
     }
 
-    /// Requests a turn to read.
+    /// Requests the exclusive turn to read this share-partition. See [TurnQueue].
     synchronized Admission turn(ShareReader reader) {
         return turns.request(reader);
     }
@@ -179,8 +180,8 @@ final class SharePartition implements PartitionListener {
         }
     }
 
-    /// Ends the reader's turn, if it has one, and queues it until the progress differs from
-    /// `progress`.
+    /// Ends the reader's turn, if it has one, and queues the reader until this share-partition's
+    /// [Progress] differs from `progress`.
     void await(ShareReader reader, Progress progress) {
         ShareReader next;
         synchronized (this) {
@@ -205,7 +206,8 @@ final class SharePartition implements PartitionListener {
         }
     }
 
-    /// Applies a member's acknowledgements, and calls back once they are written.
+    /// Applies a member's acknowledgements, and calls back once they are written to the share
+    /// coordinator.
     void acknowledge(String member, List<Acknowledgement> acknowledgements, Callback callback) {
         Runnable followUp;
         synchronized (this) {
@@ -240,7 +242,8 @@ final class SharePartition implements PartitionListener {
         followUp.run();
     }
 
-    /// Queues a change, and returns the step to run after the monitor is released.
+    /// Queues a change for writing to the share coordinator. Returns the action that the caller
+    /// must run after releasing the monitor.
     @GuardedBy("this")
     private Runnable store(StateChange change, Callback callback) {
         if (change.isEmpty()) {
@@ -262,7 +265,8 @@ final class SharePartition implements PartitionListener {
                 if (error == ErrorCode.NONE) {
                     verifier.confirm(verifier.stored().after(write.request()));
                 } else {
-                    // The rollback has restored locks that the timer does not cover.
+                    // The rollback has restored acquisition locks, so schedule the timer for them
+                    // again.
                     locks.expireNext(records);
                 }
             }

@@ -7,10 +7,10 @@ import dev.odradek.wire.message.ShareFetchResponse.AcquiredRecords;
 import java.util.List;
 import java.util.function.ToIntFunction;
 
-/// The meters of one share-partition. A turn to read corresponds to Kafka's fetch lock. Source:
-/// KIP-1103.
+/// The meters of one share-partition. A turn to read ([TurnQueue]) corresponds to holding Kafka's
+/// fetch lock. Source: KIP-1103.
 ///
-/// Threads: written under the share-partition's monitor, read from any thread.
+/// Updated under the share-partition's monitor; may be read from any thread.
 public final class SharePartitionMeters {
     private final SharePartition partition;
     private final Clock clock;
@@ -34,7 +34,8 @@ public final class SharePartitionMeters {
         turnEndedNanos = sinceNanos;
     }
 
-    /// Returns the number of records from the first unsettled one to the last delivered one.
+    /// Returns the number of offsets from the share-partition's start offset to the last delivered
+    /// record.
     public int inFlightRecords() {
         return count(InFlightRecords::size);
     }

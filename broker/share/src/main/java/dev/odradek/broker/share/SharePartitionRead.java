@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The work of one fetch on one partition: takes a turn, reads the log, and acquires the records.
+/// The work of one share fetch on one partition: takes the turn to read ([TurnQueue]), reads the
+/// log, and acquires the records.
 @OwnedBy("its fetch")
 final class SharePartitionRead {
     private static final Logger log =
@@ -50,7 +51,9 @@ final class SharePartitionRead {
         return partitionId;
     }
 
-    /// Returns false if the fetch was not allowed to read on its last attempt.
+    /// Whether the partition was open to this fetch on its last attempt to read: it had no error,
+    /// its state was loaded, no other fetch was reading it, and its in-flight limit was not
+    /// reached.
     boolean isOpen() {
         return !isClosed && error == ErrorCode.NONE;
     }

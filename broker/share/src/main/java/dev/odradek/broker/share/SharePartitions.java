@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// The share-partitions on this broker: one [SharePartition] for each group and partition, from its
 /// first fetch until it is closed.
 ///
-/// Threads: any.
+/// Thread-safe.
 final class SharePartitions {
     private final ShareContext context;
     private final ShareFetchMeters meters;

@@ -45,7 +45,7 @@ final class ShareSession {
         return memberId;
     }
 
-    /// Returns the connection whose closing ends the session.
+    /// Returns the member's connection. The session ends when this connection closes.
     ConnectionState connection() {
         return connection;
     }
@@ -103,7 +103,8 @@ final class ShareSession {
         return partitions.size();
     }
 
-    /// Returns the partitions rotated by `turn`, so that each in turn is read first.
+    /// Returns the partitions rotated by `turn` positions, so that successive fetches start with
+    /// different partitions.
     List<PartitionId> partitions(int turn) {
         var ordered = new ArrayList<>(partitions);
         if (turn > 0 && ordered.size() > 1) {

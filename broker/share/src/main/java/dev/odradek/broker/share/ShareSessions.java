@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// A bounded cache of the share sessions on this broker. A session opens with epoch 0. It closes
-/// with epoch -1, with its connection, or when its member opens another. Source: KIP-932, Kafka's
-/// ShareSessionCache.
+/// A bounded cache of the share sessions on this broker. A request with epoch 0 opens a session.
+/// The session is closed by a request with epoch -1, when its connection closes, or when its member
+/// opens another session. Source: KIP-932, Kafka's ShareSessionCache.
 ///
 /// Thread-safe. Opening and closing a session take this object's monitor; a request within a
-/// session takes only the session's.
+/// session takes only the session's monitor.
 final class ShareSessions {
     static final int INITIAL_EPOCH = 0;
     static final int FINAL_EPOCH = -1;

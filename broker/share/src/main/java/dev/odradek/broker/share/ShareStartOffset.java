@@ -26,7 +26,7 @@ final class ShareStartOffset {
                 Duration back = Duration.parse(reset.substring(BY_DURATION.length()));
                 boolean isAll = back.compareTo(Duration.ofMillis(nowMs)) >= 0;
                 OffsetQuery found = find(partition, isAll ? 0 : nowMs - back.toMillis());
-                // All records are older than the duration.
+                // If all records are older than the duration, start at the latest offset.
                 yield found instanceof OffsetQuery.Found(long offset, _, _) && offset < 0
                         ? find(partition, OffsetForTime.LATEST)
                         : found;

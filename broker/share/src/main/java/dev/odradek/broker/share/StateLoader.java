@@ -15,10 +15,10 @@ import org.slf4j.LoggerFactory;
 /// Loads the state of a [SharePartition] from its share coordinator.
 ///
 /// If the group has never read the partition, the loader chooses the start offset and stores it
-/// before any record is delivered. Otherwise the next leader would choose a later one, and skip the
-/// records in between.
+/// before any record is delivered. Otherwise the next leader would choose a later start offset, and
+/// skip the records in between.
 ///
-/// Threads: any.
+/// Thread-safe.
 final class StateLoader {
     private static final Logger log = LoggerFactory.getLogger(StateLoader.class);
     private static final RateLimitedLog failures =
@@ -83,7 +83,8 @@ final class StateLoader {
     private void storeStart(
             PartitionResult state, BiConsumer<StoredState, InFlightRecords> onLoaded) {
         if (owner.closeError() != ErrorCode.NONE) {
-            // A successor may already be delivering records from an earlier offset.
+            // Do not store the offset: a newer leader or share-partition may already be delivering
+            // records from an earlier offset.
             return;
         }
         Partition partition = owner.partition();

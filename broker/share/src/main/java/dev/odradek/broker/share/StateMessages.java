@@ -114,8 +114,8 @@ final class StateMessages {
         };
     }
 
-    /// Maps an error for a fetch response. Clients treat some errors as fatal there, although a
-    /// retry would succeed.
+    /// Maps an error for a fetch response. Clients treat some coordinator errors in a fetch as
+    /// fatal although a retry would succeed, so these are replaced with a retriable error.
     static ErrorCode forFetches(ErrorCode error) {
         return switch (error) {
             case COORDINATOR_NOT_AVAILABLE, GROUP_ID_NOT_FOUND -> ErrorCode.OFFSET_NOT_AVAILABLE;
@@ -123,8 +123,9 @@ final class StateMessages {
         };
     }
 
-    /// Whether the state was deleted, or replaced by that of another leader or a newer group. Share
-    /// coordinators respond with INVALID_REQUEST for a partition without state.
+    /// Whether the error means that the stored state was deleted, or now belongs to another leader
+    /// or a newer group. Share coordinators respond with INVALID_REQUEST for a partition without
+    /// state.
     static boolean isFenced(ErrorCode error) {
         return switch (error) {
             case FENCED_LEADER_EPOCH,

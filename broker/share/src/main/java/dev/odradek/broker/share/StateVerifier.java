@@ -7,10 +7,11 @@ import dev.odradek.wire.message.ReadShareGroupStateResponse.PartitionResult;
 
 /// Detects that the stored state of a share-partition was reset or deleted since it was loaded.
 ///
-/// Leaders are not notified of that, and a member that leaves the group can keep its session, and
-/// with it the old state in memory. A write would be fenced, but an idle partition does not write.
-/// The state is therefore read again and compared with the last state that the share coordinator
-/// confirmed.
+/// The partition leader is not notified of a reset or deletion. It can still have the old state in
+/// memory, because a member that leaves the group can keep its share session open. The share
+/// coordinator would reject a write of that state as fenced, but an idle share-partition does not
+/// write. The stored state is therefore read again and compared with the last state that the share
+/// coordinator confirmed.
 @OwnedBy("its share-partition's monitor")
 final class StateVerifier {
     /// The state is verified if the share coordinator has not confirmed it for this long.
@@ -54,10 +55,12 @@ final class StateVerifier {
         return phase == Phase.BLOCKING;
     }
 
-    /// Closes the share-partition if its state is stale. The caller must not hold the monitor.
+    /// Reads the stored state again if necessary, and closes the share-partition if its state is
+    /// stale. The caller must not hold the share-partition's monitor.
     ///
-    /// @param isNewReader whether a session has added the partition. Then the state is verified
-    ///   before the next delivery; otherwise in the background, and only when that is due.
+    /// @param isNewReader whether a session has just added the partition. If so, the state is
+    ///   verified before the next delivery. Otherwise it is verified in the background, and only
+    ///   once [#VERIFY_INTERVAL_MS] has passed.
     void verify(boolean isNewReader) {
         if (!isNewReader && clock.monotonicMs() - confirmedMs < VERIFY_INTERVAL_MS) {
             return;

@@ -28,8 +28,8 @@ record StoredState(int stateEpoch, long startOffset, long endOffset) {
         return new StoredState(stateEpoch, written.startOffset(), end);
     }
 
-    /// Whether `later` can be the result of further writes. The epoch alone does not show that: a
-    /// group that is deleted and created again repeats its epochs.
+    /// Whether `later` can be the result of further writes to this state. Comparing the state
+    /// epochs is not enough, because a group that is deleted and recreated reuses the same epochs.
     boolean isContinuedBy(StoredState later) {
         return later.stateEpoch == stateEpoch
                 && later.startOffset >= startOffset

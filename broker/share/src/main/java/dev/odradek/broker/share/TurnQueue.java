@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which fetch reads a share-partition next. One fetch at a time has the turn; the others
-/// wait in arrival order. The end of a turn wakes the next fetch, so an append wakes one member of
-/// the group, not all.
+/// Decides which fetch reads a share-partition next. One fetch at a time has the turn, which is the
+/// exclusive right to read and acquire records; the others wait in arrival order. The end of a turn
+/// wakes the next fetch, so an append wakes one member of the group, not all.
 @OwnedBy("its share-partition's monitor")
 final class TurnQueue {
     private final SharePartition owner;
@@ -40,8 +40,8 @@ final class TurnQueue {
         return reading == null && waiting.isEmpty();
     }
 
-    /// Grants the turn to the reader if it is free or already the reader's, and there are records
-    /// to deliver.
+    /// Grants the turn to the reader if there are records to deliver, and the turn is free or the
+    /// reader already has it.
     Admission request(ShareReader reader) {
         InFlightRecords records = owner.records();
         if (records == null || !(reader.equals(reading) || isFree())) {
@@ -77,7 +77,8 @@ final class TurnQueue {
     /// @return the same as [#next]
     @Nullable ShareReader await(ShareReader reader, Progress progress) {
         waiting.put(reader, progress);
-        // Set before the log end is read, so that a concurrent append cannot miss the reader.
+        // Set the flag before next() reads the log end offset, so that a concurrent append cannot
+        // miss this reader.
         isAwaited = true;
         return next();
     }

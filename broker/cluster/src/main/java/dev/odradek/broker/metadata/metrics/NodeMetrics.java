@@ -42,7 +42,8 @@ public final class NodeMetrics {
         }
     }
 
-    /// @param startMs when the node started; metrics are added much later, on the first read
+    /// @param startMs the time at which the node started; a parameter because the metrics are only
+    ///   added when they are first read, which can be much later
     public void addVersion(int nodeId, String version, String commit, long startMs) {
         String type = "kafka.server:type=app-info";
         String id = Integer.toString(nodeId);

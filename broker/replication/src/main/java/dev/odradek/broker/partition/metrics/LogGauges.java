@@ -60,7 +60,7 @@ public final class LogGauges {
         });
     }
 
-    /// Adds the stalls of the log directories and of the metadata directory.
+    /// Adds the disk stall metrics of the log directories and of the metadata log directory.
     public static void addStalls(Metrics metrics, List<DiskActivity> directories) {
         metrics.gauge(
                 OWN_MANAGER + "StalledLogDirectoryCount",

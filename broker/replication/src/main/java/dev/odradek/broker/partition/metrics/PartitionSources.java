@@ -11,10 +11,10 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Per-partition gauges over a collection of objects, such as logs. JMX reads them one at a time; a
-/// scrape reads them as a [PartitionTable].
+/// Per-partition gauges over a collection of objects, such as logs. JMX reads the gauges one at a
+/// time; a scrape reads them all at once as a [PartitionTable].
 ///
-/// Threads: one thread creates the sources; any thread may read them.
+/// Only one thread may add sources, but any thread may read them.
 public final class PartitionSources<T> {
     private final Supplier<? extends Collection<? extends T>> all;
     private final Function<TopicPartition, @Nullable T> get;

@@ -10,8 +10,8 @@ import java.util.function.ToLongFunction;
 /// Several values for each partition, read in one pass. A large number of partitions does not fit
 /// in the CPU cache, so a separate pass per value would mostly wait for memory.
 public final class PartitionTable {
-    /// This many rows stay in the CPU cache while their columns are read, each in a short loop that
-    /// benefits from prefetching.
+    /// The number of rows that are read together. This many rows stay in the CPU cache while their
+    /// columns are read, and the short loop over each column benefits from prefetching.
     private static final int ROWS_AT_ONCE = 128;
 
     private final String[] topics;

@@ -31,8 +31,9 @@ public final class TrafficMetrics {
         }
     }
 
-    /// Adds the cost of converting batches, counting only those that needed it. Fetches never do,
-    /// because clients that old are not supported.
+    /// Adds the time and memory metrics of batch conversions, which count only the batches that
+    /// were converted. The Fetch metrics stay empty, because clients old enough to need
+    /// down-conversion are not supported.
     public static void addConversions(Metrics metrics, BatchAppender appender) {
         Histogram none = appender.noConversions();
         metrics.addAll(

@@ -43,7 +43,8 @@ public final class DirectoryAssignments {
     // The callbacks of the pending assignments. Sets, because some callers repeat an assignment
     // until it is acknowledged.
     private final Map<Replica, Set<Runnable>> listeners = new HashMap<>();
-    // The pending assignments that are sent a second time after the controller has responded.
+    // The pending assignments that must be sent a second time after the controller has responded.
+    // See [#restore].
     private final Set<Replica> repeated = new HashSet<>();
     private final ExponentialBackoff backoff = new ExponentialBackoff(RETRY_MS, RETRY_MS_MAX);
     // Used to log a repeated error only once.
@@ -76,9 +77,10 @@ public final class DirectoryAssignments {
         submit(new Replica(topicId, partition), directory, false, done);
     }
 
-    /// Like [#assign], for a replica that may have been reported as lost. The assignment is sent
-    /// twice, because a controller does not elect a replica in the change that restores its
-    /// directory: a partition with no other in-sync replica would stay without a leader.
+    /// Like [#assign], for a replica that may have been reported as being in a lost directory. The
+    /// assignment is sent twice, because the controller does not elect a replica in the same change
+    /// that restores its directory. Without the second request, a partition with no other in-sync
+    /// replica would stay without a leader.
     public void restore(Uuid topicId, int partition, Uuid directory) {
         submit(new Replica(topicId, partition), directory, true, () -> {});
     }
@@ -178,8 +180,9 @@ public final class DirectoryAssignments {
         lastError = ErrorCode.NONE;
         backoff.onSuccess();
         isInFlight = false;
-        // Do not retry: an older cluster does not store assignments, and a rejected replica is no
-        // longer on this broker.
+        // Do not retry UNSUPPORTED_VERSION or per-partition errors: a cluster with an older
+        // metadata version does not store assignments, and a rejected replica is no longer on this
+        // broker.
         sent.forEach((replica, directory) -> {
             if (directory.equals(pending.get(replica)) && !repeated.remove(replica)) {
                 pending.remove(replica);

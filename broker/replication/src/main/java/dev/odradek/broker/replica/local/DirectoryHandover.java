@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Hands the replicas of a full or stalled log directory over to other brokers: its leaderships
-/// move to in-sync replicas, and its followers leave the ISR. All of them return once the directory
-/// is writable again.
+/// Hands the partitions in a full or stalled log directory over to other brokers by withdrawing
+/// this broker's replicas: leadership moves to other in-sync replicas, and followers leave the ISR.
+/// The replicas are restored once the directory is writable again.
 ///
 /// ```
 ///           its directory is unusable, and another replica is in sync
@@ -34,12 +34,14 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// A withdrawn replica is reported to the controller as being in a lost directory (KIP-858), which
-/// Kafka's controllers understand too; its real directory is reported when it returns. While
-/// withdrawn it does not fetch, so that no leader considers it caught up. Followers withdraw some
-/// time after leaders, so a partition keeps a leader even when the disks of all replicas are full.
+/// Kafka's controllers understand too. Its real directory is reported when it is restored. A
+/// withdrawn replica does not fetch, so that no leader considers it caught up. Followers withdraw a
+/// few checks later than leaders, so a partition keeps a leader even when the disks of all replicas
+/// are full.
 ///
-/// A stalled directory is failed only once every partition in it has another leader and an ISR
-/// without this broker. A stall of shared storage therefore never takes the last replica offline.
+/// A stalled directory is marked as failed only once every partition in it has another leader and
+/// an ISR without this broker. A stall of shared storage therefore never takes the last replica
+/// offline.
 @OwnedBy("the metadata queue")
 public final class DirectoryHandover implements Replicator {
     /// The interval at which [#check] must be called.
@@ -100,7 +102,8 @@ public final class DirectoryHandover implements Replicator {
         fetchers.apply();
     }
 
-    /// Checks the directories, and withdraws or restores their replicas. Called between two images.
+    /// Checks the log directories, and withdraws or restores their replicas. Must not be called
+    /// while a metadata image is being applied.
     ///
     /// @param image the latest applied image
     public void check(ClusterImage image) {

@@ -34,8 +34,8 @@ public final class LogDirectoryMonitor {
         this.directories = directories;
     }
 
-    /// Adds a listener for partitions that become served because a check has created their logs.
-    /// Must be called before [#begin].
+    /// Adds a listener that is notified of the partitions whose logs a check has created, and which
+    /// this broker therefore now serves. Must be called before [#begin].
     public void subscribe(Consumer<Collection<TopicPartition>> listener) {
         listeners.add(listener);
     }

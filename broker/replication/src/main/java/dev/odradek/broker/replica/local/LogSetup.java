@@ -80,8 +80,9 @@ final class LogSetup {
                 producers);
     }
 
-    /// The window is adaptive unless the operator sets its length or makes appends wait for it,
-    /// both of which rely on a fixed length.
+    /// Returns the configured flush window. Its length adapts to the disk, unless the operator has
+    /// set the length or has made appends wait for the window. Both of these settings rely on a
+    /// fixed length.
     static FlushWindow flushWindow(BrokerConfig config) {
         long lengthMs = config.get(OwnSettings.FLUSH_WINDOW_MS);
         boolean slowsAppends = config.get(OwnSettings.FLUSH_WINDOW_SLOWS_APPENDS);

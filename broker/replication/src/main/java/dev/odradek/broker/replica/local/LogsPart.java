@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// The log directories of a broker. All other parts may write to them until they close, so the logs
-/// close separately and last, in [#closeLogs].
+/// The log directories of a broker. Any other [NodePart] may write to the logs until that part is
+/// closed, so the logs are closed separately and last, in [#closeLogs].
 public final class LogsPart implements NodePart {
     private final LiveConfig live;
     private final LogDirectories directories;
@@ -36,8 +36,8 @@ public final class LogsPart implements NodePart {
 
     @Override
     public List<MetadataPublisher.Subscriber> subscribers() {
-        // Wait for the first image, so that a startup that fails earlier keeps the clean shutdown
-        // markers.
+        // Mark the directories as in use only with the first metadata image, so that a startup that
+        // fails earlier keeps the clean shutdown markers.
         return List.of((_, _) -> directories.markInUse());
     }
 

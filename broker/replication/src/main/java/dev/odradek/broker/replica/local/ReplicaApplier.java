@@ -66,7 +66,8 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
     // stalled disk or a leader.
     private final Set<TopicPartition> pendingCreation = new HashSet<>();
     private final MissingLogs missingLogs;
-    // Partitions that are not served because their logs are unavailable. Counted by other threads.
+    // Partitions that are not served because their logs are unavailable. Other threads read the
+    // size of this set.
     private final Set<TopicPartition> offline = ConcurrentHashMap.newKeySet();
 
     /// Supplies the log configuration of a topic.
@@ -123,8 +124,8 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         return image.features().metadataVersionOrMinimum().isDirectoryAssignmentSupported();
     }
 
-    /// Reports the directory of each replica; the controller could not record it before the
-    /// upgrade.
+    /// Reports the log directory of each replica after an upgrade to a metadata version that
+    /// supports directory assignments. The controller could not record them before.
     private void reportDirectories() {
         for (Partition partition : partitions.all()) {
             Uuid directory = logs.directoryIdOf(partition.log());
@@ -168,8 +169,8 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         return topic -> known.computeIfAbsent(topic, t -> configs.of(image, t));
     }
 
-    /// Retries creating the logs that could not be created earlier. Called periodically, between
-    /// two images.
+    /// Retries creating the logs that could not be created earlier. Called periodically, never
+    /// while an image is being applied.
     ///
     /// @param image the latest applied image
     /// @return the partitions that are now served
@@ -232,9 +233,9 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         }
     }
 
-    /// Whether the image predates this broker's current registration. The broker must not assume
-    /// the leaderships in such an image, because the controller revoked them with the registration,
-    /// and its logs may be ahead of that image.
+    /// Whether the image predates this broker's current registration. The broker must not become a
+    /// leader on the basis of such an image, because the controller revoked its leaderships when it
+    /// registered again, and its logs may be ahead of that image.
     private boolean predatesRegistration(ClusterImage image) {
         BrokerRegistration registration = image.broker(brokerId);
         return registration != null && registration.epoch() != brokerEpoch.getAsLong();
@@ -326,8 +327,8 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         }
     }
 
-    /// Reports the replica as lost until it has a log, so that another replica becomes leader and
-    /// commits do not wait for this one.
+    /// Assigns the replica to the lost directory until it has a log, so that another replica
+    /// becomes leader and the high watermark does not wait for this replica.
     private void reportAsLost(TopicPartition id, LocalReplica replica) {
         PartitionRegistration registration = replica.partition();
         if (registration.isr().contains(brokerId) && registration.isr().size() > 1) {
@@ -392,8 +393,9 @@ public final class ReplicaApplier implements MetadataPublisher.Subscriber {
         return partition;
     }
 
-    /// Handles an existing log with a different topic ID. A power failure right after its creation
-    /// leaves an empty log without a topic ID, which is adopted.
+    /// Handles an existing log whose topic ID differs from the one in the metadata. An empty log
+    /// without a topic ID, as left by a power failure right after its creation, is given the topic
+    /// ID and used.
     ///
     /// Any other log belongs to a topic that was deleted and recreated while the node was down, or
     /// never got its ID. As in Kafka, it is marked as stray and not deleted.

@@ -19,15 +19,15 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Fences the whole broker during a stall that cannot be handed over partition by partition: a
-/// stall of the metadata directory, without which the broker does not learn of new leaders, or any
-/// stall below `metadata.version` 3.7-IV2.
+/// Fences the whole broker during a disk stall that [DirectoryHandover] cannot handle partition by
+/// partition. There are two such cases: a stall of the metadata log directory, which keeps the
+/// broker from learning of new leaders, and any stall while `metadata.version` is below 3.7-IV2.
 ///
 /// ```
 ///            stalled for log.dir.failure.timeout.ms, and other brokers can take over
 ///   serving ------------------------------------------------------------------------> fenced
 ///           <------------------------------------------------------------------------
-///            the disk responds, and the broker has read its own fencing
+///            the disk responds, and the broker's metadata shows it as fenced
 /// ```
 ///
 /// While fenced, the broker has no client connections, so it neither acknowledges a late write nor
@@ -43,7 +43,8 @@ public final class SelfFencing {
     private final BrokerLifecycle lifecycle;
     private final Partitions partitions;
     private final Set<Path> causes = new HashSet<>();
-    // Counts the fencings, so that a rejoin scheduled for an earlier one is ignored.
+    // The number of times that the broker has fenced itself. Used to ignore a rejoin that was
+    // scheduled before the latest fencing.
     private int fencings;
 
     public SelfFencing(NodeContext node, BrokerLifecycle lifecycle, Partitions partitions) {
@@ -54,7 +55,8 @@ public final class SelfFencing {
         this.partitions = partitions;
     }
 
-    /// Called for each sample of a stall and at its end, once the broker serves clients.
+    /// Called each time the disk watchdog finds the directory stalled, and once more when the stall
+    /// ends. Not called before the broker serves clients.
     public void onSample(DiskActivity directory) {
         Path path = directory.directory();
         if (directory.stall() == null) {
