@@ -38,15 +38,16 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The `broker` role of a node: the order of its parts, and the steps by which it joins and leaves
-/// the cluster.
+/// The `broker` role of a node. Defines the order of the broker's components (see [NodePart]), and
+/// the steps by which the broker joins and leaves the cluster.
 final class BrokerServer {
     private static final Logger log = LoggerFactory.getLogger(BrokerServer.class);
 
     private static final long CONTROLLED_SHUTDOWN_TIMEOUT_MS = 30_000;
 
-    /// How long clients wait in the backlog of a starting broker before they are disconnected.
-    /// Without a controller quorum, startup never completes, and clients can try other brokers.
+    /// How long connections wait in the accept backlog of a starting broker before they are closed.
+    /// Without a controller quorum, startup never completes, so closing them lets the clients try
+    /// other brokers.
     private static final long BACKLOG_MS = 3_000;
 
     private final NodeContext node;
@@ -81,7 +82,7 @@ final class BrokerServer {
                         authorization::creatable,
                         name -> plugins.assignor(node.config(), name));
 
-        // These parts are dependencies of the others.
+        // These parts are created first, because the others depend on them.
         this.logs = new LogsPart(node, unusable);
         this.membership = new MembershipPart(node, controller, logs.directories());
         this.replication = new ReplicationPart(node, logs, membership);
@@ -96,8 +97,8 @@ final class BrokerServer {
                 NodeParts.of(
                         logs,
                         replication,
-                        shares, // It writes to the share coordinator until it closes.
-                        coordinators, // They load the partitions that replication has applied.
+                        shares, // Writes to the share coordinator, so it closes first.
+                        coordinators, // Load the partitions that replication has applied.
                         membership,
                         io,
                         telemetry,
@@ -125,9 +126,11 @@ final class BrokerServer {
     }
 
     /// Joins the cluster: registers, catches up with the metadata, waits to be unfenced, and then
-    /// serves clients. Until then clients wait in the backlog, because they would otherwise receive
-    /// metadata in which this broker is missing. Completes when clients are served, or
-    /// exceptionally with a [dev.odradek.broker.node.StartFailedException].
+    /// serves clients. Until then, connections wait in the accept backlog, because clients would
+    /// otherwise receive metadata in which this broker is missing.
+    ///
+    /// The future completes when clients are served, or exceptionally with a
+    /// [dev.odradek.broker.node.StartFailedException].
     CompletableFuture<Void> start() {
         BrokerConfig config = node.config();
         long startMs = config.get(NodeSettings.SERVER_MAX_STARTUP_TIME_MS);
@@ -137,7 +140,8 @@ final class BrokerServer {
         BrokerLifecycle lifecycle = membership.lifecycle();
         ClusterMetadata metadata = node.metadata();
         MetadataPublisher publisher = metadata.publisher();
-        // With very many partitions, some leaderships arrive in a later image than the unfencing.
+        // With very many partitions, this broker may become the leader of some of them only in a
+        // later metadata image than the one that unfences it.
         CompletableFuture<Void> isLeading =
                 publisher.whenImageMatches(
                         image -> membership.isUnfenced(image) && replication.allHaveLeaders());
@@ -193,8 +197,8 @@ final class BrokerServer {
         return coordinators.shareStates();
     }
 
-    /// Hands over this broker's leaderships if controlled shutdown is enabled. Completes when the
-    /// node may stop.
+    /// Moves partition leadership to other brokers if controlled shutdown is enabled. The future
+    /// completes when the node may stop.
     CompletableFuture<Void> controlledShutdown() {
         if (!node.config().get(NodeSettings.CONTROLLED_SHUTDOWN_ENABLE)) {
             return CompletableFuture.completedFuture(null);
@@ -208,7 +212,7 @@ final class BrokerServer {
                                         + " shutting down anyway"));
     }
 
-    /// Closes the parts, and then the logs, so that all that the parts wrote is flushed.
+    /// Closes the parts, and then the logs, so that everything that the parts wrote is flushed.
     void close(NodePart.Shutdown shutdown) {
         parts.close(shutdown);
         logs.closeLogs(membership.brokerEpoch());

@@ -116,8 +116,8 @@ final class ControllerServer implements NodePart {
                 node.config().listeners().controllerNames().getFirst());
     }
 
-    /// Wraps the handlers so that this controller immediately detects brokers whose process has
-    /// exited.
+    /// Wraps the request handlers with a [BrokerExitDetector], so that this controller immediately
+    /// detects brokers whose process has exited.
     List<RequestHandler<?, ?>> watchBrokers(List<RequestHandler<?, ?>> handlers, Peers peers) {
         var exitedBrokers =
                 new BrokerExitDetector(
@@ -169,7 +169,8 @@ final class ControllerServer implements NodePart {
                 node.clock());
     }
 
-    /// Closes after the metadata quorum, which calls the controller.
+    /// Must be called after the metadata quorum has closed, because the quorum calls the
+    /// controller.
     @Override
     public void close(Shutdown shutdown) {
         shutdown.step("the controller", queue::close);

@@ -60,8 +60,8 @@ public final class Main {
     /// on macOS.
     private static final long ASSUMED_FILE_LIMIT = 10_240;
 
-    /// Bounds the time for the final log message, because the failed disk may also hold the server
-    /// log.
+    /// The maximum time to spend on the final log message after a storage failure. Logging may
+    /// hang, because the failed disk may also hold the server log.
     private static final long FINAL_LOG_TIMEOUT_MS = 500;
 
     /// The system property with the directory that contains `bin/`. The start script sets it.
@@ -234,8 +234,8 @@ public final class Main {
         }
     }
 
-    /// Returns the configured limit of open segment files. The default leaves enough file
-    /// descriptors for sockets.
+    /// Returns the maximum number of open segment files: the configured value, or a default that
+    /// leaves enough file descriptors for sockets.
     private static int openFilesMax(BrokerConfig config) {
         int configured = config.get(OwnSettings.OPEN_FILES_MAX);
         if (configured > 0) {

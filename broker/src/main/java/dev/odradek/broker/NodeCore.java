@@ -38,7 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Opens the services that all parts of a node use: authentication, the network, the cluster
-/// metadata and the dynamic configs. [Server] closes them, interleaved with the parts.
+/// metadata and the dynamic configs. [Server] closes these services, because their shutdown is
+/// interleaved with that of the [parts][NodePart].
 final class NodeCore {
     private static final Logger log = LoggerFactory.getLogger(Server.class);
     private static final int QUEUE_CAPACITY = 10_000;
@@ -74,8 +75,8 @@ final class NodeCore {
         this.authentication =
                 Authentication.open(
                         config, environment, plugins, clusterId, this::image, dispatcher);
-        // The ports are bound before any log is loaded, so that a port conflict fails immediately.
-        // Clients wait in the backlog from now on.
+        // The ports are bound before any log is loaded, so that a port conflict fails startup
+        // immediately. From now on, connections wait in the accept backlog.
         this.connections =
                 new NodeConnections(
                         config,

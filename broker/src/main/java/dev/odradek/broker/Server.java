@@ -130,7 +130,7 @@ final class Server {
                         dispatch,
                         new ConfigHandlers(node, channels, new JdkLoggerLevels()),
                         authorizer,
-                        core.settings(), // Later parts read the configs of the same image.
+                        core.settings(), // Early, so that later parts see the image's configs.
                         quotas,
                         new ClusterHandlers(node, channels, core.authentication().principals()),
                         new CredentialHandlers(node, channels));
@@ -173,7 +173,8 @@ final class Server {
         if (localBroker == null) {
             return controllers;
         }
-        // Requests to the broker may reach the controller's authorizer.
+        // The broker starts only after the controller's authorizer is ready, because requests to
+        // the broker may reach that authorizer.
         if (controllers.state() == Future.State.SUCCESS) {
             return localBroker.start();
         }
@@ -255,9 +256,11 @@ final class Server {
         return node.listeners().port(listener);
     }
 
-    /// Performs a controlled shutdown: hands over the partition leaderships, which requires a
-    /// controller, and then resigns if this node leads the quorum. Completes when the node may be
-    /// closed. It may be closed sooner, but other nodes then have to detect its absence.
+    /// Performs a controlled shutdown. First moves partition leadership to other brokers, which
+    /// requires a controller, and then resigns if this node leads the metadata quorum.
+    ///
+    /// The future completes when the node may be closed. The node may also be closed sooner, but
+    /// other nodes then have to detect its absence.
     CompletableFuture<Void> controlledShutdown() {
         console.onLeaving();
         CompletableFuture<Void> partitions =
@@ -302,7 +305,8 @@ final class Server {
             controller.close(metadataDisk);
         }
 
-        // This comes after the logs, because an authentication may block on an unresponsive KDC.
+        // Authentication is closed after the logs, because closing it may block on an unresponsive
+        // KDC.
         core.authentication().close();
         plugins.close();
         anyDisk.step("the open files", node.environment().handles()::close);

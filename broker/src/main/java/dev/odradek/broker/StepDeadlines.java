@@ -15,8 +15,8 @@ final class StepDeadlines {
     private static final Logger log = LoggerFactory.getLogger(StepDeadlines.class);
     private static final long NANOS_PER_MS = 1_000_000;
 
-    /// The delay before a warning names the step that startup is waiting for, because the wait may
-    /// be unbounded.
+    /// How long a startup step may wait before a warning is logged that names the step. The warning
+    /// is needed because the step may have no timeout.
     private static final long WARN_AFTER_MS = 10_000;
 
     private final TaskQueue timers;
@@ -45,7 +45,8 @@ final class StepDeadlines {
         return orFail(action, "a majority of the controllers", step, deadline);
     }
 
-    /// Like the overload without `requirement`.
+    /// Like [#orFail(String, CompletableFuture, Deadline)], for a step that waits for something
+    /// other than the controller quorum.
     ///
     /// @param requirement what the step requires, for the log
     <T> CompletableFuture<T> orFail(

@@ -1,7 +1,7 @@
-/// The process, and the order in which its parts start and stop. `Main` starts a node, and
-/// `EmbeddedNode` runs one inside another process. Start with `Server`, which lists the parts of
-/// every node; `BrokerServer` and `ControllerServer` add the parts of each role. Each part
-/// assembles itself in its own package.
+/// The broker process, and the order in which its parts (components that implement `NodePart`)
+/// start and stop. `Main` starts a node, and `EmbeddedNode` runs one inside another process. Start
+/// with `Server`, which lists the parts of every node; `BrokerServer` and `ControllerServer` add
+/// the parts of each role. Each part is wired up in its own package.
 ///
 /// | sub-package | content |
 /// | --- | --- |

@@ -71,7 +71,8 @@ final class BrokerClasses extends ClassLoader {
         return found;
     }
 
-    /// Holds one loader for the life of the JVM, so that later clusters start with warm classes.
+    /// Holds one class loader for the life of the JVM, so that later clusters reuse classes that
+    /// are already loaded and JIT-compiled.
     private static final class LoaderHolder {
         static final ClassLoader LOADER = find();
 

@@ -47,8 +47,8 @@ record ClusterPlan(int nodes, Map<String, String> properties, Storage storage) {
         Map<String, String> values = new TreeMap<>();
         String replicas = Integer.toString(nodes);
         String minIsr = Integer.toString(nodes / 2 + 1);
-        // One partition per internal topic, because a test has few groups and waits for the first
-        // one.
+        // Use one partition per internal topic. A test has few groups, and its first group has to
+        // wait until all partitions are created and loaded.
         values.put("offsets.topic.num.partitions", "1");
         values.put("offsets.topic.replication.factor", replicas);
         values.put("transaction.state.log.num.partitions", "1");
@@ -62,7 +62,8 @@ record ClusterPlan(int nodes, Map<String, String> properties, Storage storage) {
         values.put("group.initial.rebalance.delay.ms", "0");
         // The data does not outlive the test, so it need not survive a power failure.
         values.put("odradek.flush.window.ms", "0");
-        // When a test advances the clock, clients stay connected and no request is logged as slow.
+        // Disable the idle timeout and the slow request log, so that advancing the clock in a test
+        // neither disconnects clients nor logs requests as slow.
         values.put("connections.max.idle.ms", "-1");
         values.put("odradek.slow.request.ms", "0");
         values.putAll(properties);

@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// A temporary directory for the data of one cluster, deleted when it is closed. Directories left
-/// by killed processes are deleted by the next process that creates one beside them; a file lock
-/// marks those still in use.
+/// by killed processes are deleted by the next process that creates a directory in the same parent.
+/// A file lock marks the directories that are still in use.
 final class DataFolder implements AutoCloseable {
     private static final String PREFIX = "odradek-test-";
 
-    /// Marks the directories of this process. Their lock files must not be probed: closing any
-    /// descriptor of a file releases all POSIX locks that the process holds on it.
+    /// The name prefix of this process's directories. Their lock files must not be probed, because
+    /// closing any descriptor of a file releases all POSIX locks that the process holds on it.
     private static final String OWN_PREFIX = PREFIX + ProcessHandle.current().pid() + "-";
 
     private static final String LOCK = "in-use";
@@ -30,7 +30,8 @@ final class DataFolder implements AutoCloseable {
     /// may fill.
     private static final long MEMORY_BYTES_MIN = 1L << 30;
 
-    /// A younger directory may be about to be locked by its creator.
+    /// The minimum age at which an unlocked directory counts as abandoned. A younger directory may
+    /// be about to be locked by its creator.
     private static final long ABANDONED_AFTER_MS = 60_000;
 
     private final Path path;
@@ -84,7 +85,8 @@ final class DataFolder implements AutoCloseable {
         }
     }
 
-    /// A directory that cannot be inspected belongs to another user or is being deleted.
+    /// Whether a directory is unlocked and was last modified no later than `untilMs`. Returns false
+    /// if it cannot be inspected, because it then belongs to another user or is being deleted.
     private static boolean isAbandoned(Path directory, long untilMs) {
         try (FileChannel channel =
                         FileChannel.open(directory.resolve(LOCK), StandardOpenOption.WRITE);

@@ -20,8 +20,8 @@ import org.junit.platform.commons.support.AnnotationSupport;
 /// Implements [WithOdradek]. Supports JUnit 5.9 and later, and therefore calls APIs that are
 /// deprecated in JUnit 6.
 ///
-/// A context's store closes its values when the class or test ends, and makes an outer class's
-/// values visible to nested classes.
+/// Clusters are kept in the store of JUnit's extension context. The store closes them when the test
+/// class or method ends, and makes the cluster of an outer class visible to nested classes.
 @SuppressWarnings("deprecation")
 final class OdradekExtension
         implements BeforeAllCallback,
@@ -61,8 +61,8 @@ final class OdradekExtension
         }
     }
 
-    /// With one instance per class, this is called before [#beforeAll], and Spring creates its
-    /// context in between.
+    /// Starts the cluster before the test instance is created. With the `PER_CLASS` test instance
+    /// lifecycle, [#beforeAll] would be too late, because Spring creates its context before that.
     @Override
     public void preConstructTestInstance(
             TestInstanceFactoryContext factoryContext, ExtensionContext context) {

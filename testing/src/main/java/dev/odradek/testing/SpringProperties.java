@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Points Spring at the broker through system properties: Spring Boot's client setting, and the one
-/// that `@EmbeddedKafka` sets. Closing restores the previous values.
+/// Points Spring at the broker by setting two system properties: Spring Boot's bootstrap servers,
+/// and the broker list that `@EmbeddedKafka` would set. Closing restores the previous values.
 final class SpringProperties implements AutoCloseable {
     static final List<String> NAMES =
             List.of("spring.kafka.bootstrap-servers", "spring.embedded.kafka.brokers");
@@ -26,7 +26,8 @@ final class SpringProperties implements AutoCloseable {
     @Override
     public void close() {
         for (String name : NAMES) {
-            // With concurrent tests, the property belongs to the one that started last.
+            // With concurrent tests, the test that started last owns the property, so restore it
+            // only if it still has this test's value.
             if (servers.equals(System.getProperty(name))) {
                 String old = before.get(name);
                 if (old == null) {

@@ -226,9 +226,10 @@ public final class TestCluster implements AutoCloseable {
         host.advance(duration);
     }
 
-    /// Stops a node with a controlled shutdown. The other nodes take over its leaderships.
+    /// Stops a node with a controlled shutdown. The other nodes become the leaders of its
+    /// partitions.
     ///
-    /// @param nodeId starting at 1
+    /// @param nodeId the node ID, starting at 1
     public synchronized void stopNode(int nodeId) {
         HostedNode node = running.get(nodeId);
         if (node == null) {

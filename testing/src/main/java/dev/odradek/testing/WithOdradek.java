@@ -30,8 +30,8 @@ public @interface WithOdradek {
 
     Storage storage() default Storage.MEMORY;
 
-    /// Whether to share one cluster with all other tests in this run that also set this and have
-    /// the same nodes, properties and storage. The topics and groups of those tests are then
+    /// Whether to share one cluster with all other tests in this run that also set `shared` and
+    /// have the same nodes, properties and storage. The topics and groups of those tests are then
     /// visible too.
     boolean shared() default false;
 }

@@ -28,7 +28,7 @@ final class DirectoryIds {
         }
     }
 
-    /// Returns such an ID from a cryptographically strong source.
+    /// Like [#random(RandomGenerator)], with a cryptographically strong source.
     static Uuid random() {
         return random(new SecureRandom());
     }

@@ -18,8 +18,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
-/// The feature levels and the tiered topics in a node's local copy of the metadata log. Much
-/// cheaper to build than a metadata image, because most records are skipped after their header.
+/// The feature levels, and the topics with tiered storage enabled, in a node's local copy of the
+/// metadata log. Much cheaper to build than a metadata image, because most records are skipped
+/// after their header.
 final class MetadataOutline implements RecordSerde.Filter {
     private final Map<String, Short> features = new LinkedHashMap<>();
     private final Set<String> tieredTopics = new HashSet<>();
@@ -54,7 +55,8 @@ final class MetadataOutline implements RecordSerde.Filter {
                     TopicRecord.API_KEY,
                     RemoveTopicRecord.API_KEY ->
                     true;
-            // One record of each type and version shows whether this release can parse them.
+            // Parse only the first record of each other type and version, to verify that this
+            // release can read that schema.
             default -> parsedSchemas.add(type << Short.SIZE | version);
         };
     }

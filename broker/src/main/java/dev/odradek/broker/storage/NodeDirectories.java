@@ -89,7 +89,7 @@ public record NodeDirectories(
         return null;
     }
 
-    /// Returns the [#clusterId()] of opened directories, which always have one.
+    /// Returns the [#clusterId()], which is never null for an instance from [#open].
     public String requireClusterId() {
         String id = clusterId();
         if (id == null) {
@@ -98,7 +98,8 @@ public record NodeDirectories(
         return id;
     }
 
-    /// Returns the ID of an opened directory.
+    /// Returns the directory ID of a usable directory, which is never null for an instance from
+    /// [#open].
     public Uuid requireId(Path directory) {
         MetaProperties properties = formatted.get(directory);
         if (properties == null || properties.directoryId() == null) {
@@ -231,8 +232,9 @@ public record NodeDirectories(
         return complete;
     }
 
-    /// Never suggests `--standalone` or a new cluster ID to a node that has other nodes configured:
-    /// it would form a cluster of its own.
+    /// Returns the error message for an unformatted directory, including the command that formats
+    /// it. If other nodes are configured, the command contains neither `--standalone` nor a new
+    /// cluster ID, because the node would then form a cluster of its own.
     private String notFormattedMessage(BrokerConfig config, String formatCommand) {
         String clusterId = clusterId();
         boolean isNewSingleNode =

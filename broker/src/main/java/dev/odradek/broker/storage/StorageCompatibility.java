@@ -24,8 +24,11 @@ public final class StorageCompatibility {
 
     private StorageCompatibility() {}
 
-    /// @param soleVoter whether this node is the only voter. Otherwise its copy of the metadata may
-    ///   be outdated, and the controller checks the feature levels at registration
+    /// Checks that this release supports the node's metadata and logs.
+    ///
+    /// @param soleVoter whether this node is the only voter. If it is not, its copy of the metadata
+    ///   may be outdated, so the feature levels are left to the controller to check at
+    ///   registration.
     /// @throws StorageException if the node must not start
     /// @throws dev.odradek.raft.store.MetadataFileException if the metadata log cannot be read
     public static void check(BrokerConfig config, MetadataStore store, boolean soleVoter)
@@ -81,7 +84,8 @@ public final class StorageCompatibility {
         if (!outline.tieredTopics().isEmpty()) {
             tiered = outline.tieredTopics()::contains;
         } else if (outline.features().isEmpty() && hasRemoteIndexCache(disk, config)) {
-            // The metadata directory is new, so the topic configs are not known yet.
+            // The metadata directory is new, so the topic configs are not known yet. Assume that
+            // any topic may use tiered storage.
             tiered = _ -> true;
         } else {
             return;

@@ -126,8 +126,8 @@ public final class StorageFormat {
         return true;
     }
 
-    /// Rejects a directory with data whose `meta.properties` was lost. The leftovers of an
-    /// interrupted format are allowed.
+    /// Rejects a directory that contains data but no `meta.properties`, because that file must have
+    /// been lost. The leftovers of an interrupted format are allowed.
     private void requireEmpty(Path directory) throws IOException {
         if (!disk.exists(directory)) {
             return;

@@ -61,7 +61,8 @@ public final class TrainingRun {
         return new ProcessBuilder(line).inheritIO().start().waitFor();
     }
 
-    /// Reserves all ports at the same time, because a released port may be assigned again.
+    /// Returns three free ports. All three are bound at the same time, because the OS may assign a
+    /// released port again.
     private static List<Integer> freePorts() throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (var first = new ServerSocket(0, 1, loopback);

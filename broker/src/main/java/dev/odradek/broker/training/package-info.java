@@ -1,6 +1,7 @@
-/// A short run of a node, once after the build: startup, the requests that standard clients send,
-/// and shutdown. The JVM records what it loaded, linked and compiled in its ahead-of-time cache,
-/// from which later nodes start. Nothing in this package runs in a production node.
+/// The training run: a short run of a node, performed once after the build. It covers startup, the
+/// requests that standard clients send, and shutdown. The JVM records what it loaded, linked and
+/// compiled in its ahead-of-time (AOT) cache, which speeds up the startup of later nodes. Nothing
+/// in this package runs in a production node.
 ///
 /// Files: only the given directory, which is used as a node's data directory.
 ///

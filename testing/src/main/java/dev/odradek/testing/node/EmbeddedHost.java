@@ -41,7 +41,8 @@ public final class EmbeddedHost implements BrokerHost {
     private static final Logger log = LoggerFactory.getLogger(EmbeddedHost.class);
     private static final BugLog bugs = new BugLog(log);
 
-    /// A queue that stays busy for longer has hit a bug. Its due timers still run later.
+    /// How long [#advance] waits for the task queues to run their due timers. Only a bug keeps a
+    /// queue busy for longer, and its due timers then still run later.
     private static final long WAKE_TIMEOUT_MS = 10_000;
 
     private final OffsetClock clock = new OffsetClock();

@@ -24,7 +24,8 @@ final class WakeableTasks implements Tasks {
                 queues.stream().map(WakeableTasks::wake).toArray(CompletableFuture[]::new));
     }
 
-    /// A queue runs its due timers before its next task.
+    /// Wakes a queue by submitting a task to it. A queue runs its due timers before its next task,
+    /// so the future completes after those timers have run.
     private static CompletableFuture<Void> wake(TaskQueue queue) {
         var awake = new CompletableFuture<Void>();
         if (!queue.offer(() -> awake.complete(null))) {

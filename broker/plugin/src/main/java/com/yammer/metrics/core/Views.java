@@ -8,9 +8,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
-/// Read-only views of the node's metrics, as instances of the Yammer classes that Apache Kafka's
-/// broker uses. They record nothing themselves. They are in the library's package because its
-/// classes can be extended only there.
+/// Read-only views of the node's metrics, as instances of the Yammer Metrics classes that Apache
+/// Kafka's broker uses. The views record nothing themselves. This class is in the Yammer package
+/// because those classes can be extended only from within it.
 ///
 /// JMX already has the node's metrics, so the views are hidden from the library's [JmxReporter].
 ///

@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /// Adapts plug-ins to the node's interfaces. The only implementation links against Kafka's
-/// interfaces and is loaded by another class loader, which is why this interface is public.
+/// interfaces, so it is loaded by [PluginLoader]. This interface is public so that a class from
+/// that loader can implement it.
 public interface Adapters extends AutoCloseable {
     /// @param settings the properties file's settings, which are passed to the plug-in
     TopicPolicy topicPolicy(PluginClass pluginClass, Map<String, String> settings);

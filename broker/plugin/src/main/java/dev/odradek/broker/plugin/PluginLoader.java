@@ -25,7 +25,8 @@ final class PluginLoader extends URLClassLoader {
         registerAsParallelCapable();
     }
 
-    /// The directory with Apache Kafka's jars, set by the start script.
+    /// The system property that names the directory with Apache Kafka's jars. The start script sets
+    /// it.
     private static final String KAFKA_PROPERTY = "odradek.kafka.jars";
 
     private static final String KAFKA_PACKAGE = "dev.odradek.broker.plugin.kafka.";
@@ -35,9 +36,9 @@ final class PluginLoader extends URLClassLoader {
             ", which have not been downloaded yet: run bin/kafka-topics.sh --version once, then"
                     + " restart";
 
-    /// The packages that plug-ins share with the node: the interfaces between them and the
-    /// persistent maps that those use, logging, and compression, whose native libraries a process
-    /// can load only once.
+    /// The packages that plug-ins share with the node: Odradek's own interfaces, the persistent
+    /// collections that those interfaces use, logging, and compression. Compression is shared
+    /// because a process can load each native library only once.
     private static final List<String> SHARED_PACKAGES =
             List.of(
                     "dev.odradek.",
@@ -47,8 +48,9 @@ final class PluginLoader extends URLClassLoader {
                     "net.jpountz.",
                     "org.xerial.snappy.");
 
-    /// The packages of the metrics registry that agents for Apache Kafka's broker read. The JVM
-    /// loads agents with the node's class loader, so they look for the registry on the class path.
+    /// The packages of Kafka's metrics registry, which Java agents written for Apache Kafka's
+    /// broker read. The JVM loads agents with the node's class loader, so an agent looks for the
+    /// registry on the class path, and plug-ins must use that same copy.
     private static final List<String> AGENT_PACKAGES =
             List.of("com.yammer.metrics.", "org.apache.kafka.server.metrics.");
 
@@ -96,9 +98,10 @@ final class PluginLoader extends URLClassLoader {
         return new PluginLoader(locations);
     }
 
-    /// Returns the jar or directory that contains this class. The code source is only a fallback
-    /// for a class without its own file, as in the test broker, because with an AOT cache it names
-    /// the location where the cache was built.
+    /// Returns the jar or directory that contains this class. The location is derived from the URL
+    /// of the class file, because with an AOT cache the code source names the location where the
+    /// cache was built. The code source is used only if the class file is not available as a
+    /// resource, as in the test broker.
     private static URI ownLocation() {
         String file = PluginLoader.class.getName().replace('.', '/') + ".class";
         URL found = NODE.getResource(file);

@@ -33,8 +33,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Loads and owns the plug-ins of a node. A class that cannot serve the purpose of its setting
-/// causes an [dev.odradek.broker.config.setting.InvalidSettingException] with a one-line message.
+/// Loads and owns the plug-ins of a node. If a class cannot be used for the setting that names it,
+/// the methods throw an [dev.odradek.broker.config.setting.InvalidSettingException] with a one-line
+/// message.
 public final class Plugins implements SecurityPlugins, AutoCloseable {
     private @Nullable PluginLoader loader;
     private @Nullable Adapters adapters;
@@ -160,7 +161,7 @@ public final class Plugins implements SecurityPlugins, AutoCloseable {
     }
 
     /// Exposes the node's metrics to the plug-ins of `metric.reporters` and
-    /// `kafka.metrics.reporters`, including those added dynamically later, and to agents.
+    /// `kafka.metrics.reporters`, including those added dynamically later, and to Java agents.
     public void report(ReportedNode node, BrokerConfig config) {
         synchronized (this) {
             reported = node;

@@ -12,8 +12,8 @@ public interface ReporterPlugins {
     ///   used
     void start(BrokerConfig config);
 
-    /// Creates and closes reporters to match a dynamic config update, asynchronously on their own
-    /// thread.
+    /// Creates and closes reporters to match a dynamic config update. The work runs asynchronously
+    /// on the reporters' thread.
     void reconfigure(BrokerConfig changed);
 
     /// Returns the reporters that receive client metrics, or null if there are none.

@@ -135,7 +135,8 @@ public final class Pem {
             EncryptedPrivateKeyInfo info, Password password, Setting<?> passwordSetting)
             throws GeneralSecurityException {
         AlgorithmParameters parameters = info.getAlgParameters();
-        // For version 2, the string form of the parameters is the JDK's cipher name.
+        // For PKCS #5 version 2 (PBES2), the string form of the parameters is the JDK's cipher
+        // name.
         String algorithm =
                 parameters != null && info.getAlgName().equals(PBES2)
                         ? parameters.toString()

@@ -18,8 +18,9 @@ import org.apache.kafka.coordinator.group.api.assignor.MemberSubscription;
 import org.apache.kafka.coordinator.group.api.assignor.SubscribedTopicDescriber;
 import org.apache.kafka.coordinator.group.api.assignor.SubscriptionType;
 
-/// Assigns the partitions of consumer groups with a custom assignor. If it fails, members keep
-/// their current assignment until the group changes again, whereas Kafka fails them with an error.
+/// Assigns the partitions of consumer groups with a custom assignor. If the assignor fails, members
+/// keep their current assignment until the group changes again. Kafka returns an error to the
+/// members instead.
 final class KafkaAssignor implements Assignor {
     private final Plugin<ConsumerGroupPartitionAssignor> assignor;
     private final String name;

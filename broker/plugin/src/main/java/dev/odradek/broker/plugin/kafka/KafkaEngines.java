@@ -13,9 +13,9 @@ import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.network.ConnectionMode;
 import org.apache.kafka.common.security.ssl.SslFactory;
 
-/// Creates a listener's SSL engines with a custom SslEngineFactory, through Kafka's SslFactory,
-/// which creates one factory per direction and validates new certificates. Source: Kafka 4.3.1
-/// SslChannelBuilder.
+/// Creates a listener's SSL engines with a custom SslEngineFactory. This goes through Kafka's
+/// SslFactory, which also validates new certificates. There is one factory for accepted connections
+/// and one for outgoing connections. Source: Kafka 4.3.1 SslChannelBuilder.
 final class KafkaEngines implements TlsEnginePlugin, AutoCloseable {
     private final TlsSettings settings;
     private final TlsPrincipalResolver names;

@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
 record KafkaPrincipals(Plugin<KafkaPrincipalBuilder> plugin, SecurityProtocol protocol)
         implements PrincipalBuilder {
 
-    /// Rejects a class that was written before principals were forwarded to controllers, as Kafka
-    /// does.
+    /// Rejects a principal builder that does not implement `serialize` and `deserialize`, as Kafka
+    /// does. Older builders lack these methods, which are needed to forward principals to
+    /// controllers.
     static void check(PluginClass pluginClass, Class<?> type) {
         for (String method : new String[] {"serialize", "deserialize"}) {
             boolean isImplemented =

@@ -18,8 +18,9 @@ import org.apache.kafka.server.telemetry.ClientTelemetryExporterProvider;
 import org.apache.kafka.server.telemetry.ClientTelemetryPayload;
 import org.jspecify.annotations.Nullable;
 
-/// Passes client metrics to the metrics reporters that receive them, starting with those that
-/// implement the older interface. Source: Kafka 4.3.1 ClientTelemetryExporterPlugin.
+/// Passes client metrics (KIP-714) to the metrics reporters that receive them. Reporters that
+/// implement the older `ClientTelemetry` interface are called before those that implement
+/// `ClientTelemetryExporterProvider`. Source: Kafka 4.3.1 ClientTelemetryExporterPlugin.
 final class KafkaReceivers implements ReceiverPlugins {
     private final BrokerConfig config;
     private final List<Receiver> receivers;

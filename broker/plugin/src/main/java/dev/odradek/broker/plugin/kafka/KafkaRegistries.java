@@ -24,12 +24,14 @@ import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.slf4j.LoggerFactory;
 
 /// Exposes the node's metrics in the two registries of Apache Kafka's broker, where reporters look
-/// for them. As in Kafka, an MBean with a `name` key belongs to the Yammer registry, and one
-/// without to the Kafka client registry, which has one metric per attribute.
+/// for them. As in Kafka, a metric whose MBean has a `name` key belongs to the Yammer registry. Any
+/// other MBean belongs to the Kafka client registry (`org.apache.kafka.common.metrics.Metrics`),
+/// which has one metric per MBean attribute.
 ///
 /// Values are computed when they are read. Added and removed metrics are detected by [#refresh].
 ///
-/// Threads: one at a time; values may be read by any thread.
+/// Not thread-safe: only one thread at a time may call its methods. Metric values may be read by
+/// any thread.
 final class KafkaRegistries {
     /// Marks the metrics that this class has added to the Kafka client registry.
     static final MetricConfig EXPOSED = new MetricConfig();
@@ -60,7 +62,8 @@ final class KafkaRegistries {
         this.attributes = attributes;
     }
 
-    /// An exposed metric of the node. The node may supply a new instance on each refresh.
+    /// A metric of the node that has been added to one of Kafka's registries. The node may supply a
+    /// new [Metric] instance for it on each refresh.
     private static final class ExposedMetric implements Views.Source {
         private volatile Metric latest;
         private Runnable removal = () -> {};
@@ -107,7 +110,8 @@ final class KafkaRegistries {
         exposed.values().forEach(this::removeUnseen);
     }
 
-    /// Whether Kafka registers this MBean directly, without a metric.
+    /// Whether Kafka registers this MBean directly with JMX, so that it is in neither metrics
+    /// registry.
     private static boolean isPlainMBean(MetricName kind) {
         return kind.type().equals("app-info") && kind.keys().contains("id");
     }

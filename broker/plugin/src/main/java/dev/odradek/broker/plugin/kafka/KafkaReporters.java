@@ -27,13 +27,13 @@ import org.slf4j.LoggerFactory;
 
 /// Runs the plug-ins of `metric.reporters` and `kafka.metrics.reporters`.
 ///
-/// Threads: a dedicated worker, so that a plug-in may block.
+/// After startup, the plug-ins are called on a dedicated worker thread, so they may block.
 final class KafkaReporters implements ReporterPlugins, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(KafkaReporters.class);
     private static final String CONTEXT_PREFIX = "metrics.context.";
 
-    /// The delay after a scan for new metrics is this multiple of the scan's duration, within
-    /// bounds.
+    /// The delay between scans for new metrics, as a multiple of the last scan's duration. The
+    /// result is clamped between [#DELAY_MS_MIN] and [#DELAY_MS_MAX].
     private static final int DELAY_FACTOR = 50;
 
     private static final long DELAY_MS_MIN = 1_000;
@@ -44,7 +44,8 @@ final class KafkaReporters implements ReporterPlugins, AutoCloseable {
     private final KafkaRegistries registries;
     private final WorkerPool worker;
 
-    /// By class name. Owned by the worker once the node is running.
+    /// The reporters by class name. Once the node is running, only the worker thread modifies this
+    /// map.
     private final Map<String, Reporter> reporters = new LinkedHashMap<>();
 
     private boolean isStarted;

@@ -136,7 +136,8 @@ final class KafkaSasl implements CustomSasl, AutoCloseable {
             String service = PROTOCOL;
             String name = host;
             if (parts.isKerberos()) {
-                // Clients hold tickets for this node's own principal.
+                // Use the service and host of this node's own Kerberos principal, because the
+                // clients' tickets are issued for that principal.
                 KerberosName own = KerberosName.parse(parts.principal());
                 service = own.serviceName();
                 name = own.hostName();

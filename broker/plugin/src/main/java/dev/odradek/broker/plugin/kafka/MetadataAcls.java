@@ -26,7 +26,8 @@ import org.apache.kafka.server.authorizer.AclDeleteResult.AclBindingDeleteResult
 import org.apache.kafka.server.authorizer.Authorizer;
 
 /// Supplies the ACLs to an authorizer that stores them in the cluster metadata, such as a subclass
-/// of Kafka's StandardAuthorizer, and applies its changes. Source: Kafka 4.3.1 AclPublisher.
+/// of Kafka's StandardAuthorizer. Also writes the ACL changes that the authorizer requests to the
+/// metadata. Source: Kafka 4.3.1 AclPublisher.
 final class MetadataAcls {
     private final Plugin<Authorizer> plugin;
     private boolean isLoaded;
@@ -64,8 +65,8 @@ final class MetadataAcls {
         return true;
     }
 
-    /// Adds denials first and removes them last, so that no intermediate state allows more than the
-    /// states before and after.
+    /// Applies an ACL change. DENY entries are added first and removed last, so that no
+    /// intermediate state allows more than the states before and after the change.
     private static boolean change(ClusterMetadataAuthorizer authorizer, ImageDelta delta) {
         Map<Uuid, AclEntry> before = delta.before().acls();
         for (boolean denials : new boolean[] {true, false}) {

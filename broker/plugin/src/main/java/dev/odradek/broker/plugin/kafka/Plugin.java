@@ -14,11 +14,11 @@ import org.apache.kafka.common.Reconfigurable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// An instance of a plug-in class. Every call to it runs with the plug-in class loader as the
-/// thread's context class loader, because Kafka's clients and many other libraries that it may use
-/// look for classes there.
+/// An instance of a plug-in class. Every call to the instance runs with the plug-in class loader as
+/// the thread's context class loader. A plug-in may use Kafka's clients or other libraries, and
+/// many of them load classes through the context class loader.
 ///
-/// @param <T> the Kafka interface that it implements
+/// @param <T> the Kafka interface that the plug-in implements
 final class Plugin<T> implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Plugin.class);
     private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
@@ -164,11 +164,11 @@ final class Plugin<T> implements AutoCloseable {
         }
     }
 
-    /// Logs a failure of the plug-in and its consequence on one line. Repeated failures are
-    /// rate-limited.
+    /// Logs a failure of the plug-in and its consequence on one line: `<plug-in> failed during
+    /// <operation>, so <effect>`. Repeated failures are rate-limited.
     ///
-    /// @param operation the operation that failed; completes "failed during"
-    /// @param effect the consequence; completes "so"
+    /// @param operation the operation that failed
+    /// @param effect the consequence of the failure
     void logFailure(String operation, String effect, Throwable thrown) {
         String prefix = pluginClass + " failed during " + operation;
         failures.error(

@@ -31,7 +31,8 @@ final class PluginMetricsRegistry implements AutoCloseable {
                     false,
                     new KafkaMetricsContext("kafka.server"));
 
-    /// Skips the node's own metrics, which JMX already has.
+    /// A JMX reporter that registers only the metrics of plug-ins. It skips the node's own metrics,
+    /// because JMX already has them.
     private static final class PluginBeans extends JmxReporter {
         @Override
         public void metricChange(KafkaMetric metric) {

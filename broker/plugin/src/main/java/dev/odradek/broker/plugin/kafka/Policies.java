@@ -60,8 +60,9 @@ final class Policies {
         };
     }
 
-    /// Returns the policy's own error message. If the policy fails unexpectedly, the cause is only
-    /// logged.
+    /// Runs a policy and returns its error for the client, or NONE if it accepts the request. If
+    /// the policy fails unexpectedly, the cause is logged and the client gets UNKNOWN_SERVER_ERROR
+    /// without details.
     private static <T> ApiError evaluate(Plugin<T> policy, Consumer<T> validation) {
         try {
             var _ =

@@ -15,9 +15,10 @@ import org.apache.kafka.server.telemetry.ClientTelemetryExporterProvider;
 import org.apache.kafka.server.telemetry.ClientTelemetryReceiver;
 import org.jspecify.annotations.Nullable;
 
-/// Wraps a plug-in of `metric.reporters` for Kafka's registry. Once it has started, its exceptions
-/// are logged on one line and not propagated. Source: Kafka 4.3.1 DynamicMetricReporterState.
-@SuppressWarnings("removal") // Kafka still supports the older interface.
+/// Wraps a plug-in of `metric.reporters` for Kafka's registry. Once the plug-in has started, its
+/// exceptions are logged on one line and not propagated. Source: Kafka 4.3.1
+/// DynamicMetricReporterState.
+@SuppressWarnings("removal") // Kafka still supports the deprecated ClientTelemetry interface.
 final class Reporter implements MetricsReporter {
     private final Plugin<MetricsReporter> plugin;
     private final MetricsContext context;

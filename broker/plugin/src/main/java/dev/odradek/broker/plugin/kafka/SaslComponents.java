@@ -102,8 +102,9 @@ record SaslComponents(
         }
     }
 
-    /// Kafka's classes look for these settings only without the mechanism's prefix, and would
-    /// silently skip a validator that is configured with it.
+    /// Copies the mechanism-prefixed values of some OAUTHBEARER settings to their unprefixed names.
+    /// Kafka's classes read only the unprefixed names, so they would silently skip a validator that
+    /// is configured with the prefix.
     private static void dropOAuthPrefix(Map<String, Object> configs) {
         for (String setting :
                 List.of(
@@ -167,7 +168,7 @@ record SaslComponents(
     private static Class<?> serverHandler(String mechanism) {
         return switch (mechanism) {
             case PLAIN -> PlainServerCallbackHandler.class;
-            // Unlike Kafka's default, which accepts unsigned tokens.
+            // This differs from Kafka's default handler, which accepts unsigned tokens.
             case OAUTHBEARER -> OAuthBearerValidatorCallbackHandler.class;
             case "SCRAM-SHA-256", "SCRAM-SHA-512" ->
                     throw new IllegalArgumentException(

@@ -13,7 +13,8 @@ import org.apache.logging.log4j.status.StatusListener;
 final class Log4jStatusErrors implements StatusListener {
     private static final int LINES_MAX = 5;
 
-    /// Parsers print file positions on separate lines, which are joined here.
+    /// Matches runs of whitespace, so that a message can be put on one line. Configuration parsers
+    /// print file positions on separate lines.
     private static final Pattern WHITESPACE = Pattern.compile("\\s+");
 
     private final Set<String> lines = new LinkedHashSet<>();

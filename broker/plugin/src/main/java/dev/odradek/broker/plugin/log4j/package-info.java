@@ -2,9 +2,10 @@
 /// [dev.odradek.broker.plugin.PluginLoader] loads this package, together with the jars of Kafka's
 /// tools; it is invisible to all other code.
 ///
-/// Files: those that the configuration names.
+/// Files: the log files that the log4j configuration names.
 ///
-/// Threads: any; a monitored configuration uses one of log4j's threads.
+/// Threads: any. If the configuration file is monitored for changes, it is reloaded on one of
+/// log4j's threads.
 @NullMarked
 package dev.odradek.broker.plugin.log4j;
 

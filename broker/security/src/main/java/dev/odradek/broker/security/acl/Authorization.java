@@ -20,9 +20,9 @@ import java.util.function.Supplier;
 
 /// Applies the authorizer of a node to the requests of its clients.
 ///
-/// A custom authorizer may block, so event loops call the methods that query it only through
-/// [#run]. Methods that return permissions throw [Authorizer.AuthorizerFailedException] if it
-/// fails.
+/// A custom authorizer may block, so an event loop must use [#run] to call any method that queries
+/// the authorizer. Methods that return permissions throw [Authorizer.AuthorizerFailedException] if
+/// the authorizer fails.
 public sealed interface Authorization permits EnforcedAuthorization, NoAuthorization {
     /// For a node without an authorizer: allows everything, wraps no handler and loads no rules.
     Authorization NONE = new NoAuthorization();
@@ -40,8 +40,8 @@ public sealed interface Authorization permits EnforcedAuthorization, NoAuthoriza
     /// Enforces the decisions of custom authorizers, which may block.
     ///
     /// @param authorizers the authorizer for the listeners of each role
-    /// @param workers the threads that call it: a pool for each role, so that clients of the broker
-    ///   never delay the controller
+    /// @param workers the threads that call the authorizers. Each role has its own pool, so that
+    ///   clients of the broker never delay the controller.
     /// @param createsTopics whether topics are created on first use (`auto.create.topics.enable`)
     static Authorization custom(
             Function<ListenerRole, Authorizer> authorizers,
@@ -54,7 +54,8 @@ public sealed interface Authorization permits EnforcedAuthorization, NoAuthoriza
     /// Whether the node has an authorizer. Permission checks do not need to test this.
     boolean isEnabled();
 
-    /// Returns handlers that check the rules of their API before they call the given ones.
+    /// Wraps each handler so that the authorization rules of its API are checked before it is
+    /// called.
     ///
     /// @throws IllegalStateException if the rules do not cover the API of a handler
     List<RequestHandler<?, ?>> guard(List<RequestHandler<?, ?>> handlers);
@@ -72,8 +73,8 @@ public sealed interface Authorization permits EnforcedAuthorization, NoAuthoriza
     <Q extends Message, R extends Message> AuthorizationResult<R> check(
             ListenerRole role, Api<Q, R> api, RequestContext context, Q message);
 
-    /// Returns the function that gives each Fetch, ShareFetch or ShareAcknowledge request its
-    /// permissions to read partitions.
+    /// Returns a function that creates the [FetchAuthorization] of a Fetch, ShareFetch or
+    /// ShareAcknowledge request, which decides which partitions the request may read.
     <Q extends Message, R extends Message>
             BiFunction<RequestContext, Q, FetchAuthorization> fetchPermissions(Api<Q, R> api);
 
@@ -93,8 +94,8 @@ public sealed interface Authorization permits EnforcedAuthorization, NoAuthoriza
     /// Whether an HTTP client may apply an operation to any resource of a type.
     boolean allowsAny(RequestContext context, AclOperation operation, ResourceType resource);
 
-    /// Returns the elements on whose resource an HTTP client may perform the operation, in their
-    /// original order.
+    /// Filters `elements` to those that an HTTP client may perform the operation on, keeping their
+    /// order. `name` returns the resource name of an element.
     <T> List<T> filter(
             RequestContext context,
             AclOperation operation,

@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Runs calls to an authorizer that may block on worker threads. The requests of a connection are
+/// Uses worker threads to call an authorizer that may block. The requests of a connection are
 /// authorized one at a time, so that records are appended in the order of their arrival.
 final class BlockingAuthorizerQueue {
     private final WorkerPool workers;

@@ -18,9 +18,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A request that is being checked against the [Rules]. Rules use it to query the client's
-/// permissions and to reject all or part of the request. The remainder goes to the handler, whose
-/// response is completed here.
+/// A request that is being checked against the [Rules]. Rules use this class to query the client's
+/// permissions and to reject all or part of the request. The authorized part goes to the handler,
+/// and [#complete] then adds the errors of the rejected part to the handler's response.
 ///
 /// @param <Q> the request type
 /// @param <R> the response type
@@ -185,10 +185,12 @@ final class CheckedRequest<Q extends Message, R extends Message> implements Auth
         return version >= idsSince ? topicName(id) : name;
     }
 
-    /// Returns the name of the topic with this ID, or null if the ID is unknown. An unknown ID
-    /// cannot be authorized. Handlers on a broker keep it unknown with
-    /// [dev.odradek.broker.dispatch.RequestContext#mayResolve]; a rule for any other destination
-    /// must remove it from the request.
+    /// Returns the name of the topic with this ID, or null if the ID is unknown.
+    ///
+    /// An unknown ID cannot be authorized, so it must not be resolved later, when the topic may
+    /// have appeared. Handlers on a broker ensure this with
+    /// [dev.odradek.broker.dispatch.RequestContext#mayResolve]. If the request is handled anywhere
+    /// else, the rule must remove the ID from the request.
     @Nullable String topicName(Uuid id) {
         TopicImage topic = cluster.image().topics().topic(id);
         return topic == null ? null : topic.name();

@@ -38,8 +38,8 @@ final class ConfigRules {
                 describeConfigs(CLUSTER));
         table.broker(Apis.LIST_CONFIG_RESOURCES, cluster(DESCRIBE_CONFIGS));
 
-        // A broker validates changes of its own configs before it forwards them, which may read
-        // files.
+        // A broker validates changes to its own configs before it forwards them to the controller.
+        // Validation may read files, so the broker authorizes these changes too.
         table.broker(Apis.ALTER_CONFIGS, alterConfigs(CLUSTER));
         table.broker(
                 Apis.INCREMENTAL_ALTER_CONFIGS,
@@ -133,7 +133,8 @@ final class ConfigRules {
                 : owner(type, configType, name);
     }
 
-    /// The name of the resource that owns these configs; null if it is not of the given type.
+    /// Returns the name of the ACL resource that the configs belong to, or null if that resource is
+    /// not of the given `type`.
     private static @Nullable String owner(ResourceType type, byte configType, String name) {
         return switch (ConfigResource.Type.of(configType)) {
             case TOPIC -> type == TOPIC ? name : null;

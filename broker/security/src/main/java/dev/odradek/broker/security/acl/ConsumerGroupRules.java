@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Rules for consumer groups (KIP-848). Source: Kafka 4.3.1 KafkaApis.
 final class ConsumerGroupRules {
-    /// The error message for a group that is hidden from the client.
+    /// The error message that replaces the description of a group if the client may not describe
+    /// one of the group's topics.
     static final String UNAUTHORIZED_TOPICS_MESSAGE =
             "The group has described topic(s) that the client is not authorized to describe.";
 

@@ -31,8 +31,8 @@ final class EnforcedAuthorization implements Authorization {
     /// versions.
     private static final int FETCH_IDS_SINCE = 13;
 
-    /// Authorizers expect an API with each query. HTTP clients have none, so a read-only one is
-    /// used.
+    /// The API that is reported to the authorizer for HTTP clients. Authorizers expect an API key
+    /// with each query, but an HTTP request has none, so a read-only API is used.
     private static final ApiKey HTTP_API = ApiKey.METADATA;
 
     private final Function<ListenerRole, Authorizer> authorizers;

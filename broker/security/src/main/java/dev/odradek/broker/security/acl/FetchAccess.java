@@ -23,7 +23,8 @@ final class FetchAccess implements FetchAuthorization {
     /// The authorization result by resource name: NONE if reading is allowed, otherwise the error.
     private final Map<String, ErrorCode> results = new HashMap<>();
 
-    /// The last resource that was looked up before its result was available.
+    /// The name of the last resource for which [#authorizationError] threw because its result was
+    /// not available yet, or null if there is none.
     private @Nullable String lastUnresolved;
 
     /// @param topicIdsSince the first version of the request that identifies topics by ID
@@ -102,7 +103,8 @@ final class FetchAccess implements FetchAuthorization {
     private void authorizeAsync(List<String> names, boolean isFollower) {
         AclOperation operation = isFollower ? AclOperation.CLUSTER_ACTION : AclOperation.READ;
         ResourceType type = isFollower ? ResourceType.CLUSTER : ResourceType.TOPIC;
-        // This error remains in place if the authorizer fails for any reason.
+        // Store an error first, so that it remains the result if the authorizer fails for any
+        // reason.
         names.forEach(name -> results.put(name, ErrorCode.UNKNOWN_SERVER_ERROR));
         try {
             request.preauthorize(operation, type, Action.Purpose.ACCESS, names, name -> name);

@@ -17,7 +17,8 @@ import dev.odradek.wire.message.FindCoordinatorRequest;
 import dev.odradek.wire.message.FindCoordinatorResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Rules for FindCoordinator. The type of the keys selects the permission.
+/// Rules for FindCoordinator. The required permission depends on the key type: group, transaction
+/// or share.
 final class FindCoordinatorRules {
     private static final int COORDINATOR_KEYS_SINCE = 4;
     private static final int SHARE_COORDINATORS_SINCE = 6;

@@ -93,7 +93,8 @@ final class OffsetRules {
                         OffsetDeleteResponse::topics));
     }
 
-    /// Filters the response to a single-group request for the offsets of all topics.
+    /// Removes the topics that the client may not describe from the response, if a single-group
+    /// OffsetFetch request asks for all topics.
     private static void filterAllTopics(
             CheckedRequest<OffsetFetchRequest, OffsetFetchResponse> request) {
         if (request.message().topics() == null) {

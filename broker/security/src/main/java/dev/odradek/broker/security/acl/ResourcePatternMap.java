@@ -52,9 +52,10 @@ final class ResourcePatternMap<V> {
         if (!name.equals(AclEntry.WILDCARD)) {
             add(found, literal.get(AclEntry.WILDCARD));
         }
-        // The greatest key that does not sort after the name starts with every key that is a prefix
-        // of the name. The search therefore takes one step per matching prefix, plus one per
-        // non-matching key that it lands on.
+        // Every key that is a prefix of the name is also a prefix of the name's floor key (the
+        // greatest key that does not sort after the name). So the search can jump from one floor
+        // key to the next. It takes one step per matching prefix, plus one per non-matching key
+        // that it lands on.
         var next = prefixed.floorEntry(name);
         while (next != null) {
             int commonPrefixLength = commonPrefixLength(name, next.getKey());
@@ -76,7 +77,6 @@ final class ResourcePatternMap<V> {
         }
     }
 
-    /// Returns the length of the common prefix of two strings.
     private static int commonPrefixLength(String one, String other) {
         int maxLength = Math.min(one.length(), other.length());
         int length = 0;

@@ -33,7 +33,7 @@ record Rule<Q extends Message, R extends Message>(
 
     /// The effect of a denial.
     enum Effect {
-        /// The whole request fails with the error.
+        /// The whole request fails with the authorization error of the resource type.
         REQUEST,
         /// Each denied resource in the request gets its own error.
         EACH,
@@ -62,8 +62,8 @@ record Rule<Q extends Message, R extends Message>(
         return new Rule<>(operation, resource, effect, null, 0, Short.MAX_VALUE, "", check);
     }
 
-    /// Returns a rule that is enforced by the handler, or together with the next rule, instead of
-    /// here.
+    /// Returns a rule that only documents a permission. The permission is enforced by the handler,
+    /// or by the check of the next rule of the same API.
     static <Q extends Message, R extends Message> Rule<Q, R> elsewhere(
             AclOperation operation, ResourceType resource, Effect effect) {
         return of(operation, resource, effect, new Elsewhere<>());
@@ -155,8 +155,9 @@ record Rule<Q extends Message, R extends Message>(
                 });
     }
 
-    /// Removes the denied elements from the request, and adds the errors that a request with only
-    /// those elements would get to the response.
+    /// Removes the denied elements from the request, and adds an error entry for each of them to
+    /// the response. The entries are taken from the error response to a request that contains only
+    /// the denied elements.
     private static <Q extends Message, R extends Message, I, O> void removeDenied(
             CheckedRequest<Q, R> request,
             ResourceType resource,

@@ -10,8 +10,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
-/// The permissions that each API requires, collected from one class for each subject. A request
-/// that a broker forwards is checked by the controller, with the client's principal and address.
+/// The permissions that each API requires, collected from the per-area classes such as [TopicRules]
+/// and [GroupRules]. A request that a broker forwards is checked by the controller, with the
+/// client's principal and address.
 ///
 /// Source: Kafka 4.3.1 KafkaApis, ControllerApis, AclApis, AuthHelper.
 final class Rules {
@@ -44,8 +45,8 @@ final class Rules {
     /// The rules of an API for the listeners of a role. Empty on a broker that only forwards the
     /// request.
     ///
-    /// @throws IllegalStateException if the table does not have the API, so that it is never open
-    ///   by omission
+    /// @throws IllegalStateException if the API is not in the table, so that a forgotten API is
+    ///   never open to every client
     @SuppressWarnings("unchecked") // RuleTable accepts only rules of the API's types
     static <Q extends Message, R extends Message> List<Rule<Q, R>> of(
             ListenerRole role, Api<Q, R> api) {

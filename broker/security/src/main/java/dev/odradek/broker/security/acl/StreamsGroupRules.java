@@ -34,7 +34,8 @@ final class StreamsGroupRules {
                 Apis.STREAMS_GROUP_HEARTBEAT,
                 request(READ, GROUP, StreamsGroupHeartbeatRequest::groupId),
                 Rule.of(DESCRIBE, TOPIC, Effect.REQUEST, StreamsGroupRules::checkTopologyTopics),
-                // Checked by the coordinator, which knows the missing internal topics.
+                // This permission is checked by the coordinator, because only the coordinator knows
+                // which internal topics are missing.
                 when(
                         "missing internal topics",
                         orOnCluster(CREATE, elsewhere(CREATE, TOPIC, Effect.EACH))));

@@ -42,7 +42,8 @@ final class TokenRules {
             CheckedRequest<CreateDelegationTokenRequest, CreateDelegationTokenResponse> request) {
         Principal client = request.client().principal();
         Principal owner = TokenControl.owner(request.message(), client);
-        // The controller rejects an owner without a principal type.
+        // A null owner means that the request has no principal type for it. The controller rejects
+        // such a request.
         if (owner != null
                 && !owner.equals(client)
                 && !request.isAllowed(CREATE_TOKENS, USER, owner.toString())) {
@@ -58,8 +59,8 @@ final class TokenRules {
     private static void describe(
             CheckedRequest<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse>
                     request) {
-        // The token fields in the response depend on its version, so tokens are looked up in the
-        // metadata image.
+        // Older response versions lack some token fields, so the visibility check uses the tokens
+        // in the metadata image.
         var tokens = request.cluster().image().tokens();
         request.onResponse(response ->
                 response.tokens()

@@ -21,8 +21,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Authorizes DeleteTopics. The controller acts on metadata that is ahead of the published image,
-/// so it receives only topics that the client may delete. For the other topics, existence only
-/// determines the error code and never grants access.
+/// so it may know topics that this class cannot see yet. A topic is therefore passed to the
+/// controller only if the client may delete it. For every other topic, the lookup in the image only
+/// selects the error code and never grants access.
 ///
 /// Source: Kafka 4.3.1 ControllerApis.deleteTopics.
 final class TopicDeletionRules {

@@ -37,8 +37,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Rules for describing, creating and expanding topics. A response never reveals whether a topic
-/// exists that the client may not describe.
+/// Rules for describing and creating topics, and for adding partitions. If the client may not
+/// describe a topic, the response never reveals whether that topic exists.
 final class TopicRules {
     private static final short AUTHORIZATION_FAILED = TOPIC.authorizationError().code();
     private static final int ALLOW_AUTO_CREATION_SINCE = 4;
@@ -155,7 +155,9 @@ final class TopicRules {
             return;
         }
         if (topics.isEmpty() && request.version() == 0) {
-            // In version 0, the handler treats an empty list as a request for all topics.
+            // All requested topics were denied, so the list is now empty. In version 0, the handler
+            // treats an empty list as a request for all topics, so remove the topics that it
+            // returns.
             request.onResponse(response ->
                     response.topics().removeIf(topic -> topic.errorCode() != AUTHORIZATION_FAILED));
         }
@@ -185,8 +187,7 @@ final class TopicRules {
         List<DescribeTopicPartitionsResponseTopic> denied = new ArrayList<>();
         for (String name : names) {
             if (visible.size() > Math.max(message.responsePartitionLimit(), 1)) {
-                break; // There are more topics than fit in one page, so the response will end with
-                // a cursor.
+                break; // The page is full, so the response will have a cursor.
             }
             if (request.isAllowed(DESCRIBE, TOPIC, name, isAll ? Purpose.FILTER : Purpose.ACCESS)) {
                 visible.add(new DescribeTopicPartitionsRequest.TopicRequest().name(name));
@@ -216,8 +217,8 @@ final class TopicRules {
 
     // CreateTopics.
 
-    /// Omits the configs of created topics unless the client may describe them. Permission to
-    /// create a topic does not imply this.
+    /// Omits the configs of created topics unless the client has DESCRIBE_CONFIGS permission on the
+    /// topic. Permission to create a topic does not imply DESCRIBE_CONFIGS.
     private static void describeCreated(
             CheckedRequest<CreateTopicsRequest, CreateTopicsResponse> request) {
         request.onResponse(response -> {

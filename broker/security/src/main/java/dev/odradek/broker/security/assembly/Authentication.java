@@ -6,13 +6,14 @@ import dev.odradek.broker.dispatch.RequestDispatcher;
 import dev.odradek.metadata.ClusterImage;
 import java.util.function.Supplier;
 
-/// Assembles the authentication of a node: the principal builders and SASL mechanisms of its
-/// listeners, and its own credentials for other nodes.
+/// The authentication components of a node: the principal builders and SASL mechanisms of its
+/// listeners, and the credentials with which it authenticates to other nodes.
 public record Authentication(NodePrincipals principals, NodeSasl logins) implements AutoCloseable {
 
     /// Installs an authenticator in `dispatcher` for each listener that needs one.
     ///
-    /// @param image not called before the first connection is accepted
+    /// @param image supplies the current metadata image; not called before the first connection is
+    ///   accepted
     /// @throws dev.odradek.broker.config.setting.InvalidSettingException if a mechanism or a custom
     ///   class cannot be used
     public static Authentication open(

@@ -27,7 +27,10 @@ public record NodeSasl(
         @Nullable Sasl sasl)
         implements AutoCloseable {
 
-    /// @param image not called before the first connection is accepted
+    /// Sets up SASL for the listeners and the outgoing connections that use it.
+    ///
+    /// @param image supplies the current metadata image; not called before the first connection is
+    ///   accepted
     /// @param principals builds the principals of authenticated clients
     /// @throws dev.odradek.broker.config.setting.InvalidSettingException if SASL is not configured
     ///   correctly

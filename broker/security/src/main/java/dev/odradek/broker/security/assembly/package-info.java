@@ -1,5 +1,5 @@
-/// Builds the authentication of a node from its settings. SASL and custom classes are loaded only
-/// if a listener uses them.
+/// Sets up the authentication components of a node from its settings. SASL and custom classes are
+/// loaded only if a listener uses them.
 @NullMarked
 package dev.odradek.broker.security.assembly;
 

@@ -59,7 +59,9 @@ final class ClientCharge implements RequestQuotas.Charge {
         return Math.max(requestThrottleMs, bandwidthThrottleMs);
     }
 
-    /// A request that uses none of a shared quota is not throttled for other clients' usage.
+    /// Records `amount` against the client's quota of this kind, and returns the throttle time in
+    /// ms. Returns 0 if `amount` is 0, so that a request that does not use a shared quota is not
+    /// throttled for other clients' usage.
     private int count(QuotaKind kind, double amount, long nowNanos) {
         Allowance allowance = allowances.get(kind);
         return allowance == null || amount == 0 ? 0 : allowance.record(amount, nowNanos);

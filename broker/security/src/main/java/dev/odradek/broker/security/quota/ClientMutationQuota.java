@@ -6,8 +6,9 @@ import dev.odradek.controller.spi.MutationQuota;
 import dev.odradek.wire.ErrorCode;
 
 /// Applies the controller mutation quota to one request. If the quota is exhausted, the request is
-/// rejected, or throttled if its version does not support the error. A mutation may exceed the
-/// remaining quota, because a large one could otherwise never succeed. Source: KIP-599.
+/// rejected with THROTTLING_QUOTA_EXCEEDED. If the request version does not support that error, the
+/// request is accepted and throttled instead. A mutation may exceed the remaining quota, because a
+/// large mutation could otherwise never succeed. Source: KIP-599.
 final class ClientMutationQuota implements MutationQuota {
     private static final ApiError EXCEEDED =
             new ApiError(ErrorCode.THROTTLING_QUOTA_EXCEEDED, null);

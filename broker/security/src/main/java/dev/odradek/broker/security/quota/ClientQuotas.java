@@ -36,8 +36,8 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
 
     private static final int MAX_CACHED_ID_LENGTH = 256;
 
-    /// A fetch is limited in size so that its throttle time is at most the window divided by this
-    /// number.
+    /// Limits the size of a fetch, so that its throttle time is at most the quota window divided by
+    /// this number.
     private static final int FETCHES_PER_WINDOW = 10;
 
     private final Clock clock;
@@ -99,7 +99,7 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
         }
         Map<QuotaKind, Allowance> allowances;
         if (now == null) {
-            // The map is filled later if the callback has not returned yet.
+            // If the quota callback has not returned yet, this map is empty and is filled later.
             allowances =
                     requireNonNull(callbackCache)
                             .of(
@@ -126,8 +126,8 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
                 clock, allowances, request instanceof ProduceRequest ? sizeBytes : 0);
     }
 
-    /// Returns the maximum size of a fetch, in bytes. At least one batch is always returned to the
-    /// client.
+    /// Returns the maximum size of a fetch under the client's quota, in bytes. Even if this limit
+    /// is tiny, the fetch still returns at least one batch.
     private int maxFetchBytes(Allowance fetch) {
         return (int)
                 Math.max(
@@ -153,8 +153,8 @@ public final class ClientQuotas implements RequestQuotas, MutationQuotas, AutoCl
                 : new ClientMutationQuota(clock, allowance, context.apiVersion() >= strictSince);
     }
 
-    /// Whether a custom quota callback is in use, so that [#of] knows a client's quota only after
-    /// [#whenKnown].
+    /// Whether a custom quota callback is in use. If so, call [#whenKnown] before [#of], because
+    /// the client's quota may not be known earlier.
     public boolean hasCallback() {
         return callbackCache != null;
     }

@@ -15,18 +15,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Caches the limits from a custom `ClientQuotaCallback`, which may block and is called on worker
-/// threads. A client is subject to its last cached limits, which are refreshed while it is active.
-/// The limits of a new client may only become available after its first requests have completed,
-/// unless these requests wait for them.
+/// Caches the limits that a custom `ClientQuotaCallback` returns. The callback may block, so it is
+/// called on worker threads.
+///
+/// Each request is subject to the cached limits of its client, which are refreshed while the client
+/// is active. The first requests of a new client may complete before its limits are available,
+/// unless they wait with [#whenKnown].
 public final class QuotaCallbackCache implements AutoCloseable {
     private static final long REFRESH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// The cache must be bounded because clients choose their own client IDs.
     private static final int MAX_CLIENTS = 10_000;
 
-    /// The maximum number of calls queued for a slow callback. Calls that a request waits for are
-    /// always queued.
+    /// The maximum number of pending calls, which bounds the backlog if the callback is slow. The
+    /// limit does not apply to a call that a request waits for.
     private static final int MAX_PENDING_CALLS = 1_000;
 
     private final QuotaCallbackPlugin plugin;
@@ -154,8 +156,9 @@ public final class QuotaCallbackCache implements AutoCloseable {
         }
     }
 
-    /// The standard `user` and `client-id` tags keep their place in metric names. Any other set of
-    /// tags is used as the user name.
+    /// Converts a limit from the callback to a [SharedQuota]. If the limit has only the standard
+    /// `user` and `client-id` tags, they become the user and client ID in metric names. Otherwise,
+    /// the string form of all its tags is used as the user name.
     private static SharedQuota shared(QuotaKind kind, QuotaCallbackPlugin.Limit limit) {
         Map<String, String> others = new TreeMap<>(limit.tags());
         String user = Objects.requireNonNullElse(others.remove("user"), "");

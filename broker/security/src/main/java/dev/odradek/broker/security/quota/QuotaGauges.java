@@ -74,7 +74,7 @@ public final class QuotaGauges {
         }
     }
 
-    /// The metrics of one quota kind and one name form. There may be thousands, so individual
+    /// The metrics of one quota kind and one [Form]. There may be thousands of them, so individual
     /// lookups, such as those from JMX, are served from a recent snapshot.
     private static final class UsageMetrics implements MetricSource {
         private static final long SNAPSHOT_TTL_MS = 1_000;
@@ -115,7 +115,8 @@ public final class QuotaGauges {
         private Map<List<String>, Metric> refresh() {
             Map<List<String>, Metric> metrics = new HashMap<>();
             for (QuotaUsageSnapshot use : quotas.usageSnapshots(kind)) {
-                // The tags of a ClientQuotaCallback are used as it returns them.
+                // Tags from a custom ClientQuotaCallback are used unchanged, without
+                // percent-encoding.
                 String user = quotas.hasCallback() ? use.user() : sanitized(use.user());
                 List<String> names = form.values(use, user);
                 if (names != null) {

@@ -4,9 +4,7 @@ import dev.odradek.base.measure.Meter;
 import dev.odradek.base.time.Clock;
 import dev.odradek.base.time.RateLimiter;
 
-/// The combined usage of the clients that share a quota.
-///
-/// Threads: any.
+/// The combined usage of the clients that share a quota. Thread-safe.
 final class QuotaUsage {
     /// Scales request percentages, because meters count integers and a request uses a small
     /// fraction of a percent.

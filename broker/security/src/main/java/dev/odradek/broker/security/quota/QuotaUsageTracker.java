@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Tracks the usage of each quota. Threads: any.
+/// Tracks the usage of each quota. Thread-safe.
 final class QuotaUsageTracker {
     private static final long MS_PER_SECOND = 1_000;
 
-    /// The minimum size at which idle quotas are evicted. Clients choose their own client IDs, and
-    /// each ID may have its own quota.
+    /// The minimum number of tracked quotas at which idle quotas are evicted. Eviction is needed
+    /// because clients choose their own client IDs, and each ID may have its own quota.
     private static final int MIN_EVICTION_THRESHOLD = 20_000;
 
     private final Clock clock;
@@ -93,8 +93,9 @@ final class QuotaUsageTracker {
         return limiters.size() >= evictionThreshold;
     }
 
-    /// Removes the quotas that are idle, and returns them. A caller that has cached an [Allowance]
-    /// of one must look it up again, because other clients may share the quota.
+    /// Stops tracking the quotas that are idle, and returns their usage objects. A caller that has
+    /// cached an [Allowance] for an evicted quota must look it up again. Otherwise, its usage would
+    /// be counted separately from that of the other clients that share the quota.
     Set<QuotaUsage> evictIdle() {
         long now = clock.nanoTime();
         Set<QuotaUsage> evicted = new HashSet<>();

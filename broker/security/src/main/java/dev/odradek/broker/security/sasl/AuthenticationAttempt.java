@@ -52,8 +52,8 @@ final class AuthenticationAttempt {
     /// Evaluates a token from the client. If the client disconnects while the token is queued, the
     /// work is skipped so that it does not delay other clients.
     ///
-    /// @param onResult called on the event loop, unless the client has disconnected and was not
-    ///   rejected
+    /// @param onResult called on the event loop. If the client has disconnected, it is called only
+    ///   to report a failed authentication.
     void evaluate(byte[] token, ResponseSlot slot, Consumer<ServerExchange.Outcome> onResult) {
         if (!blocks()) {
             onResult.accept(exchange.next(token));
@@ -128,8 +128,9 @@ final class AuthenticationAttempt {
         }
     }
 
-    /// Releases the exchange once no further token is expected and its result is no longer needed.
-    /// Called once. A worker thread that is still evaluating a token finishes first.
+    /// Disposes of the exchange. Called once, when no further token is expected and the result is
+    /// no longer needed. If a worker thread is still evaluating a token, the exchange is disposed
+    /// of after that evaluation.
     void close() {
         if (!isEvaluating) {
             dispose();

@@ -7,9 +7,9 @@ import dev.odradek.base.time.Clock;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The timeout for a client's initial authentication. Only time spent waiting for the client
-/// counts, because after a restart thousands of clients authenticate at once and their tokens queue
-/// for a worker thread.
+/// The timeout for a client's initial authentication. Only the time spent waiting for the client
+/// counts. After a restart, thousands of clients authenticate at once and their tokens queue for a
+/// worker thread, and that delay must not make them time out.
 @OwnedBy("the connection's event loop")
 final class AuthenticationDeadline {
     private final TaskQueue loop;

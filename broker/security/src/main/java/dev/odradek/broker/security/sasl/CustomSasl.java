@@ -13,6 +13,7 @@ public interface CustomSasl {
     /// nodes.
     ClientMechanism client(String listener, String mechanism);
 
-    /// Runs the JAAS login of a listener whose clients a built-in mechanism authenticates.
+    /// Runs the custom JAAS login of a listener that authenticates its clients with a built-in
+    /// mechanism.
     void saslServer(String listener, String mechanism);
 }

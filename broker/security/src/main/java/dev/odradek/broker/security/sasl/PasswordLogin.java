@@ -23,14 +23,15 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Verifies user names and passwords with one SASL mechanism of a listener, for protocols that send
-/// both. It plays the client's side of the exchange itself, so the listener's plug-ins apply.
+/// Verifies user names and passwords with one SASL mechanism of a listener, for non-SASL protocols
+/// in which the client sends both. This class runs the client side of the SASL exchange itself, so
+/// the listener's plug-ins apply.
 ///
-/// Threads: any but event loops.
+/// May be used on any thread except an event loop.
 public final class PasswordLogin {
     private static final String PLAIN = "PLAIN";
 
-    /// SCRAM, the longest exchange, has two client messages.
+    /// The maximum number of client tokens in one exchange. SCRAM, the longest exchange, needs two.
     private static final int MAX_TOKENS = 3;
 
     private final SaslListener.EnabledMechanism enabledMechanism;
@@ -92,7 +93,8 @@ public final class PasswordLogin {
     /// Verifies the password. Blocks for milliseconds, or for as long as a plug-in takes.
     public Result authenticate(ConnectionState connection, String user, String password) {
         var credentials = new UserPassword(user, password);
-        // Read first: if the password changes during the exchange, the result is revoked.
+        // Read the stored credential before the exchange, so that the result is revoked if the
+        // password changes during the exchange.
         BooleanSupplier isUnchanged = watchStoredCredential(user);
         ServerExchange.Outcome result = exchange(connection, credentials);
         if (!(result instanceof ServerExchange.Accepted accepted)) {
@@ -106,7 +108,8 @@ public final class PasswordLogin {
         if (isUnchanged != null) {
             return new VerifiedPassword(principal, lifetimeMs, isUnchanged, () -> true, clock);
         }
-        // Only the mechanism knows these users, so it has to be given the password again.
+        // The credential is not in the cluster metadata, so the only way to recheck the password is
+        // to repeat the exchange.
         BooleanSupplier isStillAccepted =
                 () ->
                         exchange(connection, credentials) instanceof ServerExchange.Accepted again
@@ -114,7 +117,8 @@ public final class PasswordLogin {
         return new VerifiedPassword(principal, lifetimeMs, () -> true, isStillAccepted, clock);
     }
 
-    /// Returns null unless the mechanism takes its credentials from the cluster metadata.
+    /// Returns a check of whether the user's SCRAM credential is unchanged since this call. Returns
+    /// null if the mechanism does not take its credentials from the cluster metadata.
     private @Nullable BooleanSupplier watchStoredCredential(String user) {
         ServerMechanism server =
                 enabledMechanism.mechanism() instanceof PrincipalBuilderMechanism named

@@ -137,8 +137,9 @@ public final class Sasl implements AutoCloseable {
                 clock);
     }
 
-    /// Each listener with custom classes has its own pool, so that a blocked class does not delay
-    /// the clients of other listeners or the other brokers.
+    /// Returns the worker pool for a mechanism of a listener. Each listener with custom classes has
+    /// its own pool, so that a blocked class does not delay the clients of other listeners or the
+    /// other brokers.
     private WorkerPool workers(String listener, String mechanism) {
         return plugins(listener, mechanism).usesKafkaServer() || builders.apply(listener) != null
                 ? pluginWorkers(listener)

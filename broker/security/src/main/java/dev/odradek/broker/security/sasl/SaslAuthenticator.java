@@ -42,7 +42,8 @@ final class SaslAuthenticator implements Authenticator {
     /// The minimum time between the starts of two re-authentications.
     private static final long MIN_REAUTH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// From this version on, ApiVersions names the client software. Source: KIP-511.
+    /// The first ApiVersions version that includes the client software name and version. Source:
+    /// KIP-511.
     private static final int FIRST_VERSION_WITH_SOFTWARE = 3;
 
     private enum State {
@@ -141,7 +142,8 @@ final class SaslAuthenticator implements Authenticator {
         return true;
     }
 
-    /// Whether the last ApiVersions request failed, so that the client may send another.
+    /// Whether the last ApiVersions request failed because of its client software name or version,
+    /// or its unsupported request version. If so, the client may send another ApiVersions request.
     private boolean wasSoftwareRejected() {
         return hasSentSoftware
                 && connection.software().name().equals(ConnectionState.UNKNOWN_SOFTWARE);

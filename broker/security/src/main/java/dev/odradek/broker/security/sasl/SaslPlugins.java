@@ -33,7 +33,8 @@ record SaslPlugins(BrokerConfig config, String listener, String mechanism) {
             return true;
         }
         return switch (mechanism) {
-            // Both may depend on the node's own login, which holds the Kerberos keys.
+            // PLAIN and GSSAPI may depend on the node's own JAAS login. For GSSAPI, that login
+            // holds the Kerberos keys.
             case "PLAIN", GssapiSetup.MECHANISM -> hasCustomLogin();
             case OAuthSetup.MECHANISM ->
                     !acceptsUnsecuredTokens() && (hasCustomValidator() || hasCustomTlsEngines());
@@ -53,13 +54,15 @@ record SaslPlugins(BrokerConfig config, String listener, String mechanism) {
                                 || hasCustomTlsEngines()));
     }
 
-    /// Whether the JAAS login of the node involves a class that has to be loaded.
+    /// Whether the node's JAAS login needs Kafka's classes, because it uses a custom login class,
+    /// callback handler or login module, or several Kerberos entries.
     boolean hasCustomLogin() {
         List<JaasEntry> entries = entries();
         return isCustom(SASL_LOGIN_CLASS)
                 || (isCustom(SASL_LOGIN_CALLBACK_HANDLER_CLASS) && !sendsUnsecuredTokens())
                 || count(entries, JaasEntry.Module.OF_USER) > 0
-                // The control flags of the entries determine which of them log in.
+                // With several Kerberos entries, their JAAS control flags determine which ones log
+                // in.
                 || (mechanism.equals(GssapiSetup.MECHANISM)
                         && count(entries, JaasEntry.Module.KERBEROS) > 1);
     }
@@ -69,8 +72,9 @@ record SaslPlugins(BrokerConfig config, String listener, String mechanism) {
                 value(SASL_SERVER_CALLBACK_HANDLER_CLASS));
     }
 
-    /// Whether the node issues its own tokens from the `unsecuredLogin*` options. Kafka also
-    /// requires such an option on listeners that accept only signed tokens, where it has no effect.
+    /// Whether the node issues its own unsecured tokens from the `unsecuredLogin*` JAAS options.
+    /// The presence of these options is not enough to decide this, because Kafka also requires one
+    /// on listeners that accept only signed tokens, where it has no effect.
     boolean sendsUnsecuredTokens() {
         if (!isOAuth()) {
             return false;
@@ -84,7 +88,8 @@ record SaslPlugins(BrokerConfig config, String listener, String mechanism) {
     }
 
     private boolean hasCustomValidator() {
-        // Without a handler, OAuthSetup rejects the validator that verifies no signatures.
+        // Kafka's client-side validator verifies no signatures. Without a server callback handler,
+        // it does not count as custom, so that OAuthSetup rejects it.
         return isCustom(SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS)
                 && (value(SASL_SERVER_CALLBACK_HANDLER_CLASS) != null
                         || !KafkaClasses.CLIENT_VALIDATOR.equals(

@@ -14,7 +14,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// Finds the SASL settings and JAAS options that Kafka accepts but ignores. Applying or rejecting
-/// them would break configurations that work with Kafka, so the node logs them at startup.
+/// them would break configurations that work with Kafka, so the node only logs a warning for them
+/// at startup.
 final class SaslWarnings {
     private static final List<Setting<?>> CLASSES =
             List.of(

@@ -23,9 +23,11 @@ public final class VerifiedPassword implements PasswordLogin.Result {
     /// Guarded by this object's monitor.
     private long recheckedMs;
 
-    /// @param lifetimeMs [Long#MAX_VALUE] for no limit
-    /// @param isUnchanged must not block
-    /// @param isStillAccepted may block
+    /// Creates the result of an authentication that has just succeeded.
+    ///
+    /// @param lifetimeMs how long the authentication stays valid; [Long#MAX_VALUE] for no limit
+    /// @param isUnchanged checks that the stored credential has not changed; must not block
+    /// @param isStillAccepted checks that the mechanism still accepts the password; may block
     VerifiedPassword(
             Principal principal,
             long lifetimeMs,

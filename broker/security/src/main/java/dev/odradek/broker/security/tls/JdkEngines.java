@@ -13,8 +13,8 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 
-/// Creates JSSE engines that are configured as Kafka configures them. The engines of one instance
-/// can resume each other's sessions, and no others. Thread-safe.
+/// Creates JSSE engines that are configured as Kafka configures them. An engine can resume only the
+/// TLS sessions of engines that the same instance created. Thread-safe.
 ///
 /// Source: Kafka DefaultSslEngineFactory.
 public final class JdkEngines {

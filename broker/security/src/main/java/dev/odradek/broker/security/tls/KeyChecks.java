@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class KeyChecks {
     private KeyChecks() {}
 
-    /// @return whether all private keys can be exported, unlike those in a hardware token
+    /// Checks the keys of a keystore.
+    ///
+    /// @return whether all private keys can be exported; keys in a hardware token cannot
     /// @throws InvalidSettingException if no key is usable
     static boolean check(TlsSettings settings, StoreReader.Keys keys, long nowMs)
             throws GeneralSecurityException {

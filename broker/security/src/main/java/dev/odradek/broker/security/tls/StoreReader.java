@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 final class StoreReader {
     private static final String PEM = "PEM";
 
-    /// Store types whose content is in the file. For other types, such as PKCS11, the location is
-    /// only a formality.
+    /// Store types whose content is in the store file. For other types, such as PKCS11, the
+    /// location must be set, but the file may be empty.
     private static final Set<String> FILE_TYPES = Set.of(PEM, "JKS", "JCEKS", "PKCS12");
 
     /// The type of in-memory stores.

@@ -139,8 +139,8 @@ public record TlsCredentials(
         }
     }
 
-    /// Initializes a key manager without a keystore. A custom key manager, such as SPIFFE's, may
-    /// obtain its keys elsewhere.
+    /// Initializes a key manager without a keystore. A custom key manager, such as one for SPIFFE,
+    /// may obtain its keys elsewhere.
     private static KeyManagerFactory withoutStore(TlsSettings settings, KeyManagerFactory factory) {
         try {
             factory.init(null, null);
@@ -197,8 +197,8 @@ public record TlsCredentials(
     }
 
     /// Verifies that the truststore trusts this broker's own certificate, because brokers
-    /// authenticate each other with the same keystore and truststore. If there are several keys,
-    /// one trusted chain is enough.
+    /// authenticate each other with the same keystore and truststore. If the keystore has several
+    /// keys, one trusted chain is enough.
     private void checkTrustsOwnCertificate() {
         String rejection = null;
         for (List<X509Certificate> chain : chains) {
@@ -237,8 +237,8 @@ public record TlsCredentials(
         return keys == null || TlsSettings.isStandard(keys.getProvider());
     }
 
-    /// Returns the trust manager if it is the JDK's own, or null for a custom one, which may stop
-    /// trusting a peer at any time.
+    /// Returns the trust manager if it is the JDK's own. Returns null for a custom trust manager,
+    /// because a custom one may stop trusting a peer at any time.
     public @Nullable X509ExtendedTrustManager standardTrustManager() {
         return TlsSettings.isStandard(trusted.getProvider())
                         && trusted.getTrustManagers()[0] instanceof X509ExtendedTrustManager trust
@@ -251,8 +251,8 @@ public record TlsCredentials(
         return Boolean.getBoolean("com.sun.net.ssl.checkRevocation");
     }
 
-    /// Verifies that clients that accept the certificates in `before` will also accept these.
-    /// Source: Kafka SslFactory.
+    /// Verifies that these credentials can replace `before`: clients that accepted the old
+    /// certificates must also accept the new ones. Source: Kafka SslFactory.
     ///
     /// @throws InvalidSettingException if the certificates differ in a way that the settings do not
     ///   allow

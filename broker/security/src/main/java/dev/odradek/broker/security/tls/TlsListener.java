@@ -25,7 +25,8 @@ public final class TlsListener {
     private TlsSettings settings;
     private TlsCredentials current;
 
-    /// The value of [TlsSettings#sources] at the last poll, and when the stores were last loaded.
+    /// The value of [TlsSettings#sources] at the last poll. `loadedSources` is its value at the
+    /// last attempt to load the stores.
     private List<@Nullable Object> polledSources;
 
     private List<@Nullable Object> loadedSources;
@@ -62,7 +63,8 @@ public final class TlsListener {
     }
 
     /// Reloads the stores if their files have changed and have been stable since the previous poll.
-    /// A key and its certificate are rarely replaced at the same instant.
+    /// Waiting for stable files avoids loading a new key with an old certificate, because the two
+    /// are rarely replaced at the same instant.
     public synchronized void pollFiles() {
         List<@Nullable Object> now = settings.sources(disk);
         boolean isStable = now.equals(polledSources);

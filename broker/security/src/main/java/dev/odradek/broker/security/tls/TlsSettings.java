@@ -65,8 +65,8 @@ public record TlsSettings(BrokerConfig config, String listener) {
         return config.getForListener(listener, setting);
     }
 
-    /// Returns the inputs of [TlsCredentials]: the settings, and the stamps of the store files. The
-    /// list stays equal as long as there is nothing to reload.
+    /// Returns the inputs of [TlsCredentials]: the settings, and a [FileStamp] for each store file.
+    /// Successive calls return equal lists as long as there is nothing to reload.
     List<@Nullable Object> sources(Disk disk) {
         List<@Nullable Object> sources = new ArrayList<>();
         RECONFIGURABLE.forEach(setting -> sources.add(get(setting)));
@@ -160,8 +160,10 @@ public record TlsSettings(BrokerConfig config, String listener) {
         }
     }
 
-    /// @throws InvalidSettingException if a custom engine factory is set, which would have no
-    ///   effect here, or if the JVM does not support the protocol or provider
+    /// Validates the settings for use with the built-in TLS engines.
+    ///
+    /// @throws InvalidSettingException if a custom engine factory is set, because the built-in
+    ///   engines would ignore it, or if the JVM does not support the protocol or provider
     void check() {
         if (hasCustomEngineFactory()) {
             throw invalid(

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// The client side of GSSAPI, which obtains a service ticket for the other node from a KDC. Source:
 /// RFC 4752; Kafka 4.3.1 SaslClientAuthenticator.
 ///
-/// @param service the first component of the other node's principal; its host is the second
+/// @param service the service name in the other node's Kerberos principal, `service/host`
 /// @param isNative whether the native library supplies the ticket; see [NativeGss]
 record GssapiClient(KerberosLogin login, String service, boolean isNative)
         implements ClientMechanism {

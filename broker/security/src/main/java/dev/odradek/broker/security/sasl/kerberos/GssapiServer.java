@@ -30,7 +30,7 @@ record GssapiServer(Supplier<@Nullable Subject> subjects, String principal)
         return new Exchange();
     }
 
-    /// The keytab is read for each authentication, because it may have changed.
+    /// Returns true, because each authentication reads the keytab file, which may have changed.
     @Override
     public boolean blocks() {
         return true;

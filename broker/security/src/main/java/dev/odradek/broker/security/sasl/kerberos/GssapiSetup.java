@@ -103,7 +103,7 @@ public final class GssapiSetup implements AutoCloseable {
 
     /// Returns the mechanism with which this node authenticates to other nodes.
     ///
-    /// @throws InvalidSettingException if it could not authenticate with this configuration
+    /// @throws InvalidSettingException if this node could not authenticate with this configuration
     public ClientMechanism client(String listener, List<JaasEntry> entries) {
         String service = serviceName(listener, entries);
         KerberosConfig.check(disk);

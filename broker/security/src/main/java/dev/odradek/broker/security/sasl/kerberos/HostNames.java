@@ -12,7 +12,8 @@ public final class HostNames {
         try {
             return InetAddress.getByName(host).getHostName();
         } catch (UnknownHostException _) {
-            // A connection to the host exists nevertheless, and the KDC may know this name.
+            // Use the name as it is. The lookup failed, but this node is already connected to the
+            // host, and the KDC may know the host by this name.
             return host;
         }
     }

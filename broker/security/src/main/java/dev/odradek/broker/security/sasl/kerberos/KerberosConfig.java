@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import javax.security.auth.kerberos.KerberosPrincipal;
 
-/// Checks krb5.conf, which lists the KDCs. The JDK treats an unreadable file as empty, and would
-/// then query DNS for the realm.
+/// Checks that krb5.conf, which lists the KDCs, is readable. Without this check, the JDK would
+/// treat an unreadable file as empty and query DNS for the realm.
 final class KerberosConfig {
     private static final String PROPERTY = "java.security.krb5.conf";
     private static final String JDK_PATH = "conf/security/krb5.conf";

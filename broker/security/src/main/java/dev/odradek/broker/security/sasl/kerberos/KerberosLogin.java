@@ -17,11 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The Kerberos identity of this node: the keys that decrypt client tickets, and a ticket for
-/// authenticating to other nodes, which is renewed before it expires. Unlike in Kafka, the old
-/// ticket is replaced only once the new one is available, so that no authentication fails in
-/// between, and renewal is retried indefinitely.
+/// authenticating to other nodes.
 ///
-/// Threads: any thread may call [#subject]; renewals run on the queue.
+/// The ticket is renewed before it expires. Unlike in Kafka, the old ticket is replaced only once
+/// the new one is available, so that no authentication fails in between. A failed renewal is
+/// retried indefinitely.
+///
+/// Any thread may call [#subject]. Renewals run on the task queue that is passed to the
+/// constructor.
 final class KerberosLogin {
     private static final Logger log =
             LoggerFactory.getLogger("dev.odradek.broker.security.sasl.KerberosLogin");
@@ -36,7 +39,7 @@ final class KerberosLogin {
     private final RandomGenerator random;
     private volatile Identity identity;
 
-    // Owned by the queue.
+    // Used only on the renewal task queue.
     private final ExponentialBackoff backoff = new ExponentialBackoff(RETRY_MS, MAX_RETRY_MS);
     private boolean isFailing;
 

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 ///      | "RULE:[" components ":" text "]" [ "(" regex ")" ] [ "s/" regex "/" text "/" ["g"] ] ["/"] ["L" | "U"]
 /// ```
 ///
-/// In the first text, `$0` is the realm, and `$1` and `$2` are the components before it. `DEFAULT`
-/// returns the first component of a principal in this node's default realm. Source: Kafka 4.3.1
-/// KerberosShortNamer, KerberosRule.
+/// In the `text` between the square brackets, `$0` is the principal's realm, and `$1` and `$2` are
+/// its first and second components. `DEFAULT` returns the first component of a principal in this
+/// node's default realm. Source: Kafka 4.3.1 KerberosShortNamer, KerberosRule.
 public final class KerberosRules {
     private static final Pattern PRINCIPAL = Pattern.compile("([^/@]*)(?:/([^/@]*))?@([^/@]*)");
     private static final Pattern REFERENCE = Pattern.compile("\\$(\\d*)");

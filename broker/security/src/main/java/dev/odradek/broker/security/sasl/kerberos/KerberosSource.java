@@ -18,9 +18,10 @@ import javax.security.auth.login.LoginException;
 import org.jspecify.annotations.Nullable;
 
 /// Obtains this node's keys and tickets as the options of a `Krb5LoginModule` specify: from a
-/// keytab, or from a ticket cache that `kinit` fills. Every call may block on a KDC.
+/// keytab, or from a ticket cache that `kinit` fills. Every call may block while it waits for a
+/// KDC.
 ///
-/// @param kinit `sasl.kerberos.kinit.cmd`
+/// @param kinit the path of the `kinit` command (`sasl.kerberos.kinit.cmd`)
 record KerberosSource(Map<String, String> options, String kinit, Disk disk)
         implements KerberosLogin.Source {
     private static final String MODULE = "com.sun.security.auth.module.Krb5LoginModule";

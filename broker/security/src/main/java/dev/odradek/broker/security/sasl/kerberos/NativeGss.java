@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 /// `-Dsun.security.jgss.native=true`.
 ///
 /// The library cannot use the keys and tickets of a JAAS login. It reads its own keytab and ticket
-/// cache, and the JDK lets it do so only outside of a Subject. If the library cannot be loaded, the
-/// JDK silently uses its own implementation, which needs the Subject. Acquiring a credential once
-/// shows which of the two applies.
+/// cache, which the JDK allows only for code that runs without a Subject. However, if the library
+/// cannot be loaded, the JDK silently uses its own implementation, which needs the Subject. To find
+/// out which implementation is in use, this class tries to acquire a credential once.
 final class NativeGss {
-    /// Source: RFC 1964.
+    /// The OID of the Kerberos V5 GSS-API mechanism. Source: RFC 1964.
     private static final String KERBEROS_V5 = "1.2.840.113554.1.2.2";
 
     private NativeGss() {}
@@ -26,8 +26,10 @@ final class NativeGss {
         return Boolean.getBoolean("sun.security.jgss.native");
     }
 
-    /// Returns the reason why `subject` (or code without a subject, if null) cannot accept tickets
-    /// for `principal`, or null if it can.
+    /// Checks whether `subject` can accept tickets for `principal`.
+    ///
+    /// @param subject null to check without a Subject
+    /// @return null if tickets can be accepted, otherwise the reason for the failure
     static @Nullable String acceptorFailure(@Nullable Subject subject, String principal) {
         String[] parts = GssapiServer.serviceAndHost(principal);
         String service = parts.length > 1 ? String.join("@", parts) : null;

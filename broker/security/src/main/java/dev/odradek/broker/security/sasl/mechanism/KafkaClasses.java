@@ -37,7 +37,8 @@ public final class KafkaClasses {
                     SaslSettings.SASL_LOGIN_CALLBACK_HANDLER_CLASS,
                     Set.of(DEFAULT_LOGIN_HANDLER));
 
-    /// The names in the package `secured` are those of Kafka 3.
+    /// The built-in OAUTHBEARER classes, by setting. The names in the `secured` package are the
+    /// ones that Kafka 3 used.
     private static final Map<Setting<?>, Set<String>> OAUTHBEARER =
             Map.of(
                     SaslSettings.SASL_SERVER_CALLBACK_HANDLER_CLASS,
@@ -102,7 +103,8 @@ public final class KafkaClasses {
         return BY_MECHANISM.containsKey(mechanism);
     }
 
-    /// Whether the built-in mechanism behaves as Kafka does with this value of a class setting.
+    /// Whether `className`, as the value of `setting`, is a Kafka class that the built-in mechanism
+    /// replaces.
     public static boolean isBuiltIn(String mechanism, Setting<?> setting, String className) {
         return BY_MECHANISM
                 .getOrDefault(mechanism, Map.of())

@@ -4,7 +4,7 @@ import java.util.function.Function;
 import javax.security.sasl.SaslServer;
 import org.jspecify.annotations.Nullable;
 
-/// An exchange whose authenticated principal is mapped by another function when it succeeds.
+/// Wraps an exchange, and maps the authenticated principal when authentication succeeds.
 ///
 /// @param mapper maps the principal; may also reject the client
 public record PrincipalMappingExchange(

@@ -30,14 +30,14 @@ public interface ServerExchange {
     sealed interface Outcome {}
 
     /// The client must respond to this challenge.
-    @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
+    @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
     record Challenge(byte[] token) implements Outcome {}
 
     /// The client is authenticated.
     ///
     /// @param token the server's final token; null if the mechanism has none
     /// @param expiresMs the expiry time of the credential in ms since the epoch, or [#NEVER]
-    @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
+    @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
     record Accepted(byte @Nullable [] token, Principal principal, long expiresMs)
             implements Outcome {
         public static final long NEVER = Long.MAX_VALUE;

@@ -22,18 +22,20 @@ import org.jose4j.lang.UnresolvableKeyException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Selects the key that verifies a token from the issuer's JSON Web Key Set. A set at a URL is
-/// refreshed periodically, and a file is read for each token. If that fails, the previous keys stay
-/// in use. Source: RFC 7517; Kafka 4.3.1 RefreshingHttpsJwks, JwksFileVerificationKeyResolver.
+/// Selects the key that verifies a token from the issuer's JSON Web Key Set (JWKS). A JWKS from an
+/// HTTP or HTTPS URL is refreshed periodically, and a JWKS file is read for each token. If a read
+/// fails, the previous keys stay in use. Source: RFC 7517; Kafka 4.3.1 RefreshingHttpsJwks,
+/// JwksFileVerificationKeyResolver.
 ///
-/// Threads: any except event loops. Refreshes from a URL run on the queue.
+/// May be used on any thread except an event loop. Refreshes from a URL run on the task queue that
+/// is passed to the constructor.
 final class IssuerKeys implements VerificationKeyResolver {
     private static final Logger log =
             LoggerFactory.getLogger("dev.odradek.broker.security.sasl.IssuerKeys");
     private static final RateLimitedLog failures = RateLimitedLog.forFailures(log);
 
-    /// The minimum interval between refreshes triggered by unknown keys, because any client can
-    /// name an unknown key.
+    /// The minimum interval between refreshes that are triggered by an unknown key ID. The limit is
+    /// needed because any client can send a token with an unknown key ID.
     private static final long MIN_REFRESH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final int FIRST_READ_ATTEMPTS = 4;

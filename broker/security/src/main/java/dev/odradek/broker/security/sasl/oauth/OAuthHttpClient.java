@@ -16,19 +16,19 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// Sends blocking requests to an OAuth provider. Redirects are followed if they keep the scheme, as
-/// in Kafka. Neither the `Authorization` header nor a form, which may hold a client assertion, is
-/// sent to another host or port.
+/// in Kafka. A redirect to another host or port never receives the `Authorization` header or the
+/// form body, which may hold a client assertion.
 ///
 /// @param connectMs `sasl.login.connect.timeout.ms`
 /// @param readMs `sasl.login.read.timeout.ms`
-/// @param tls null for the JVM's defaults
+/// @param tls the socket factory for HTTPS; null for the JVM's defaults
 record OAuthHttpClient(int connectMs, int readMs, @Nullable SSLSocketFactory tls) {
     private static final int MAX_BODY_BYTES = 1024 * 1024;
     private static final int MAX_ERROR_BYTES = 4096;
     private static final int MAX_REDIRECTS = 20;
 
-    /// Redirects that repeat the request, and those that turn it into a GET. Source: RFC 9110
-    /// section 15.4.
+    /// Redirect status codes: `REPEATING` repeats the request at the new URL, and `TO_GET` turns it
+    /// into a GET. Source: RFC 9110 section 15.4.
     private static final Set<Integer> REPEATING = Set.of(307, 308);
 
     private static final Set<Integer> TO_GET = Set.of(301, 302, 303);

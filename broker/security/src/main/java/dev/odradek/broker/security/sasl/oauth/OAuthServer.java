@@ -28,8 +28,9 @@ record OAuthServer(TokenValidator validator, Clock clock) implements ServerMecha
         return true;
     }
 
-    /// The client sends `n,[a=<user>],^Aauth=JwtBearer <token>^A[<extension>=<value>^A]*^A`. If the
-    /// token is rejected, it receives the error as a challenge and acknowledges it with `^A`.
+    /// The client sends `n,[a=<user>],^Aauth=Bearer <token>^A[<extension>=<value>^A]*^A`. If the
+    /// token is rejected, the client receives the error as a challenge and acknowledges it with
+    /// `^A`.
     private final class Exchange implements ServerExchange {
         private @Nullable Rejected failure;
         private @Nullable SaslServer completed;

@@ -42,12 +42,12 @@ public record OAuthSetup(
 
     private static final int DEFAULT_TIMEOUT_MS = 10_000;
 
-    /// The lower bound of the maximum backoff. Retries never stop, so a backoff of 0 would flood a
-    /// provider that is down.
+    /// The lower bound for the configured maximum backoff. Retries never stop, so a backoff of 0
+    /// would flood a provider that is down.
     private static final long MAX_BACKOFF_FLOOR_MS = 100;
 
-    /// Returns the server side. Unlike in Kafka, a listener accepts unsigned tokens only if it
-    /// explicitly names the handler for them.
+    /// Returns the server mechanism. Unlike in Kafka, a listener accepts unsigned tokens only if it
+    /// explicitly configures the unsecured validator callback handler.
     ///
     /// @throws InvalidSettingException if tokens cannot be validated with these settings
     public ServerMechanism server() {
@@ -93,8 +93,9 @@ public record OAuthSetup(
                 clock);
     }
 
-    /// Rejects a JWKS URL combined with settings for unverified tokens. Without an explicit handler
-    /// they contradict each other, and one would have to be ignored.
+    /// Rejects a JWKS URL that is combined with settings for unverified tokens. Without an explicit
+    /// server callback handler, the two contradict each other, and one of them would have to be
+    /// ignored.
     private void rejectUnsecuredValidation() {
         Set<String> conflicts = new TreeSet<>(JaasEntry.options(entries, "").keySet());
         conflicts.retainAll(UnsecuredTokenValidator.OPTIONS);

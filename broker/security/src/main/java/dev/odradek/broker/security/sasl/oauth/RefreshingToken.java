@@ -20,7 +20,8 @@ final class RefreshingToken {
     private static final RateLimitedLog failures =
             RateLimitedLog.forFailures(LoggerFactory.getLogger(RefreshingToken.class));
 
-    /// Limits the request rate if the source keeps returning a token that is about to expire.
+    /// The minimum delay before a refresh. It limits the request rate if the source keeps returning
+    /// a token that is about to expire.
     private static final long MIN_REFRESH_DELAY_MS = 1000;
 
     private final TokenSource source;

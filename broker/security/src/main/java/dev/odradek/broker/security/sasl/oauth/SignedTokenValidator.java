@@ -40,7 +40,8 @@ record SignedTokenValidator(
     @Override
     public BearerToken validate(String text, long nowMs) throws InvalidTokenException {
         try {
-            // jose4j parses before it verifies, and limits neither nesting nor numbers.
+            // Apply this node's JSON limits first, because jose4j parses a token before it verifies
+            // the signature, and limits neither the nesting depth nor the size of numbers.
             var _ = Jwt.parse(text);
             return token(text, consumer(nowMs).processToClaims(text));
         } catch (InvalidJwtException e) {
@@ -105,7 +106,8 @@ record SignedTokenValidator(
         throw new InvalidTokenException("its claim " + claim + " must be a non-empty string");
     }
 
-    /// Avoids the exception's own message, which quotes the token and all its claims.
+    /// Returns the reason why a token was rejected. The exception's own message is not used,
+    /// because it quotes the token and all its claims.
     private static String reason(InvalidJwtException e) {
         if (e.hasErrorCode(ErrorCodes.SIGNATURE_INVALID)) {
             return "its signature is invalid";

@@ -21,7 +21,7 @@ public record UnsecuredTokenValidator(
     public static final Set<String> OPTIONS =
             Set.of(SUBJECT_CLAIM, SCOPE_CLAIM, REQUIRED_SCOPE, SKEW_MS);
 
-    /// Source: RFC 6749 section 3.3.
+    /// The characters of a valid scope name. Source: RFC 6749 section 3.3.
     private static final Pattern SCOPE = Pattern.compile("[\\x21\\x23-\\x5B\\x5D-\\x7E]+");
 
     /// @throws InvalidSettingException if an option is invalid

@@ -21,8 +21,8 @@ public final class DelegationTokenCredentials implements ScramServer.Tokens {
     private final Supplier<ClusterImage> image;
     private final Clock clock;
 
-    /// Credentials by token ID, cached because each takes milliseconds to compute. Holds at most
-    /// one more entry than there are tokens.
+    /// Credentials by token ID, cached because each takes milliseconds to compute. Entries of
+    /// deleted tokens are removed when the cache has more entries than there are tokens.
     private final Map<String, ScramCredential> credentials = new ConcurrentHashMap<>();
 
     public DelegationTokenCredentials(

@@ -16,8 +16,8 @@ public final class ScramClient implements ClientMechanism {
     private static final String HEADER = "n,,";
     private static final int NONCE_BYTES = 18;
 
-    /// No real credential uses more iterations, and a server that demanded more could tie up this
-    /// node's CPU.
+    /// The maximum iteration count that is accepted from a server. No real credential uses more,
+    /// and a server that demanded more could tie up this node's CPU.
     private static final int MAX_ITERATIONS = 1_000_000;
 
     private final ScramMechanism mechanism;

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// A SCRAM message: comma-separated attributes with one-letter names, such as `n=alice,r=fyko`.
 /// Source: RFC 5802.
 final class ScramMessage {
-    /// More parts than any valid message has. The remainder is not split.
+    /// The limit for splitting a message, which is larger than the number of parts in any valid
+    /// message. Any further text stays in the last part.
     private static final int MAX_PARTS = 16;
 
     private final String text;

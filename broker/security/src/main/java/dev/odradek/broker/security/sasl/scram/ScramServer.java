@@ -18,7 +18,8 @@ public final class ScramServer implements ServerMechanism {
     private static final int NONCE_BYTES = 18;
     private static final int DECOY_SALT_BYTES = 16;
 
-    /// Kafka's extension of the first message, which selects delegation token authentication.
+    /// The SCRAM extension that a Kafka client adds to its first message to authenticate with a
+    /// delegation token.
     static final String TOKEN_AUTH_EXTENSION = "tokenauth=true";
 
     /// The token lookup for a cluster without delegation tokens.
@@ -56,7 +57,10 @@ public final class ScramServer implements ServerMechanism {
         this(mechanism, users, NO_TOKENS, clusterId, random);
     }
 
-    /// @param clusterId the key for decoy credentials; unauthenticated clients do not know it
+    /// Creates a server that authenticates users and delegation tokens.
+    ///
+    /// @param clusterId the HMAC key from which the fake credentials of unknown users are derived
+    ///   (see [#decoy]); unauthenticated clients do not know it
     /// @param random must be cryptographically strong
     public ScramServer(
             ScramMechanism mechanism,
@@ -78,8 +82,8 @@ public final class ScramServer implements ServerMechanism {
         return new Exchange(ScramMessage.encode(nonce));
     }
 
-    /// Blocks if delegation tokens are enabled, because a token's credential is computed on first
-    /// use.
+    /// Returns true if delegation tokens are enabled, because a token's credential is computed on
+    /// first use, which takes milliseconds.
     @Override
     public boolean blocks() {
         return !tokens.equals(NO_TOKENS);
