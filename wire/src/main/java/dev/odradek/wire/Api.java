@@ -65,7 +65,7 @@ public final class Api<Q extends Message, R extends Message> {
     private final MessageFactory<R> responses;
     private final ErrorReplyFactory<Q, R> errorReplies;
 
-    /// For the generated list of APIs only.
+    /// Called only by the generated class `Apis`.
     public Api(
             ApiKey key,
             Versions versions,

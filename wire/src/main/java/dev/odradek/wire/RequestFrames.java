@@ -36,7 +36,8 @@ public final class RequestFrames {
 
     /// Writes a complete frame.
     ///
-    /// @param buffer an empty buffer; ownership passes to the parts, see [MessageWriter#parts]
+    /// @param buffer an empty buffer; ownership passes to the returned parts, see
+    ///   [MessageWriter#parts]
     /// @param header specifies the API and the version
     public static List<FramePart> write(ByteBuf buffer, RequestHeader header, Message body) {
         ApiKey key = ApiKey.of(header.requestApiKey());

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// @param topic the topic name
 /// @param partition the partition index, at least 0
 public record TopicPartition(String topic, int partition) implements Comparable<TopicPartition> {
-    // A large odd multiplier, so that small differences do not collide.
+    // A large odd multiplier for the topic's hash, so that similar topic names yield distant
+    // hashes.
     private static final int SPREAD = 0x9E3779B1;
 
     /// Orders by topic, then by partition.
@@ -18,7 +19,7 @@ public record TopicPartition(String topic, int partition) implements Comparable<
     }
 
     /// Avoids collisions between the partitions of topics whose names differ only in the last
-    /// digit, which often exist by the thousand.
+    /// digit, because a cluster often has thousands of such topics.
     @Override
     public int hashCode() {
         return topic.hashCode() * SPREAD + partition;

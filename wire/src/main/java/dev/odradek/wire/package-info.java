@@ -2,7 +2,7 @@
 /// topic names, and request and response framing. The message classes are generated into sibling
 /// packages. This package owns no files.
 ///
-/// Threads: everything here is immutable.
+/// All types in this package are immutable and thread-safe.
 @NullMarked
 package dev.odradek.wire;
 

@@ -11,8 +11,8 @@ public sealed interface FramePart {
     ///   receiver of the part must release
     record Bytes(ByteBuf buffer) implements FramePart {}
 
-    /// Records that the writer did not copy.
+    /// Records that the writer references instead of copying them into its buffer.
     ///
-    /// @param records the object that the message holds
+    /// @param records the value of the message's records field
     record Records(RecordBytes records) implements FramePart {}
 }

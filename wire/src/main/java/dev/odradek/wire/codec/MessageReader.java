@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Every length is checked against the remaining bytes before anything is allocated. Allocations
 /// are estimated and charged to a budget of [#BUDGET_PER_BYTE] bytes of objects per byte of the
-/// frame, plus [#BUDGET_FLOOR_BYTES]. Real messages stay far below it: the most expensive known
-/// content, a list of one-letter strings, takes about 26 bytes per byte and never occurs in bulk.
-/// All invalid input causes a [MalformedMessageException].
+/// frame, plus [#BUDGET_FLOOR_BYTES]. Real messages stay far below this budget. The most expensive
+/// known content, a list of one-letter strings, takes about 26 bytes per byte, which exceeds the
+/// per-byte allowance, but such lists are never long in practice. All invalid input causes a
+/// [MalformedMessageException].
 ///
 /// `flexible` selects the encoding of lengths: compact (a varint of the length plus 1, 0 for null;
 /// source: KIP-482) or fixed (int16 for strings, otherwise int32; -1 for null).
@@ -23,7 +24,7 @@ public final class MessageReader {
     /// The allocation budget in estimated bytes for each byte of the frame.
     public static final int BUDGET_PER_BYTE = 16;
 
-    /// The allocation budget in estimated bytes that every frame gets in addition.
+    /// The allocation budget in estimated bytes that every frame gets regardless of its size.
     public static final int BUDGET_FLOOR_BYTES = 256 * 1024;
 
     /// The maximum number of entries in an array, as in Kafka.
@@ -170,7 +171,7 @@ public final class MessageReader {
         return length == -1 ? null : copy(length);
     }
 
-    /// Reads a records field as a view that is valid only as long as the frame.
+    /// Reads a records field as a view that is valid only until the frame's buffer is released.
     public RecordBytes readRecords(boolean flexible) {
         RecordBytes value = readNullableRecords(flexible);
         return value == null ? rejectNull("records") : value;

@@ -375,9 +375,8 @@ public final class MessageWriter {
         return at;
     }
 
-    /// Ends a tagged field. A field longer than 127 bytes is moved to make room for its size.
-    ///
-    /// @param at the index that [#beginTag] returned
+    /// Ends a tagged field and writes its size. The content of a field longer than 127 bytes is
+    /// shifted in the buffer, because its size needs more than the one reserved byte.
     public void endTag(int at) {
         int from = at + 1;
         int size = buffer.writerIndex() - from;

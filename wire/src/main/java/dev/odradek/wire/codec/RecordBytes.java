@@ -6,6 +6,7 @@ package dev.odradek.wire.codec;
 /// becomes a separate part of the frame.
 public interface RecordBytes {
 
-    /// The size in bytes, at least 0. It must not change once the object has been written.
+    /// The size in bytes, at least 0. It must not change once this object has been passed to a
+    /// [MessageWriter].
     int sizeBytes();
 }

@@ -51,8 +51,8 @@ public record Uuid(long mostSignificantBits, long leastSignificantBits)
                 : Long.compare(leastSignificantBits, other.leastSignificantBits);
     }
 
-    // Written by hand because a record's generated equals is linked at run time, which would slow
-    // down every startup.
+    // Implemented explicitly because a record's generated equals is linked at run time, which would
+    // slow down every startup.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Uuid uuid

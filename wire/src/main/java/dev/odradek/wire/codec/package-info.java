@@ -1,7 +1,7 @@
 /// The primitives of the Kafka protocol: bounds-checked reading and writing of its field types on
 /// netty buffers. This package owns no files.
 ///
-/// Threads: readers and writers belong to one thread at a time; everything else is immutable.
+/// Readers and writers are not thread-safe; everything else is immutable.
 @NullMarked
 package dev.odradek.wire.codec;
 

@@ -8,11 +8,12 @@ import org.xerial.snappy.SnappyError;
 /// Decompresses one stream incrementally and fails when the output exceeds a limit. For any input,
 /// it throws only [MalformedCompressionException], [DecompressionLimitException], or
 /// [CodecUnavailableException] if the codec cannot be loaded. Its allocations depend only on the
-/// bytes actually present, not on lengths that the input declares. The exception is zstd's window,
-/// for which libzstd reserves up to 128 MiB of address space and fills only as much as is output.
+/// bytes actually present, not on lengths that the input declares. The only allocation that follows
+/// a declared length is zstd's window: libzstd reserves up to 128 MiB of address space for it, but
+/// touches only as much memory as it has produced output.
 ///
-/// The caller that opens it owns it and must close it. The input is not retained, and its indexes
-/// are not moved.
+/// The caller that opens a decompressor owns it and must close it. The input buffer is not
+/// retained, and its indexes are not moved.
 public final class BoundedDecompressor implements AutoCloseable {
     private static final int CHUNK_BYTES = 16 * 1024;
 

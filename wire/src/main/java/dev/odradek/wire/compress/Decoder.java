@@ -2,8 +2,8 @@ package dev.odradek.wire.compress;
 
 import java.io.IOException;
 
-/// The unbounded decompression stream of one codec, for untrusted input. [BoundedDecompressor] adds
-/// the limit and translates exceptions.
+/// The decompression stream of one codec, for untrusted input. It does not limit the output size;
+/// [BoundedDecompressor] adds that limit and translates exceptions.
 interface Decoder {
     /// @return the number of bytes stored in `target`, at least 1, or -1 at the end of the stream
     /// @throws IOException or an unchecked exception if the input is malformed

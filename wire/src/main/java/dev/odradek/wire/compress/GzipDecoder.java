@@ -10,7 +10,8 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
 /// Decodes gzip with one or more concatenated members. Like java.util.zip.GZIPInputStream, it
-/// ignores trailing bytes that do not start a member, and the reserved flags. Source: RFC 1952.
+/// ignores the reserved header flags and any trailing bytes that do not start a member. Source: RFC
+/// 1952.
 final class GzipDecoder implements Decoder {
     static final int MAGIC = 0x8B1F;
     static final byte DEFLATE = 8;

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe.
 final class ReusePool<T> {
-    /// The maximum number of references in a cache line.
+    /// The distance between two slots, in array elements. A cache line holds at most this many
+    /// references, so no two slots share a line.
     private static final int STRIDE = 16;
 
     private final int perProcessor;

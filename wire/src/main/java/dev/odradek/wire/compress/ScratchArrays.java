@@ -1,9 +1,12 @@
 package dev.odradek.wire.compress;
 
-/// Scratch arrays for codec blocks. A few arrays of the standard size are pooled, and the content
-/// of an acquired array is undefined. Threads: any; an array belongs to one caller at a time.
+/// Scratch arrays for codec blocks. A few arrays of size [#POOLED_BYTES] are pooled, and the
+/// content of an acquired array is undefined.
+///
+/// Thread-safe; an acquired array belongs to one caller at a time.
 final class ScratchArrays {
-    /// Fits a 64 KiB block, even one that lz4 or snappy has expanded instead of shrinking.
+    /// The size of pooled arrays. It fits a 64 KiB block even if lz4 or snappy compression has made
+    /// the block larger.
     static final int POOLED_BYTES = 80 * 1024;
 
     private static final ReusePool<byte[]> POOL = new ReusePool<>(4);
@@ -18,8 +21,8 @@ final class ScratchArrays {
         return pooled == null ? new byte[POOLED_BYTES] : pooled;
     }
 
-    /// Returns an array to the pool. It is dropped if it has a non-standard size or the pool is
-    /// full.
+    /// Returns an array to the pool. The array is dropped if its size is not [#POOLED_BYTES] or the
+    /// pool is full.
     static void release(byte[] array) {
         if (array.length == POOLED_BYTES) {
             boolean _ = POOL.offer(array);

@@ -23,7 +23,8 @@ final class SnappyDecoder implements Decoder {
 
     private static final byte[] NONE = new byte[0];
 
-    // The densest snappy element is a copy of 64 bytes written in 3.
+    // The maximum number of output bytes per compressed byte: the densest snappy element encodes a
+    // 64-byte copy in 3 bytes.
     private static final int EXPANSION_MAX = 22;
 
     private final ByteBuf source;

@@ -4,12 +4,14 @@ import com.github.luben.zstd.ZstdCompressCtx;
 import com.github.luben.zstd.ZstdDecompressCtx;
 
 /// A small pool of native zstd contexts, because creating one costs more than compressing a small
-/// batch. Threads: any; a context belongs to one caller at a time.
+/// batch.
+///
+/// Thread-safe; an acquired context belongs to one caller at a time.
 final class ZstdContexts {
     private static final int POOLED_PER_PROCESSOR = 2;
 
-    // A context retains its window's memory, so one that has processed more than this is not
-    // pooled.
+    // A context retains its window's memory, so it is not pooled after processing more than this
+    // many uncompressed bytes.
     private static final long POOLED_OUTPUT_BYTES_MAX = 1024 * 1024;
 
     private static final ReusePool<ZstdDecompressCtx> DECOMPRESS =

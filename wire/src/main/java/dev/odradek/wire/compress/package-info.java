@@ -1,11 +1,11 @@
 /// The four compression codecs of record batches: gzip, snappy with Xerial's framing, lz4 in its
-/// frame format, and zstd. Compression goes from buffer to buffer. Decompression is a bounded
-/// stream that malicious input can end in only two ways:
+/// frame format, and zstd. Compression goes from buffer to buffer. Decompression is streamed with a
+/// limit on the output size, and malicious input can cause only two exceptions:
 /// [dev.odradek.wire.compress.MalformedCompressionException] and
 /// [dev.odradek.wire.compress.DecompressionLimitException]. This package owns no files.
 ///
-/// Threads: values are immutable; a [dev.odradek.wire.compress.BoundedDecompressor] belongs to the
-/// caller that opened it.
+/// Thread safety: values are immutable; a [dev.odradek.wire.compress.BoundedDecompressor] is not
+/// thread-safe and belongs to the caller that opened it.
 @NullMarked
 package dev.odradek.wire.compress;
 

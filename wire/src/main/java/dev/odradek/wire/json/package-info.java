@@ -1,6 +1,6 @@
 /// Formats requests and responses as JSON for logs. Most of the code is generated.
 ///
-/// Threads: each text belongs to one thread at a time.
+/// A [dev.odradek.wire.json.JsonText] is not thread-safe: only one thread may use it at a time.
 @NullMarked
 package dev.odradek.wire.json;
 

@@ -17,9 +17,9 @@ package dev.odradek.wire.record;
 /// (1: log append time), 4 transactional, 5 control, 6 the base timestamp is a delete horizon, 7-15
 /// unused.
 ///
-/// The first four fields are at the same positions as in the older formats. A broker can set the
-/// base offset and leader epoch without changing the bytes that the CRC covers. Source: Kafka 4.3.1
-/// DefaultRecordBatch.
+/// The base offset, length and magic are at the same positions as in the older formats. A broker
+/// can set the base offset and leader epoch without changing the bytes that the CRC covers. Source:
+/// Kafka 4.3.1 DefaultRecordBatch.
 public final class BatchLayout {
     public static final int BASE_OFFSET_AT = 0;
     public static final int LENGTH_AT = BASE_OFFSET_AT + Long.BYTES;
@@ -57,7 +57,8 @@ public final class BatchLayout {
     public static final long NO_TIMESTAMP = -1;
     public static final int NO_LEADER_EPOCH = -1;
 
-    // The two older formats, in which each batch is one "message" that may wrap others.
+    // The field offsets and minimum sizes of the two older formats, in which each batch is one
+    // "message" that may wrap other messages.
     static final int LEGACY_CRC_AT = PREFIX_BYTES;
     static final int LEGACY_ATTRIBUTES_AT = MAGIC_AT + Byte.BYTES;
     static final int V0_KEY_AT = LEGACY_ATTRIBUTES_AT + Byte.BYTES;

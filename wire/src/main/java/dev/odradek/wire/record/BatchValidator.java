@@ -27,22 +27,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Validates the records that a producer sent for one partition, and normalizes the batch header
-/// for the log. For any input, the result is a [ValidationOutcome], never an exception.
+/// for the log. Invalid input yields a [ValidationOutcome], never an exception.
 ///
 /// The checks and their order match Apache Kafka's (ProduceRequest.validateRecords,
-/// UnifiedLog.analyzeAndValidateRecords, LogValidator at 4.3.1). The exceptions are the following
-/// cases, which Kafka accepts or fails with UNKNOWN_SERVER_ERROR:
+/// UnifiedLog.analyzeAndValidateRecords, LogValidator at 4.3.1). They differ only in the following
+/// cases, which Kafka either accepts or fails with UNKNOWN_SERVER_ERROR:
 ///
 /// - no records, bytes after the batch, unknown attribute bits, offsets within the batch that do
 ///   not increase by one (consumers would lose records), a producer ID without an epoch, nulls with
 ///   a size other than -1, compressed records that cannot be decompressed: INVALID_RECORD
 /// - an unknown compression type: UNSUPPORTED_COMPRESSION_TYPE
-/// - records that decompress to more than the rules allow: MESSAGE_TOO_LARGE
+/// - records that decompress to more than the [ValidationRules] allow: MESSAGE_TOO_LARGE
 /// - wrong log append time or delete horizon bits, or a wrong max timestamp: corrected, and the CRC
 ///   is recomputed
 ///
 /// Records are iterated without allocating an object for each, and an instance is reused across
-/// batches. Threads: an instance belongs to one caller at a time; no lock is taken.
+/// batches. Not thread-safe: only one caller may use an instance at a time.
 public final class BatchValidator {
     /// The maximum number of record errors reported for one batch.
     private static final int RECORD_ERRORS_MAX = 1000;
@@ -210,7 +210,8 @@ public final class BatchValidator {
     private ValidationOutcome checkRecords(ByteBuf records, ValidationRules rules, long nowMs) {
         boolean logAppendTime = rules.timestampType() == TimestampType.LOG_APPEND_TIME;
         if (batch.isLogAppendTime() && logAppendTime) {
-            // Kafka reports this error once per record, but it applies equally to all of them.
+            // Kafka reports this error once per record. It applies equally to all records, so it is
+            // reported here once for the batch.
             return rejected(
                     ErrorCode.INVALID_TIMESTAMP,
                     "a producer may not set the timestamp type to LogAppendTime");
@@ -245,9 +246,10 @@ public final class BatchValidator {
         return accepted(records, false, batch.sizeBytes());
     }
 
-    /// Whether the records must be read because the header is not enough: a compacted topic
-    /// requires keys, the time index needs the max timestamp, and a limit on compressed records
-    /// needs their sizes.
+    /// Whether the individual records must be read, because the batch header is not enough. That is
+    /// the case if the rules require checking every record, if the topic is compacted and so
+    /// requires keys, if the header lacks the max timestamp that the time index needs, or if the
+    /// batch is compressed and a limit on the record size applies.
     private boolean needsRecords(ValidationRules rules) {
         return rules.recordsChecked()
                 || rules.compacted()

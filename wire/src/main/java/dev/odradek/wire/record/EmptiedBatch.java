@@ -9,9 +9,10 @@ import static dev.odradek.wire.record.BatchLayout.TRANSACTIONAL_BIT;
 
 import io.netty.buffer.ByteBuf;
 
-/// Writes the empty batch that the cleaner keeps when it has removed all records of a batch whose
-/// position in the log must be preserved. It is only a header, with the offsets, leader epoch,
-/// producer, sequence and max timestamp. Source: Kafka 4.3.1 DefaultRecordBatch.writeEmptyHeader.
+/// Writes the empty batch that the log cleaner leaves when it removes all records of a batch but
+/// must keep the batch itself. The empty batch is only a header, with the original offsets, leader
+/// epoch, producer, sequence and max timestamp. Source: Kafka 4.3.1
+/// DefaultRecordBatch.writeEmptyHeader.
 public final class EmptiedBatch {
     private static final int KEPT_ATTRIBUTES =
             LOG_APPEND_TIME_BIT | TRANSACTIONAL_BIT | CONTROL_BIT;

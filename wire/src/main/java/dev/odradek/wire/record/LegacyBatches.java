@@ -147,8 +147,8 @@ public final class LegacyBatches {
         return records;
     }
 
-    // Decompresses into unpooled heap memory, which callers need not release. Legacy records are
-    // rarely read.
+    // Decompresses into unpooled heap memory, so that callers need not release it. The cost is
+    // acceptable because legacy records are rarely read.
     private static ByteBuf decompress(
             byte magic, Compression compression, ByteBuf value, long bytesMax) {
         int at = value.readerIndex();

@@ -293,8 +293,8 @@ public final class RecordBatchBuilder implements AutoCloseable {
     }
 
     /// Compresses the records if required, and writes the header. A batch without records is
-    /// written as a header only, as the cleaner does, which preserves the offsets and the
-    /// producer's sequence.
+    /// written as a header only. Like the empty batches that the log cleaner writes, it preserves
+    /// the offsets and the producer's sequence.
     ///
     /// @return the size of the whole batch, which ends at the target's writer index
     public int finish() {
@@ -352,7 +352,8 @@ public final class RecordBatchBuilder implements AutoCloseable {
                 | (deleteHorizon ? BatchLayout.DELETE_HORIZON_BIT : 0);
     }
 
-    /// Discards an unfinished batch and restores the target. Does nothing after [#finish()].
+    /// Discards an unfinished batch and resets the target buffer's writer index to where the batch
+    /// began. Does nothing after [#finish()].
     @Override
     public void close() {
         if (!finished) {

@@ -67,7 +67,8 @@ public final class RecordBatchView {
     }
 
     /// Positions the view on a batch of which only the header needs to be present. Methods that
-    /// need more (records, CRC check, log append time) must not be called.
+    /// read beyond the header must not be called: those that access the records, compute the CRC,
+    /// or set the log append time.
     ///
     /// @throws MalformedBatchException if the header is truncated, the magic is unknown, or the
     ///   length is too short for the magic

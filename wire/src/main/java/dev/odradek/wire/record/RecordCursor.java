@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A compressed batch is decompressed in chunks into a window that is at least as large as the
 /// current record and is reused across batches. The content of [#buffer()] is valid until the next
-/// call to [#next()]. For an uncompressed batch, the window is the batch's own buffer. Every length
-/// is checked against the bytes that are actually present.
+/// call to [#next()]. For an uncompressed batch in contiguous memory, the window is the batch's own
+/// buffer. Every length is checked against the bytes that are actually present.
 public final class RecordCursor implements AutoCloseable {
     /// The size of the largest record that fits into an array, and the default of
     /// `max.decompressed.message.bytes`.
@@ -47,7 +47,7 @@ public final class RecordCursor implements AutoCloseable {
     private ByteBuf chunkView = Unpooled.EMPTY_BUFFER;
     private @Nullable BoundedDecompressor source;
     private ByteBuf window = Unpooled.EMPTY_BUFFER;
-    // A view of the same bytes at the same indexes, for fast single-byte reads.
+    // A view of the window's bytes at the same indexes, for fast single-byte reads.
     private ByteBuffer bytes = NOTHING;
     // Bytes before `next` have been consumed, and the available bytes end at `limit`. `windowAt` is
     // the position of the window's index 0 within the decompressed records.
@@ -412,7 +412,7 @@ public final class RecordCursor implements AutoCloseable {
         return keyAt;
     }
 
-    /// Negative when the key is null.
+    /// The size of the key; negative if the key is null.
     public int keySizeBytes() {
         return keySizeBytes;
     }
@@ -426,7 +426,7 @@ public final class RecordCursor implements AutoCloseable {
         return valueAt;
     }
 
-    /// Negative when the value is null.
+    /// The size of the value; negative if the value is null.
     public int valueSizeBytes() {
         return valueSizeBytes;
     }
@@ -492,7 +492,7 @@ public final class RecordCursor implements AutoCloseable {
         return headerValueAt;
     }
 
-    /// Negative when the current header's value is null.
+    /// The size of the current header's value; negative if that value is null.
     public int headerValueSizeBytes() {
         return headerValueSizeBytes;
     }
@@ -605,15 +605,16 @@ public final class RecordCursor implements AutoCloseable {
     }
 
     /// Ensures that the next `count` bytes are in the window. Moves the unread bytes to the front,
-    /// and grows the window no faster than bytes actually arrive.
+    /// and grows the window only when it is full of decompressed bytes, so a false record length
+    /// cannot force a large allocation.
     private void require(int count) {
         BoundedDecompressor stream = source;
         if (limit - next >= count || stream == null) {
             return;
         }
         if (count > bytesMax - position()) {
-            // Either the length is wrong or the limit is exceeded. Skipping finds out which without
-            // buffering.
+            // Either the record length is wrong or the decompression limit is exceeded. Skipping
+            // the bytes throws the matching exception without buffering them.
             skip(count);
         }
         windowAt += next;

@@ -38,8 +38,8 @@ public sealed interface ValidationOutcome {
         }
     }
 
-    /// The rejection causes that have their own metric, because they indicate a faulty client or
-    /// network.
+    /// The category of a rejection. Each category except `OTHER` has its own metric, because it
+    /// indicates a faulty client or network.
     enum Fault {
         OTHER,
         WRONG_CRC,

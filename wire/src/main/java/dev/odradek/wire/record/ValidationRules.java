@@ -9,17 +9,18 @@ import org.jspecify.annotations.Nullable;
 /// @param timestampType the source of record timestamps
 /// @param timestampBeforeMaxMs how far a record's timestamp may be in the past
 ///   (`message.timestamp.before.max.ms`)
-/// @param timestampAfterMaxMs how far it may be in the future (`message.timestamp.after.max.ms`)
+/// @param timestampAfterMaxMs how far a record's timestamp may be in the future
+///   (`message.timestamp.after.max.ms`)
 /// @param compacted whether records without a key are rejected
-/// @param targetCodec the codec for the batch in the log; null keeps the producer's
+/// @param targetCodec the codec for the batch in the log; null keeps the producer's codec
 /// @param decompressedBytesMax the maximum decompressed size of the records of one batch
 /// @param recordBytesMax the maximum size of a record in a compressed batch
 ///   (`max.decompressed.message.bytes`)
 /// @param recordsChecked whether the records are validated, or only the header and its CRC. If
-///   false, the records' offsets and timestamps are trusted, as is their ability to decompress.
-///   Records are still validated when the header is not enough: in a compacted topic, when the
-///   codec changes, when `recordBytesMax` limits a compressed batch, or when the max timestamp is
-///   missing
+///   false, the validator assumes that the records have valid offsets and timestamps and can be
+///   decompressed. Records are still validated when the header is not enough: in a compacted topic,
+///   when the codec changes, when `recordBytesMax` limits a compressed batch, or when the max
+///   timestamp is missing
 /// @param zstdAllowed false for Produce requests below version 7
 public record ValidationRules(
         int batchBytesMax,

@@ -3,7 +3,7 @@
 /// format (magic 2) is read and written. The two older formats (magic 0 and 1) are only read, for
 /// old data directories. This package owns no files.
 ///
-/// Threads: views, cursors, scanners and builders belong to their creator; everything else is
+/// Views, cursors, scanners, builders and validators are not thread-safe; everything else is
 /// immutable.
 @NullMarked
 package dev.odradek.wire.record;

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Accepts the connections of one listener within the connection limits. If accepting fails,
-/// typically for lack of file descriptors, it pauses for one second; existing connections are not
-/// affected.
+/// typically because file descriptors are exhausted, the acceptor pauses for one second; existing
+/// connections are not affected.
 final class Acceptor extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(Acceptor.class);
     private static final long PAUSE_MS = 1000;
@@ -78,21 +78,23 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     /// Starts accepting connections. Until then, clients wait in the backlog. May be called on any
     /// thread.
     void accept() {
-        isAccepting = true; // Set immediately, so that no later connection is rejected.
+        // Set before the task runs, so that no connection is rejected after this call.
+        isAccepting = true;
         loop.execute(this::open);
     }
 
     /// Closes the connections in the backlog, and all new ones until [#accept] is called. Has no
     /// effect after [#accept]. May be called on any thread.
     void rejectConnections() {
-        loop.offer(this::open); // The task is dropped during shutdown.
+        loop.offer(this::open); // offer() drops the task if the event loop is shutting down.
     }
 
     /// Closes the listener's connections, and all new ones until [#accept] is called. May be called
     /// on any thread.
     void suspend() {
         isAccepting = false;
-        // The task runs after any accept in progress. It is dropped during shutdown.
+        // Closing on the event loop ensures that a connection being accepted right now is closed
+        // too. offer() drops the task if the event loop is shutting down.
         loop.offer(() -> connections.closeAll(listener, "the broker has fenced itself"));
     }
 
@@ -104,12 +106,14 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     /// thread.
     void onCapacityAvailable() {
         if (awaitsCapacity) {
-            loop.offer(this::checkLimits); // The task is dropped during shutdown.
+            // offer() drops the task if the event loop is shutting down.
+            loop.offer(this::checkLimits);
         }
     }
 
     private void checkLimits() {
-        awaitsCapacity = true; // Set before the check, so that no released capacity is missed.
+        // Set before the check, so that capacity released during the check triggers another check.
+        awaitsCapacity = true;
         long waitMs = admission.hasCapacity(listener) ? admission.waitMs(listener) : -1;
         boolean waited = gate.isHeld(ReadGate.Hold.LIMIT);
         if (waitMs == 0) {

@@ -11,6 +11,6 @@ public enum AcceptorCounter {
     /// Connections that were delayed and then rejected because their IP address exceeded its
     /// connection rate.
     IP_THROTTLES,
-    /// The total delay of these connections, in milliseconds.
+    /// The total delay of the connections counted in [#IP_THROTTLES], in milliseconds.
     IP_THROTTLE_MS
 }

@@ -6,10 +6,11 @@ import java.net.InetAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Logs every failed authentication, on any port. The level and the beginning of the line are
-/// Kafka's, so that logging configurations and tools that block addresses keep working.
+/// Logs every failed authentication, on any port. The log level and the beginning of the line are
+/// the same as in Kafka, so that existing logging configurations, and tools that block addresses
+/// based on these lines, keep working.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class AuthenticationLog {
     private static final Logger log = LoggerFactory.getLogger(AuthenticationLog.class);
 
@@ -40,8 +41,9 @@ public final class AuthenticationLog {
                 sanitize(LogText.line(reason)));
     }
 
-    /// Prevents a user name from looking like a second log entry, which could get another address
-    /// blocked.
+    /// Prevents client-supplied text, such as a user name, from looking like a second "Failed
+    /// authentication with" entry. A tool that blocks addresses based on the log could otherwise be
+    /// tricked into blocking another address.
     private static String sanitize(String reason) {
         return reason.replaceAll("(?i)(authentication) +(with)", "$1_$2");
     }

@@ -16,8 +16,9 @@ final class ClientSocketOptions {
     private static final ChannelOption<Integer> KEEP_ALIVE =
             new IntegerUnixChannelOption("SO_KEEPALIVE", SOL_SOCKET, 9);
 
-    /// The TCP_DEFER_ACCEPT timeout. A connection is accepted together with its first request,
-    /// which saves an event loop iteration; a silent connection is accepted after this time.
+    /// The TCP_DEFER_ACCEPT timeout. With this option, a connection is accepted only when its first
+    /// request arrives, which saves an event loop iteration. A connection that sends nothing is
+    /// accepted after this time.
     private static final int DEFER_ACCEPT_SECONDS = 1;
 
     private ClientSocketOptions() {}
@@ -39,8 +40,8 @@ final class ClientSocketOptions {
             }
         }
         if (config.receiveBufferBytes() > 0) {
-            // This is set on the listening socket on all platforms, so that the TCP window is
-            // negotiated during connection setup.
+            // SO_RCVBUF is set on the listening socket on all platforms, because the TCP window is
+            // negotiated during connection setup, before the socket is accepted.
             bootstrap.option(ChannelOption.SO_RCVBUF, config.receiveBufferBytes());
         }
     }

@@ -68,8 +68,9 @@ final class Connection {
     }
 
     /// Closes the connection if it has been idle for too long, has stalled in the middle of a
-    /// request, or holds scarce memory without reading its responses. The connection counts as busy
-    /// if it transferred data in the last second or is waiting for the broker.
+    /// request, or holds memory that other connections need while its client is not reading
+    /// responses. Also reports to [EventLoopChooser] whether the connection is busy, that is, it
+    /// transferred data in the last second or is waiting for the broker.
     ///
     /// @param idleMs the maximum idle time; -1 for no limit
     void check(long nowNanos, long idleMs) {
@@ -106,8 +107,9 @@ final class Connection {
         return !flow.isWaiting() && flow.isWritten() && unsentBytes() == 0;
     }
 
-    /// Includes partly read requests: a client that does not read its responses is not read from
-    /// either, so these requests cannot complete.
+    /// Whether the connection holds memory that other connections need. This includes the memory of
+    /// a partly read request: the broker stops reading from a client that does not read its
+    /// responses, so such a request cannot complete.
     private boolean holdsScarceMemory() {
         return flow.holdsScarceMemory()
                 || (gate.isHeld(ReadGate.Hold.UNSENT)

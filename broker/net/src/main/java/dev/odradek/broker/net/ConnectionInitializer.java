@@ -45,7 +45,8 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
     /// The dependencies that all connections share.
     ///
     /// @param loops returns the task queue of an event loop
-    /// @param assignments returns the tracker that records how long a connection is busy
+    /// @param assignments returns the tracker of the load that a new connection adds to its event
+    ///     loop
     /// @param requestRecorders returns the request metrics recorder of an event loop
     /// @param connectionCounter the sequence number for connection IDs
     record Shared(

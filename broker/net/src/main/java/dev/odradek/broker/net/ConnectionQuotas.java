@@ -78,7 +78,8 @@ final class ConnectionQuotas {
         try {
             byAddress.put(InetAddress.ofLiteral(name), rate);
         } catch (IllegalArgumentException e) {
-            // Kafka also accepts host names, but a DNS lookup would block the metadata queue.
+            // Kafka also accepts host names, but a DNS lookup would block the thread that applies
+            // metadata updates.
             log.warn("Ignoring the connection rate quota for {}: it is not an IP address", name);
         }
     }

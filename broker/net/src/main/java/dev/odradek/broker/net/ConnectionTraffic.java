@@ -8,11 +8,11 @@ public enum ConnectionTraffic {
     CLOSED,
     /// Requests received, including authentication requests.
     REQUESTS,
-    /// The total size of these requests.
+    /// The total size of the requests received, in bytes.
     REQUEST_BYTES,
     /// Responses written to the socket.
     RESPONSES,
-    /// The total and the maximum size of these responses.
+    /// The total and the maximum size of the responses written, in bytes.
     RESPONSE_BYTES,
     /// Successful authentications: with SASL, or with a TLS handshake on listeners without SASL.
     AUTHENTICATIONS,
@@ -26,6 +26,6 @@ public enum ConnectionTraffic {
     REAUTHENTICATION_MS,
     /// Failed re-authentications.
     FAILED_REAUTHENTICATIONS,
-    /// Connections that were closed because their session expired.
+    /// Connections that were closed because their SASL session expired.
     EXPIRED
 }

@@ -6,9 +6,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// A network that can serve HTTP on its control loop.
+/// A network layer that can serve HTTP on its control loop, the event loop that is reserved for
+/// control traffic.
 ///
-/// Threads: any.
+/// Thread-safe.
 public interface HttpHost {
     /// Serves `pages` at an address until the network closes.
     ///

@@ -8,8 +8,8 @@ import dev.odradek.wire.Api;
 import java.util.EnumSet;
 import java.util.stream.IntStream;
 
-/// Registers the metrics of a node's event loops and listeners under the names of Kafka's
-/// processors, acceptors and request handlers. An event loop plays all three roles.
+/// Registers the metrics of a node's event loops and listeners under the metric names of Kafka's
+/// processors, acceptors and request handlers, because an event loop does the work of all three.
 public final class NetworkGauges {
     private static final String REQUEST_CHANNEL = "kafka.network:type=RequestChannel,name=";
     private static final String REQUEST_MEMORY = "odradek.network:type=RequestMemory,name=";

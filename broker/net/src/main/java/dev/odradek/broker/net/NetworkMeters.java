@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 /// The counters of event loops, listeners and connections. Each event loop updates its own
 /// counters, and samples its busy time once a second.
 ///
-/// Threads: any thread may read.
+/// The counters may be read on any thread.
 public final class NetworkMeters {
     private final Clock clock;
     private final Pool brokerPool;
@@ -53,8 +53,8 @@ public final class NetworkMeters {
     private static final class LoopMeters {
         private final WindowedCounters<LoopWork> work;
 
-        // Guarded by the monitor, because the control loop does the accounting for a loop until
-        // that loop starts.
+        // Guarded by this object's monitor, because two threads use these fields: the control loop
+        // counts the idle time of an event loop until that event loop starts.
         private long sampledNanos;
         private boolean isStarted;
 
@@ -159,18 +159,21 @@ public final class NetworkMeters {
         return nanos == 0 ? 1 : (double) idleNanos / nanos;
     }
 
-    /// Returns the average [#idleRatio] of the client loops, or that of the control loop on a
-    /// controller-only node. Including loops of other roles would hide an overload.
+    /// Returns the average [#idleRatio(int)] of the event loops that serve clients, or that of the
+    /// control loop on a controller-only node. Event loops of other roles are left out, because
+    /// their idle time would hide an overload.
     public double idleRatio() {
         return mainPool().loops().stream().mapToDouble(this::idleRatio).average().orElse(1);
     }
 
-    /// Returns the idle time of the same loops as [#idleRatio()], as a rate per nanosecond.
+    /// Returns a meter of the idle nanoseconds, averaged over the same event loops as
+    /// [#idleRatio()]. Its rate per nanosecond is the idle fraction.
     public Meter idle() {
         return mainPool().idle();
     }
 
-    /// Returns the idle time of the control loop, as a rate per nanosecond.
+    /// Returns a meter of the idle nanoseconds of the control loop. Its rate per nanosecond is the
+    /// idle fraction.
     public Meter controlIdle() {
         return controllerPool.idle();
     }

@@ -319,7 +319,8 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
         return budget.waitingCount();
     }
 
-    /// Returns the total direct memory that responses may use for read-ahead. Thread-safe.
+    /// Returns the total direct memory that responses may use for records that are read from the
+    /// log before they are sent. Thread-safe.
     public long responseMemoryBytes() {
         return responses.limitBytes();
     }
@@ -436,7 +437,8 @@ public final class NetworkServer implements NodeNetwork, TlsPeers, HttpHost {
         }
     }
 
-    /// Runs the check of all connections that otherwise runs once a second.
+    /// Runs the periodic check of all connections now, and waits for it. The check otherwise runs
+    /// once a second.
     public void sweep() {
         onEachLoop(this::sweep);
     }

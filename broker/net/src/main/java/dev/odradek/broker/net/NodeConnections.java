@@ -86,7 +86,7 @@ public final class NodeConnections {
         return controllers;
     }
 
-    /// Returns the listeners that apply dynamic config updates. They are called on the metadata
+    /// Returns the callbacks that apply dynamic config updates. They are called on the metadata
     /// queue.
     public List<Consumer<BrokerConfig>> settingListeners() {
         return List.of(
@@ -114,7 +114,7 @@ public final class NodeConnections {
         controllers.close();
     }
 
-    /// Sends the pending responses, and closes all connections.
+    /// Waits up to [#GRACE_MS] for pending responses to be sent, then closes all connections.
     public void closeNetwork() {
         network.close(GRACE_MS);
     }

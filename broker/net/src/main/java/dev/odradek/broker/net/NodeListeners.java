@@ -24,8 +24,8 @@ public final class NodeListeners {
 
     private NodeListeners() {}
 
-    /// Returns the listeners to open. The inter-broker listener is privileged, unless it is the
-    /// only broker listener. Source: Kafka's ConnectionQuotas.
+    /// Returns the listeners to open. The inter-broker listener is privileged (see
+    /// [ListenerBinding]), unless it is the only broker listener. Source: Kafka's ConnectionQuotas.
     public static List<ListenerBinding> bindings(BrokerConfig config) {
         boolean hasSeveralListeners = config.listeners().boundForBroker().size() > 1;
         List<ListenerBinding> bindings = new ArrayList<>();
@@ -77,8 +77,8 @@ public final class NodeListeners {
                 perListener);
     }
 
-    /// Returns a listener's own limit, or no limit if only the node-wide limit is set, which
-    /// applies anyway.
+    /// Returns a listener's own limit, or `Integer.MAX_VALUE` if that limit equals the node-wide
+    /// limit, which is enforced anyway.
     private static int overridden(BrokerConfig config, String listener, Setting<Integer> setting) {
         int own = config.getForListener(listener, setting);
         return own == config.get(setting) ? Integer.MAX_VALUE : own;

@@ -35,8 +35,8 @@ public final class NodeTls implements AutoCloseable {
     private final @Nullable TaskQueue certificates;
     private final @Nullable String httpListener;
 
-    /// @throws dev.odradek.broker.config.setting.InvalidSettingException if no connection could be
-    ///   established on one of the listeners, with a one-line message that says how to fix it
+    /// @throws dev.odradek.broker.config.setting.InvalidSettingException if the TLS settings of a
+    ///   listener would make every connection fail; the one-line message says how to fix them
     NodeTls(BrokerConfig config, NodeEnvironment environment, SecurityPlugins plugins) {
         ListenerPlan plan = config.listeners();
         String brokers = plan.interBroker();
@@ -58,8 +58,8 @@ public final class NodeTls implements AutoCloseable {
             return;
         }
         for (String name : names) {
-            // Each listener has its own pool, so that a burst of clients does not delay brokers on
-            // another listener.
+            // Each listener has its own handshake pool, so that a burst of client handshakes does
+            // not delay the handshakes of brokers on another listener.
             WorkerPool workers =
                     environment
                             .tasks()

@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A request's slot in the response queue of its connection, together with the request's frame. The
-/// outcome is set once, on any thread, and handed to the event loop, which does everything else.
+/// outcome is set once, on any thread, and is then handed to the connection's event loop. All other
+/// state is modified on that event loop.
 final class PendingResponse implements ResponseSlot {
     /// How a slot was completed.
     sealed interface Outcome {
@@ -42,8 +43,8 @@ final class PendingResponse implements ResponseSlot {
     private WaitReason waitReason = WaitReason.OTHERS;
     private @Nullable RequestLog log;
 
-    // Timestamps of the request's phases. They are set on the event loop, except that of the
-    // response, which any thread may set.
+    // Timestamps of the request's phases. They are set on the event loop, except for
+    // `respondedNanos`, which is set by the thread that completes the request.
     private final long receivedNanos;
     private long startedNanos;
     private boolean outlivesHandler;
@@ -102,7 +103,9 @@ final class PendingResponse implements ResponseSlot {
         isCharged = true;
     }
 
-    /// @return the number of bytes that were charged until now
+    /// Marks the request as no longer charged.
+    ///
+    /// @return the number of bytes that were charged, or 0 if the request was not charged
     int uncharge() {
         int bytes = isCharged ? frameBytes : 0;
         isCharged = false;
@@ -196,7 +199,8 @@ final class PendingResponse implements ResponseSlot {
         return waitReason;
     }
 
-    /// Returns the wait time that the client requested, which does not count as slow.
+    /// Returns the time that the client asked the broker to wait, such as a fetch's max wait time.
+    /// The slow request log does not count this time.
     long requestedWaitNanos() {
         return TimeUnit.MILLISECONDS.toNanos(requestedWaitMs);
     }
@@ -275,8 +279,8 @@ final class PendingResponse implements ResponseSlot {
         task.run();
     }
 
-    /// Drops the response once it is encoded. Its objects use more memory than its bytes, and the
-    /// client may be slow to read it.
+    /// Drops the reference to the response once it is encoded, because the response objects use
+    /// more memory than the encoded bytes, and the client may be slow to read them.
     void releaseResponse() {
         outcome = NO_RESPONSE;
     }

@@ -45,7 +45,7 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
     /// allowed.
     static final long MAX_OUTSTANDING_BYTES = 16L * 1024 * 1024;
 
-    /// Requests up to this size are not charged to the budget.
+    /// Requests up to this size are not charged to the [FrameBudget].
     static final int FREE_BYTES = FrameBudget.FREE_BYTES;
 
     private final ConnectionState connection;
@@ -188,7 +188,7 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         return responseStream.remainingBytes();
     }
 
-    /// Whether unsent responses hold memory that other connections lack.
+    /// Whether unsent responses hold memory that other connections need.
     boolean holdsScarceMemory() {
         return responseStream.holdsScarceMemory();
     }
@@ -233,8 +233,9 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         }
     }
 
-    /// Requests from a client that has disconnected are still started, because with acks=0 it
-    /// considers them written.
+    /// Whether the next request may start. While the connection is closing, throttling and unsent
+    /// responses no longer delay requests: they must still be processed, because a producer with
+    /// acks=0 considers its records written even if it has disconnected.
     private boolean mayStart() {
         return !gate.isHeld(ReadGate.Hold.AUTHENTICATION)
                 && (closing
@@ -274,8 +275,9 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         }
     }
 
-    /// Called when a request releases its frame before it has a response. A request that does so
-    /// while it is starting has copied the data, and remains charged for the copy.
+    /// Called when a request releases its frame before it has a response. If this happens while the
+    /// request is being started, its handler has copied the data, so the request remains charged
+    /// for the memory of the copy.
     void onFrameReleased(PendingResponse request) {
         released(request);
         if (!starter.isStarting()) {
@@ -285,7 +287,9 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         }
     }
 
-    /// @return whether the other requests were waiting for this one
+    /// Notifies the [RequestStarter] that a request has released its frame.
+    ///
+    /// @return whether it was the current request, which queued requests wait for
     private boolean released(PendingResponse request) {
         boolean wasCurrent = starter.released(request);
         if (wasCurrent) {
@@ -309,8 +313,9 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         }
     }
 
-    /// Returns the start time of a request. The clock is only read if the frame has waited for
-    /// other frames or for the gate.
+    /// Returns the start time of a request. The first frame of a socket read starts when it was
+    /// received, so the clock is read only for a frame that has waited for earlier frames or for
+    /// the [ReadGate].
     private long startNanos(long receivedNanos) {
         boolean isFirstOfRead = reading && receivedNanos != lastReceivedNanos;
         lastReceivedNanos = receivedNanos;
@@ -347,7 +352,8 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         }
     }
 
-    /// Called when a slot is completed. Sends all responses that no earlier request holds back.
+    /// Called when a request has completed. Sends the responses that are ready, up to the first
+    /// request that has not completed.
     void onOutcome(PendingResponse completed) {
         uncharge(completed);
         if (released(completed) && !starter.isStarting()) {
@@ -363,8 +369,8 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
     private void deliverReady() {
         PendingResponse first = outstanding.peek();
         if (first != null && first.outcome() != null) {
-            // A response that the handler produced synchronously, and that is first in the queue,
-            // has not waited.
+            // If the handler has just produced the first response in the queue synchronously, that
+            // response has not waited, so its timestamp can be reused instead of reading the clock.
             boolean isFresh = first.equals(starting);
             long nowNanos = isFresh ? first.respondedNanos() : nanoTime();
             while (first != null && first.outcome() != null) {
@@ -380,7 +386,8 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
         beginNextResponse();
     }
 
-    /// Lets a deferred large response be built if it is next and the channel has room for it.
+    /// Builds a large response whose construction was deferred, if it is first in the queue and the
+    /// channel has room for it.
     void beginNextResponse() {
         PendingResponse first = outstanding.peek();
         if (first != null
@@ -578,13 +585,16 @@ final class RequestFlow extends ChannelInboundHandlerAdapter implements FrameSin
             if (reason == CloseReason.SESSION_OVER) {
                 traffic.add(ConnectionTraffic.EXPIRED, 1);
             } else if (reason == CloseReason.AUTHENTICATION
-                    // Kafka also counts this as a failed authentication. It is typically a TLS
-                    // client on a SASL_PLAINTEXT listener.
+                    // Kafka also counts an invalid frame size before authentication as a failed
+                    // authentication. The typical cause is a TLS client on a SASL_PLAINTEXT
+                    // listener.
                     || (reason == CloseReason.FRAME_SIZE && connection.awaitsAuthentication())) {
                 reportFailedAuthentication(detail);
             }
             closeLog.closing(connection.id(), connection.listener(), reason, detail);
-            // A client that closes with unread responses resets the connection; see mayStart().
+            // Queued requests are kept if the connection was lost. A client that closes its socket
+            // with unread responses causes a connection reset, but its requests must still be
+            // processed; see mayStart().
             if (reason != CloseReason.LOST) {
                 starter.dropWaiting();
             }

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// The request kinds that Kafka's metrics distinguish, as small integers: the API key, or a number
-/// above all API keys for a subset of an API's requests. Source: Kafka class RequestMetrics.
+/// The request kinds that Kafka's metrics distinguish, as small integers. A kind is either an API
+/// key, or a number above all API keys that stands for a subset of an API's requests, such as
+/// follower fetches. Source: Kafka class RequestMetrics.
 final class RequestKind {
     private static final int APIS =
             Arrays.stream(ApiKey.values()).mapToInt(ApiKey::id).max().orElse(0) + 1;
@@ -58,8 +59,8 @@ final class RequestKind {
         return kind == VERIFICATION ? ApiKey.ADD_PARTITIONS_TO_TXN.id() : parent(kind);
     }
 
-    /// Returns the enclosing kind under which `kind` is also counted, or `kind` itself if there is
-    /// no such kind.
+    /// Returns the API's kind if `kind` is a subset that is also counted under its API, such as
+    /// Fetch for FetchFollower. Otherwise returns `kind` itself.
     static int parent(int kind) {
         if (kind < APIS || kind == VERIFICATION) {
             return kind;
@@ -67,7 +68,8 @@ final class RequestKind {
         return kind == LIST_CLIENT_METRICS ? ApiKey.LIST_CONFIG_RESOURCES.id() : ApiKey.FETCH.id();
     }
 
-    /// Returns the kinds whose sum makes up `kind`.
+    /// Returns `kind` and all kinds whose [#parent] it is. The histograms of `kind` are the sum of
+    /// their values.
     static List<Integer> parts(int kind) {
         var parts = new ArrayList<Integer>(List.of(kind));
         for (int part = APIS; part < COUNT; part++) {
@@ -87,7 +89,8 @@ final class RequestKind {
             }
         }
         for (int part = APIS; part < COUNT; part++) {
-            kinds.add(part); // Kafka registers these kinds on every node.
+            // Kafka registers the subset kinds on every node, regardless of its listeners.
+            kinds.add(part);
         }
         return kinds;
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// The metrics of a kind are allocated with its first request. Each event loop records times and
 /// sizes separately, and readers add them up.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class RequestMeters {
     /// The values recorded for each request, besides its errors. Times are in microseconds.
     public enum Value {
@@ -53,7 +53,7 @@ public final class RequestMeters {
         private static final int COUNT = values().length;
     }
 
-    /// Greater than the number of versions of any API.
+    /// An upper bound: every version of every API is below this value.
     private static final int MAX_VERSIONS = 32;
 
     private static final ErrorCode[] ERRORS = ErrorCode.values();
@@ -118,7 +118,8 @@ public final class RequestMeters {
             return name;
         }
 
-        /// @param unit as in [Histogram]
+        /// @param unit the number of recorded units per reported unit, such as 1000 to report
+        ///   microseconds as milliseconds
         public Histogram histogram(Value value, double unit) {
             return hasRequests()
                     ? new Histogram(

@@ -43,7 +43,7 @@ final class RequestStarter {
 
     /// Records that the request has released its frame. Call [#startWaiting] next.
     ///
-    /// @return whether the other requests were waiting for it
+    /// @return whether it was the current request, which queued requests wait for
     boolean released(PendingResponse request) {
         boolean wasCurrent = request.equals(current);
         if (wasCurrent) {

@@ -11,10 +11,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
-/// Logs slow requests with a breakdown of their time: a few per API and minute, then only their
-/// number. Wait time that the client requested does not count.
+/// Logs slow requests with a breakdown of their time. Only a few requests per API are logged each
+/// minute; for the rest, only a count is logged. Wait time that the client requested does not count
+/// toward the threshold.
 ///
-/// Threads: any.
+/// Thread-safe.
 final class SlowRequestLog {
     private final RateLimitedLog log;
     private volatile long limitNanos;

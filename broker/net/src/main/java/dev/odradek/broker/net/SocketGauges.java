@@ -18,8 +18,8 @@ final class SocketGauges {
 
     /// Registers the metrics. A listener has an MBean for each event loop that serves it.
     ///
-    /// @param networkThreads MBeans with an index below this number exist for every listener, as in
-    ///   Kafka
+    /// @param networkThreads `num.network.threads`. As in Kafka, each listener also has an MBean
+    ///   for every event loop with an index below this number, even if that loop does not serve it
     static void add(Metrics metrics, NetworkServer server, int networkThreads) {
         NetworkMeters meters = server.meters();
         var node = new LinkedHashMap<String, Supplier<?>>();
@@ -69,8 +69,9 @@ final class SocketGauges {
                 });
     }
 
-    /// Registers the HTTP port as an additional listener named `http`, so that existing alerts
-    /// cover it. The names of real listeners are upper case, so they cannot clash.
+    /// Registers the HTTP port as an additional listener named `http`, so that existing alerts on
+    /// authentication failures cover it. The names of real listeners are upper case, so none can
+    /// clash with `http`.
     static void addHttp(Metrics metrics, NetworkMeters meters, HttpMeters http) {
         var values = new LinkedHashMap<String, Supplier<?>>();
         meter(

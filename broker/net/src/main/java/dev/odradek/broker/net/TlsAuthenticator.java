@@ -66,8 +66,8 @@ final class TlsAuthenticator implements TlsHandshake.Listener {
     public @Nullable String onSuccess() {
         SSLEngine engine = channel.pipeline().get(SslHandler.class).engine();
         connection.tls(engine.getSession());
-        // Querying the peer certificate when none was requested would cost an exception with a
-        // stack trace.
+        // The peer certificate is queried only if one was requested, because the query would
+        // otherwise throw an exception, whose stack trace is expensive.
         Principal principal =
                 engine.getNeedClientAuth() || engine.getWantClientAuth()
                         ? principalResolver.principal(engine.getSession())

@@ -9,8 +9,8 @@ import io.netty.channel.ChannelOutboundBuffer;
 import org.jspecify.annotations.Nullable;
 
 /// The requests of one connection whose responses have not been written to the socket yet, in
-/// order. Usually the next flush writes all of them. Otherwise, an empty write queued after them
-/// signals completion.
+/// order. Usually the next flush writes all of these responses. If it does not, an empty write is
+/// queued after them, and its completion signals that they have been sent.
 @OwnedBy("the connection's event loop")
 final class UnsentResponses {
     private final RequestRecorder recorder;

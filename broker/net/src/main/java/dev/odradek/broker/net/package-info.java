@@ -15,7 +15,7 @@
 ///
 /// Files: none.
 ///
-/// Threads: each connection is confined to one event loop; only the memory budgets and
+/// Thread safety: each connection is confined to one event loop; only the memory budgets and
 /// [dev.odradek.broker.net.listener.ConnectionAdmission] are shared. No other lock is acquired
 /// while one of their locks is held.
 @NullMarked

@@ -15,7 +15,8 @@ final class ErrorCodesSource {
         this.schema = schema;
     }
 
-    /// Writes nothing for a struct without any error code.
+    /// Writes the `hasErrorCode` method of a struct, or nothing if the struct has no error code at
+    /// any depth.
     void write(JavaText out, Struct struct, boolean isRoot) {
         List<String> conditions = new ArrayList<>();
         for (Field field : struct.fields()) {

@@ -64,8 +64,8 @@ final class ErrorRepliesSource {
     /// The source of values: a struct of the request, and the variable that holds it.
     private record Source(Struct struct, String variable) {}
 
-    /// The destination of values: a struct of the response, the variable that holds it, and its
-    /// path.
+    /// The destination of values: a struct of the response, the variable that holds it, and the
+    /// struct's dotted path from the response, which is its key in [Overlay].
     private record Target(Struct struct, String variable, String path) {}
 
     private void setAll(String path, Struct struct, String variable) {
@@ -145,7 +145,8 @@ final class ErrorRepliesSource {
                 .findFirst();
     }
 
-    /// Writes the nested loops over `from`; the innermost loop creates the response elements.
+    /// Writes nested loops over the request lists on the dotted path `from`. The innermost loop
+    /// creates the response elements.
     private void loops(String from, Source source, Target target, Field field, Struct element) {
         int dot = from.indexOf('.');
         String here = dot < 0 ? from : from.substring(0, dot);

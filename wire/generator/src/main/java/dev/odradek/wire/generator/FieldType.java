@@ -3,8 +3,9 @@ package dev.odradek.wire.generator;
 /// The type of a field.
 sealed interface FieldType {
 
-    /// A fixed-size or length-prefixed type. `suffix` is the ending of its reader and writer
-    /// methods, and `objectBytes` estimates its share of the object that holds it.
+    /// A fixed-size or length-prefixed type. `suffix` completes the names of its reader and writer
+    /// methods (`Int` in `readInt`), and `objectBytes` is the estimated heap size of a field of
+    /// this type in the object that holds it.
     enum Primitive implements FieldType {
         BOOL("boolean", "Boolean", "Boolean", 1, 1),
         INT8("byte", "Byte", "Byte", 1, 1),

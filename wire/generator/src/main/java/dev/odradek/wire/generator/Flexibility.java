@@ -25,7 +25,7 @@ enum Flexibility {
         };
     }
 
-    /// Declares the variable that [#expression] may refer to.
+    /// Writes the declaration of the variable `flexible` if [#expression] may refer to it.
     void declare(JavaText out, Schema schema, Struct struct) {
         if (this == SOMETIMES) {
             out.line(

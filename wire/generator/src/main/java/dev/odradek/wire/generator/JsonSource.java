@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Set;
 
 /// Writes the classes that format requests and responses as JSON, as in Kafka's request log: the
-/// fields that the version carries, in schema order, omitting tagged fields that have their
-/// default. The classes are separate from the messages because most nodes never load them.
+/// fields that the version carries, in schema order, omitting tagged fields that have their default
+/// value. The formatting code is kept out of the message classes because most nodes never need to
+/// load it.
 final class JsonSource {
     /// The fields whose values are hidden, although Kafka logs them.
     private static final Set<String> SECRETS =

@@ -121,7 +121,7 @@ final class MessageSource {
                         field.type().equals(new StructOf(struct.name())) && !field.startsNull());
     }
 
-    /// Whether the writer must check if the field has its default value.
+    /// Whether the generated `write` method must check if the field has its default value.
     private static boolean needsDefaultCheck(Struct struct, Field field) {
         return field.isTagged()
                 || (!field.ignorable() && !field.versions().covers(struct.versions()));
@@ -148,8 +148,9 @@ final class MessageSource {
         new ObjectMethodsSource(struct).write(out);
     }
 
-    /// Lists and structs are created in the constructors, so that the reading constructor does not
-    /// create them twice.
+    /// Returns the initializer for a field's declaration, or an empty string if it needs none.
+    /// Lists and structs are created in the constructors instead, so that the constructor that
+    /// reads a message does not create them twice.
     private static String initializer(Field field) {
         if (field.isNullable() && field.startsNull()) {
             return "";

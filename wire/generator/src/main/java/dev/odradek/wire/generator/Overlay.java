@@ -9,18 +9,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Information that the schemas lack, from `overlay.json`: for each list in a response, the request
-/// list that an error response mirrors.
+/// Information that the schemas lack, read from `overlay.json`: for a list in a response, the list
+/// in the request from which an error response creates one element per item.
 ///
-/// @param mirrors the rules by response and path, such as
+/// @param mirrors the rules by the path of the response list, such as
 ///   `ProduceResponse.responses.partitionResponses`
 record Overlay(Map<String, Mirror> mirrors) {
 
     /// The rule by which an error response fills one list.
     ///
-    /// @param from the request lists, relative to the element that the enclosing list mirrors:
-    ///   `a.b` iterates over the `b` of every `a`, and `names:topic` puts non-struct elements into
-    ///   the field `topic`
+    /// @param from the paths of the request lists, relative to the request element that corresponds
+    ///   to the enclosing response element: `a.b` iterates over the list `b` of every element of
+    ///   `a`, and `names:topic` copies each primitive element of `names` into the response field
+    ///   `topic`
     /// @param rename maps a response field to a request field with a different name
     /// @param set maps a response field to a Java literal
     record Mirror(List<String> from, Map<String, String> rename, Map<String, String> set) {}

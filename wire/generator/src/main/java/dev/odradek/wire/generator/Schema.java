@@ -73,8 +73,9 @@ record Schema(
         };
     }
 
-    /// Estimates the object size of a struct, including its initial nested structs and empty lists,
-    /// and excluding what its fields are charged when they are read.
+    /// Estimates the heap size of a struct in bytes, including its initial nested structs and empty
+    /// lists. The estimate excludes the allocations that `MessageReader` charges to its budget when
+    /// it reads the struct's fields.
     int objectBytes(Struct struct) {
         int fields = 4;
         int initialBytes = 0;

@@ -124,7 +124,8 @@ final class SchemaReader {
             Map<String, Struct> structs) {
 
         void read(String name, Versions versions, JsonNode fieldNodes) {
-            // Outer structs come before inner ones in the generated file.
+            // This placeholder reserves the struct's position in the map, so that outer structs
+            // come before inner ones in the generated file.
             structs.put(name, new Struct(name, versions, List.of()));
             List<Field> fields = new ArrayList<>();
             for (JsonNode node : fieldNodes) {

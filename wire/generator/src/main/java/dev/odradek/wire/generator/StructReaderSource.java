@@ -43,7 +43,8 @@ final class StructReaderSource {
         out.close();
     }
 
-    /// Writes the fields in order. Adjacent fields with the same versions share a condition.
+    /// Writes the code that reads the untagged fields in order. Adjacent fields with the same
+    /// versions share one version check.
     private void plainFields(JavaText out, List<Field> fields) {
         for (int from = 0; from < fields.size(); ) {
             Versions versions = fields.get(from).versions();

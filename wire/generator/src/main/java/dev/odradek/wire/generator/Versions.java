@@ -44,8 +44,9 @@ record Versions(int lowest, int highest) {
         return both.isEmpty() ? NONE : both;
     }
 
-    /// Returns the Java condition that a `version` from `all` is in this range. It is never a
-    /// constant, because the caller has already checked [#covers] and [#isEmpty].
+    /// Returns a Java condition that is true if `version`, which is known to be within `all`, is in
+    /// this range. The condition is never constant, because the caller has already checked
+    /// [#covers] and [#isEmpty].
     String condition(Versions all) {
         if (lowest == highest) {
             return "version == " + lowest;
@@ -59,7 +60,8 @@ record Versions(int lowest, int highest) {
         return "version >= " + lowest + " && version <= " + highest;
     }
 
-    /// Returns the Java condition that a `version` from `all` is not in this range.
+    /// Returns a Java condition that is true if `version`, which is known to be within `all`, is
+    /// outside this range.
     String exclusion(Versions all) {
         if (lowest == highest) {
             return "version != " + lowest;

@@ -3,7 +3,7 @@
 /// writes one kind of file, and [OutputFolder] leaves unchanged files untouched. This package owns
 /// the files in its output folder.
 ///
-/// Threads: one.
+/// The generator is single-threaded.
 @NullMarked
 package dev.odradek.wire.generator;
 

@@ -4,9 +4,9 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.internal.PlatformDependent;
 
-/// Divides the JVM's direct memory (`-XX:MaxDirectMemorySize`, by default the size of the heap). At
-/// that limit the JDK runs a full GC and sleeps on the allocating thread, so the sum of the budgets
-/// stays below it.
+/// Divides the JVM's direct memory limit (`-XX:MaxDirectMemorySize`, by default the size of the
+/// heap) into budgets. Their sum stays below the limit, because at the limit the JDK runs a full GC
+/// and sleeps on the allocating thread.
 ///
 /// | part | use |
 /// | --- | --- |
@@ -19,7 +19,8 @@ public final class DirectMemory {
             (long) PooledByteBufAllocator.defaultPageSize()
                     << PooledByteBufAllocator.defaultMaxOrder();
 
-    /// The estimated memory for one additional entry in each of a thread's active caches.
+    /// The estimated memory that a thread retains when each of its active buffer caches holds one
+    /// more entry.
     private static final int CACHE_ENTRY_BYTES = 64 * 1024;
 
     private static final int MIN_CACHE_ENTRIES = 4;
@@ -47,9 +48,10 @@ public final class DirectMemory {
                 : Long.highestOneBit(bufferBytes - 1) << 1;
     }
 
-    /// Creates the allocator for `loops` event loops. An arena keeps one chunk once it was used,
-    /// and each thread caches released buffers. With many loops, arenas are shared and the caches
-    /// are smaller, so that they take about an eighth and a sixteenth of the limit.
+    /// Creates the allocator for `loops` event loops. An arena keeps one chunk allocated once it
+    /// has been used, and each thread caches released buffers. To bound this memory when there are
+    /// many loops, the loops share arenas and get smaller caches. The arenas' retained chunks then
+    /// take about 1/8 of the direct memory limit, and the caches about 1/16.
     public static ByteBufAllocator allocator(int loops) {
         long cacheEntries =
                 Math.max(MIN_CACHE_ENTRIES, LIMIT_BYTES / 16 / loops / CACHE_ENTRY_BYTES);

@@ -102,8 +102,8 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
         return share.isMemoryExhausted();
     }
 
-    /// Whether the connection's requests hold more memory than the allowance that every connection
-    /// has.
+    /// Whether the connection's requests hold memory beyond the [FrameBudget#FREE_BYTES] that any
+    /// request may use without waiting.
     public boolean holdsMemory() {
         return (reservation != null && reservation.frameClass() != null) || share.holdsMemory();
     }
@@ -125,8 +125,8 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        // A producer with acks=0 may close right after its last request. Requests that have arrived
-        // are already in memory, and do not wait for the budget.
+        // A producer with acks=0 may close right after its last request, so the buffered requests
+        // are still passed on. They do not wait for the budget, because they are already in memory.
         isDisconnected = true;
         share.cancelWait();
         gate.lift(ReadGate.Hold.MEMORY);
@@ -135,10 +135,11 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
         context.fireChannelInactive();
     }
 
-    /// Resumes after the gate was closed for `heldNanos`.
+    /// Resumes passing on frames after the [ReadGate] has paused reading for `heldNanos`.
     public void resume(ByteBufAllocator allocator, long heldNanos) {
-        // Time with the gate closed is not counted as queue time: requests that arrived meanwhile
-        // were waiting for their quota or for earlier requests, not for this node.
+        // The time for which reading was paused is not counted as request queue time: requests that
+        // arrived meanwhile were waiting for their quota or for earlier requests, not for this
+        // node.
         lastReadNanos += heldNanos;
         if (reservation != null) {
             progress.restart(clock.nanoTime());
@@ -249,8 +250,8 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
         try {
             sink.onFrame(frame, lastReadNanos);
         } finally {
-            // Release only after the sink has charged the frame, or a waiting request would get the
-            // memory too early.
+            // Release the reservation only after the sink has charged the frame to the budget.
+            // Otherwise a waiting request could be granted memory that is still in use.
             release(memory);
         }
         return true;
@@ -301,7 +302,8 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
     }
 
     private long allowedBytes(int arrived) {
-        // The class of a request, and so its reservation, depends on its API key.
+        // The buffer stays minimal until the API key has arrived, because the key determines the
+        // request's FrameClass, which a larger reservation needs.
         return arrived < LENGTH_AND_KEY_BYTES
                 ? MIN_BUFFER_BYTES
                 : Math.max((long) GROWTH * arrived, Math.max(previousFrameBytes, MIN_BUFFER_BYTES));
@@ -331,6 +333,8 @@ public final class FrameAssembler extends ChannelInboundHandlerAdapter {
                         .formatted(frameBytes));
     }
 
+    /// Copies bytes from the first buffer of the backlog into `target`.
+    ///
     /// @return false if the backlog is empty
     private boolean fill(ByteBuf target) {
         ByteBuf next = backlog.peek();

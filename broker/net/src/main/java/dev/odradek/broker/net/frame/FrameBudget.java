@@ -14,12 +14,14 @@ import org.jspecify.annotations.Nullable;
 /// | CLUSTER | FETCH | SMALL | MEDIUM | LARGE |        shared by all classes        |
 /// ```
 ///
-/// - Each [FrameClass] has its own reserve and borrows the rest from the shared part.
-/// - A *partial* reservation covers the beginning of a request, so that an announced length costs
-///   nothing. Partial reservations may take a quarter of the budget. Beyond that, a request needs a
-///   *whole* reservation, with which it can finish, or it waits for one in the queue of its class.
-/// - A class without a whole reservation always gets one, even above the limit. Therefore
-///   half-received requests cannot deadlock, and no class starves.
+/// - Each [FrameClass] has its own reserved part of the budget, and borrows from the shared part
+///   when it needs more.
+/// - A *partial* reservation covers only the beginning of a request, so that a client cannot tie up
+///   memory just by announcing a large length. Partial reservations may take a quarter of the
+///   budget. Beyond that, a request needs a *whole* reservation, which covers its full size, and
+///   waits for it in the queue of its class if necessary.
+/// - A class that currently holds no whole reservation is always granted one, even above the limit.
+///   Therefore half-received requests cannot deadlock, and no class starves.
 ///
 /// Thread-safe. The counters are atomic. The monitor guards the queues; it is a leaf lock, and is
 /// only taken while a request is waiting.
@@ -37,7 +39,8 @@ public final class FrameBudget {
 
     /// Memory for one buffer.
     ///
-    /// @param frameClass null for a buffer outside the classes, which never waits
+    /// @param frameClass null for a buffer that is not charged to any [FrameClass] and is granted
+    ///   without waiting
     /// @param isWhole whether the buffer can hold the whole request
     record Reservation(@Nullable FrameClass frameClass, int bufferBytes, boolean isWhole) {}
 
@@ -69,9 +72,10 @@ public final class FrameBudget {
         return waitingCount;
     }
 
-    /// Creates the share of a connection.
+    /// Creates the [Share] through which one connection uses the budget.
     ///
-    /// @param onGranted called from any thread when the connection's wait has ended
+    /// @param onGranted called from any thread when the memory that the connection was waiting for
+    ///   has been granted
     public Share share(FrameClass.Origin origin, Runnable onGranted) {
         return new Share(origin, onGranted);
     }
@@ -90,8 +94,9 @@ public final class FrameBudget {
         return reservation.isWhole() ? account.wholeBytes : account.partialBytes;
     }
 
-    /// Adds first and checks afterwards, so that concurrent callers cannot exceed the limit. The
-    /// caller subtracts the bytes again if they do not fit.
+    /// Adds the reservation to its counter and then returns whether it fits. Adding first ensures
+    /// that concurrent callers cannot together exceed the limit. The caller subtracts the bytes
+    /// again if they do not fit.
     private boolean addAndCheck(Account account, Reservation requested) {
         long before = counter(requested).getAndAdd(charge(requested));
         if (requested.isWhole() && before == 0) {
@@ -119,7 +124,8 @@ public final class FrameBudget {
         return borrowed;
     }
 
-    /// Acquires memory without waiting, unless older requests of the class are waiting for it.
+    /// Tries to acquire memory without waiting. A whole reservation fails if older requests of the
+    /// same class are waiting for memory.
     private boolean tryAcquire(Account account, Reservation requested) {
         if (requested.isWhole() && account.hasWaiting) {
             return false;
@@ -145,12 +151,15 @@ public final class FrameBudget {
 
     private synchronized void enqueue(Account account, Waiter waiter) {
         account.waiting.add(waiter);
-        // Published before the counters are read: a concurrent release is seen here, or sees this.
+        // Publish the waiter before grant() reads the counters. Then either grant() sees a
+        // concurrent release, or the releasing thread sees the waiter.
         publishWaiting();
         grant();
     }
 
-    /// @return false if the waiter has been granted its memory
+    /// Removes a waiter from its queue.
+    ///
+    /// @return false if the waiter was no longer queued, because its memory has been granted
     private synchronized boolean dequeue(Waiter waiter) {
         boolean wasWaiting = waiter.account.waiting.remove(waiter);
         publishWaiting();
@@ -187,7 +196,7 @@ public final class FrameBudget {
         return DirectMemory.footprint(reservation.bufferBytes());
     }
 
-    /// The memory and the queue of one class.
+    /// The memory usage and the queue of waiting requests of one [FrameClass].
     private static final class Account {
         final long reservedBytes;
         final AtomicLong partialBytes = new AtomicLong();
@@ -250,7 +259,9 @@ public final class FrameBudget {
         ///   `onGranted`
         @Nullable Reservation reserve(short apiKey, int frameBytes, int wantedBytes) {
             if (waiter == null) {
-                // Followers send one request at a time. Pipelined requests get no precedence.
+                // On a listener shared with clients, a fetch gets the FETCH class only if the
+                // connection has no other request charged. Followers send one request at a time, so
+                // a pipelined fetch is not from a follower and is classified by size.
                 FrameClass frameClass =
                         heldBytes == 0 || origin == FrameClass.Origin.CLUSTER
                                 ? FrameClass.of(frameBytes, apiKey, origin)

@@ -4,16 +4,18 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 
-/// Allocates the receive buffers of a channel. It returns the buffer of the frame that is being
-/// assembled, so that the kernel's copy is the only one, or else a new buffer sized for the
-/// connection's typical reads. An idle connection holds no buffer. New buffers are small while
-/// memory is exhausted, because a waiting connection keeps its last buffer.
+/// Allocates the receive buffers of a channel. If a frame is being assembled, its buffer is
+/// returned, so that the kernel copies the bytes directly into the frame. Otherwise a new buffer is
+/// allocated, sized for the connection's typical reads. An idle connection holds no buffer. New
+/// buffers are small while request memory is exhausted, because a connection keeps its last buffer
+/// while it waits for memory.
 public final class FrameBufferAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
     private static final int MIN_BYTES = 512;
     private static final int MAX_BYTES = 64 * 1024;
     private static final int INITIAL_BYTES = 2 * 1024;
 
-    /// Netty's default. Plaintext needs only one read, which goes directly into the frame.
+    /// The maximum number of socket reads per event loop iteration with TLS, which is Netty's
+    /// default. Plaintext needs only one read, because it goes directly into the frame's buffer.
     private static final int ENCRYPTED_READS_PER_LOOP = 16;
 
     private final FrameAssembler assembler;

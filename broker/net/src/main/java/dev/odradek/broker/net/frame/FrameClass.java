@@ -25,7 +25,8 @@ public enum FrameClass {
     private static final int MEDIUM_BYTES_MAX = 2 * 1024 * 1024;
     private static final int LARGE_BYTES_MAX = 16 * 1024 * 1024;
 
-    /// Enough for a full fetch of 200,000 partitions.
+    /// The maximum size of a request in the `CLUSTER` or `FETCH` class. It is enough for a full
+    /// fetch of 200,000 partitions.
     private static final int REPLICATION_BYTES_MAX = 8 * 1024 * 1024;
 
     private final int reservedParts;

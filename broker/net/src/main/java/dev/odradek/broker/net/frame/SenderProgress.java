@@ -3,8 +3,8 @@ package dev.odradek.broker.net.frame;
 import dev.odradek.base.check.OwnedBy;
 import java.util.concurrent.TimeUnit;
 
-/// Detects a client that has stalled in the middle of a request. Reads only count bytes; timestamps
-/// are taken when the connection is checked, about once a second.
+/// Detects a client that has stalled in the middle of a request. A socket read only adds to a byte
+/// count; timestamps are taken when the connection is checked, about once a second.
 @OwnedBy("the connection's event loop")
 final class SenderProgress {
     /// A request must grow by [#STEP_BYTES] within this time.

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /// Handles the requests of one HTTP connection, one at a time.
 ///
-/// Threads: the connection's event loop.
+/// Not thread-safe: used only on the connection's event loop.
 final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private static final Logger log =
             LoggerFactory.getLogger("dev.odradek.broker.net.HttpConnection");
@@ -43,8 +43,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     /// The timeout for a request body, after the headers.
     private static final long BODY_TIMEOUT_MS = 15_000;
 
-    /// How long the rest of a rejected request is drained. Closing while data is still arriving
-    /// would reset the connection and lose the response.
+    /// How long the rest of a rejected request is read and discarded before the connection is
+    /// closed. Closing while data is still arriving would reset the connection, and the client
+    /// would lose the error response.
     private static final long DRAIN_TIMEOUT_MS = 1_000;
 
     private static final int MAX_PARAMETERS = 16;

@@ -6,14 +6,14 @@ import java.util.SequencedSet;
 import java.util.stream.Stream;
 
 /// Limits the number of connections on the HTTP port. A new connection is never rejected, because
-/// it may be a health check; at the limit, an older one is closed instead.
+/// it may be a health check; at the limit, an older connection is closed instead.
 ///
-/// Threads: the event loop of all HTTP connections.
+/// Not thread-safe: used only on the event loop that serves all HTTP connections.
 final class HttpConnections {
     static final int MAX_CONNECTIONS = 256;
 
-    /// This many waiting connections are kept even if all others are busy, so that a new connection
-    /// has time to send its request.
+    /// At the limit, a busy connection is closed instead of a waiting one unless more than this
+    /// many are waiting. This gives a new connection time to send its request.
     private static final int WAITING_KEPT = 32;
 
     /// Connections that are idle or still sending a request; the longest waiting comes first.

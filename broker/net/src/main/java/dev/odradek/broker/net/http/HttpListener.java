@@ -15,10 +15,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// Serves HTTP on one event loop, which it shares with other connections. The number of
+/// Serves HTTP on one event loop, which also serves non-HTTP connections. The number of
 /// connections, the size of a request and the time that a client may take are all bounded.
 ///
-/// Threads: the event loop of all its connections.
+/// Not thread-safe: after [#open], it is used only on that event loop.
 public final class HttpListener extends ChannelInitializer<Channel> {
     private static final int MAX_LINE_BYTES = 4096;
     private static final int MAX_HEADER_BYTES = 8192;

@@ -26,7 +26,7 @@ public interface HttpPages {
     ///   are joined with commas (RFC 9110)
     /// @param body the body of a POST; empty before it has been read, or if there is no body. Must
     ///   not be modified
-    @SuppressWarnings("ArrayRecordComponent") // a carrier, never compared
+    @SuppressWarnings("ArrayRecordComponent") // only carries data and is never compared
     record Request(
             boolean isPost,
             String path,
@@ -82,7 +82,7 @@ public interface HttpPages {
         void writeTo(OutputStream out) throws IOException;
     }
 
-    /// Returned instead of a size if the path does not accept POST.
+    /// The result of [#bodyBytesMax] if the path does not accept POST.
     int NO_POST = -1;
 
     /// Returns the maximum body size of a POST whose headers have arrived. Called on the event

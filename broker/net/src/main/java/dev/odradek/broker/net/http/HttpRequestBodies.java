@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// The HTTP request bodies that are being read. Their total size is bounded, and memory is only
 /// allocated as bytes arrive.
 ///
-/// Threads: the event loop of all HTTP connections.
+/// Not thread-safe: used only on the event loop that serves all HTTP connections.
 final class HttpRequestBodies {
     static final byte[] NONE = {};
 
@@ -18,7 +18,9 @@ final class HttpRequestBodies {
 
     private long declaredBytes;
 
-    /// @return null if the limit would be exceeded
+    /// Starts a body of the declared size.
+    ///
+    /// @return null if [#MAX_TOTAL_BYTES] would be exceeded
     @Nullable Body begin(int sizeBytes) {
         if (declaredBytes + sizeBytes > MAX_TOTAL_BYTES) {
             return null;

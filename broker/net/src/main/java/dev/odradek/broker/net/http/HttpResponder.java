@@ -36,8 +36,8 @@ final class HttpResponder implements HttpPages.Responder {
     /// The time that a client has to read a short response, or the end of a long one.
     private static final long SEND_TIMEOUT_MS = 15_000;
 
-    /// The time that a client has to read a streamed response, during which the writing thread
-    /// serves no other client.
+    /// The time that a client has to read a streamed response. It is limited because the writing
+    /// thread serves no other client meanwhile.
     private static final long STREAM_TIMEOUT_MS = 60_000;
 
     /// Smaller responses are not worth compressing.
@@ -74,15 +74,16 @@ final class HttpResponder implements HttpPages.Responder {
                                         && !each.matches("gzip;q=0(\\.0*)?")));
     }
 
-    /// Whether the client is local, in which case copying is faster than compressing.
+    /// Whether the client is on the same host. Its responses are not compressed, because
+    /// compressing takes longer than sending the bytes locally.
     private static boolean isLocal(Channel channel) {
         return channel.remoteAddress() instanceof InetSocketAddress client
                 && channel.localAddress() instanceof InetSocketAddress own
                 && client.getAddress().equals(own.getAddress());
     }
 
-    /// Like [#text], but as the last response on the connection, because the start of the next
-    /// request is unknown.
+    /// Like [#text], but sends the last response on the connection. Used when a request is rejected
+    /// before it was fully read, so that the start of the next request cannot be found.
     ///
     /// @param onSent called on the event loop; must close the connection
     void last(int status, String line, Runnable onSent) {

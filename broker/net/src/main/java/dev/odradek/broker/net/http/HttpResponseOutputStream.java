@@ -12,14 +12,14 @@ import java.util.concurrent.TimeUnit;
 /// Sends an HTTP response body in chunks, and blocks while the client has not read the earlier
 /// chunks.
 ///
-/// Threads: the writing thread, which must not be an event loop.
+/// Not thread-safe: used only by the writing thread, which must not be an event loop.
 final class HttpResponseOutputStream extends OutputStream {
     static final int CHUNK_BYTES = 64 * 1024;
 
     /// The maximum number of chunks in flight.
     private static final int MAX_CHUNKS_IN_FLIGHT = 4;
 
-    /// The maximum time for which a client may read nothing.
+    /// How long a write waits for the client to read an earlier chunk before it fails.
     private static final long WRITE_TIMEOUT_MS = 15_000;
 
     private final Channel channel;

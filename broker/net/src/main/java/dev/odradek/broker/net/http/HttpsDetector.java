@@ -11,12 +11,13 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /// Adds TLS to an HTTP connection that begins with a TLS handshake. Other connections stay
-/// plaintext, so that health checks need no certificates; the pages decide what else is served
+/// plaintext, so that health checks need no certificates; [HttpPages] decides what else is served
 /// without TLS.
 ///
-/// Threads: the connection's event loop.
+/// Not thread-safe: used only on the connection's event loop.
 final class HttpsDetector extends ChannelInboundHandlerAdapter implements TlsHandshake.Listener {
-    /// Content type of a handshake record. No HTTP method begins with it. Source: RFC 8446.
+    /// The first byte of a TLS handshake record, its content type. No HTTP method begins with this
+    /// byte. Source: RFC 8446.
     private static final byte HANDSHAKE = 22;
 
     private final TlsEngines engines;

@@ -7,10 +7,10 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Enforces the connection limits for the listeners of one role, so that clients cannot use up the
-/// capacity of controllers. Node and listener limits pause accepting, which leaves clients in the
-/// backlog. Per-IP limits reject connections after they are accepted. Source: KIP-402, KIP-612,
-/// Kafka's ConnectionQuotas.
+/// Enforces the connection limits for the listeners of one role. Broker and controller listeners
+/// have separate instances, so that clients cannot use up the capacity of controllers. Node and
+/// listener limits pause accepting, which leaves clients in the backlog. Per-IP limits reject
+/// connections after they are accepted. Source: KIP-402, KIP-612, Kafka's ConnectionQuotas.
 ///
 /// Thread-safe: all state is guarded by this object's monitor, which is a leaf lock.
 public final class ConnectionAdmission {

@@ -15,7 +15,8 @@ public final class BusyTime {
 
     private static final int MAX_LINE_BYTES = 64;
 
-    /// Per thread, because the thread of an event loop may be replaced.
+    /// The total busy time at the previous call. It is kept per thread rather than per event loop,
+    /// because the thread of an event loop may be replaced.
     private static final ThreadLocal<Long> PREVIOUS = new ThreadLocal<>();
 
     private BusyTime() {}
@@ -31,8 +32,8 @@ public final class BusyTime {
     /// Returns the total busy time of the current thread. On Linux, this includes time spent
     /// waiting for a CPU.
     private static long currentThreadTotal() {
-        // This is the cheapest way to read a file, which matters because it is a large part of an
-        // idle node's work.
+        // FileInputStream is the cheapest way to read a file. That matters because this read is a
+        // large part of an idle node's work.
         try (var file = new FileInputStream(SCHEDSTAT)) {
             var line = new byte[MAX_LINE_BYTES];
             String[] numbers =

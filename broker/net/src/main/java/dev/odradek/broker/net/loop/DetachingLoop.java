@@ -18,9 +18,11 @@ import org.slf4j.LoggerFactory;
 
 /// An event loop that keeps running while its thread is blocked in a system call.
 ///
-/// A [BlockingCall] runs between two iterations, when no Netty frame is on the stack. The thread
-/// gives up ownership of the loop for that time, and takes it back with one compare-and-set. If
-/// [LoopWatchdog] wins that race, a substitute thread continues the loop with all its connections.
+/// A [BlockingCall] runs between two iterations, when no Netty method is on the call stack. The
+/// call is *detached*: the thread gives up ownership of the loop for its duration, and takes it
+/// back with one compare-and-set. If the call takes too long, [LoopWatchdog] starts a *substitute*
+/// thread. If the substitute takes ownership first, it continues the loop with all its connections.
+/// The thread that started the loop is called the *home* thread.
 ///
 /// ```
 ///  home        iterate, call, iterate, call ........ blocked ........ waits, iterate, call
@@ -28,8 +30,8 @@ import org.slf4j.LoggerFactory;
 ///  substitute                                       iterate, call, iterate, ... exits
 /// ```
 ///
-/// A substitute can be replaced in the same way. It returns the loop as soon as the home thread is
-/// back, because Netty terminates a loop on the thread that started it.
+/// A substitute can be replaced in the same way. A substitute hands the loop back as soon as the
+/// home thread's call has returned, because Netty terminates a loop on the thread that started it.
 public final class DetachingLoop extends SingleThreadIoEventLoop {
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(DetachingLoop.class));
 
@@ -74,8 +76,9 @@ public final class DetachingLoop extends SingleThreadIoEventLoop {
 
     /// Runs `call` after the current iteration. Must be called by the owning thread.
     ///
-    /// A call that is submitted from a completion runs first, so that one connection's requests run
-    /// back to back and its responses are sent without waiting for the writes of other connections.
+    /// A call that is submitted from [BlockingCall#complete] runs before the other queued calls, so
+    /// that one connection's requests run back to back and its responses are sent without waiting
+    /// for the log writes of other connections.
     public void runDetached(BlockingCall call) {
         if (isCompleting) {
             calls.addFirst(call);
@@ -113,8 +116,8 @@ public final class DetachingLoop extends SingleThreadIoEventLoop {
         }
     }
 
-    /// Returns the call for which the loop is currently given up, or null while a thread owns it.
-    /// May be called on any thread.
+    /// Returns the call for which a thread has given up ownership of the loop, or null while a
+    /// thread owns the loop. May be called on any thread.
     @Nullable BlockingCall detachedCall() {
         return holder.get() instanceof BlockingCall call ? call : null;
     }
@@ -126,8 +129,8 @@ public final class DetachingLoop extends SingleThreadIoEventLoop {
         substitute.start();
     }
 
-    /// The main method of a substitute. The substitute takes the loop itself, so that the loop
-    /// stays with the blocked thread if no new thread can be started.
+    /// The main method of a substitute thread. Ownership is taken here rather than by the watchdog,
+    /// so that the blocked thread can still take the loop back if no new thread can be started.
     private void substitute(BlockingCall overdue) {
         if (!holder.compareAndSet(overdue, Thread.currentThread())) {
             return;

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
-/// Selects the event loop of an accepted connection: the one with the lowest load. Idle connections
-/// count too, because they may become busy later and a connection never moves. The accepting loop
-/// keeps the connection if its load is nearly the lowest, because waking another loop costs as much
-/// as a request.
+/// Selects the event loop of an accepted connection: the loop with the lowest load. Idle
+/// connections add to the load too, because they may become busy later and a connection never moves
+/// to another loop. The accepting loop keeps the connection if its load is nearly the lowest,
+/// because waking another loop costs as much as serving a request.
 ///
 /// Thread-safe.
 public final class EventLoopChooser implements EventExecutorChooserFactory {

@@ -95,8 +95,9 @@ public final class EventLoops {
         };
     }
 
-    /// Registers each accepted connection with the loop that [EventLoopChooser] selects. The
-    /// connection reports its activity through [#assignment].
+    /// Returns the Netty group of a role. The group registers each accepted connection with the
+    /// loop that [EventLoopChooser] selects, and the connection then reports its activity through
+    /// [#assignment].
     public EventLoopGroup group(LoopRole role) {
         return groupOf(role).netty();
     }
@@ -161,7 +162,7 @@ public final class EventLoops {
         return find(loop).queue();
     }
 
-    /// Returns the loop that a task queue represents.
+    /// Returns the event loop behind a task queue that [#queue] returned.
     public EventLoop loop(TaskQueue queue) {
         for (EventLoop loop : all) {
             if (queue(loop).equals(queue)) {

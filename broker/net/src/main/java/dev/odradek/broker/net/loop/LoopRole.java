@@ -8,11 +8,12 @@ public enum LoopRole {
     /// Client listeners.
     CLIENTS("network-"),
 
-    /// Connections to other brokers, and the inter-broker listener if clients have another one.
+    /// Connections to other brokers, and the inter-broker listener if clients use a separate
+    /// listener.
     REPLICATION("network-replication-"),
 
-    /// Controller listeners, the quorum, requests to the active controller and the HTTP port. Never
-    /// accesses a log directory or takes a partition's lock.
+    /// Controller listeners, connections of the metadata quorum, requests to the active controller,
+    /// and the HTTP port. This loop never accesses a log directory or takes a partition's lock.
     CONTROL("network-control-");
 
     private final String threadPrefix;

@@ -9,12 +9,14 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// Replaces the thread of a [DetachingLoop] that is found in the same call twice in a row.
+/// Replaces the thread of a [DetachingLoop] if two consecutive inspections find it in the same
+/// [BlockingCall].
 ///
-/// The watchdog thread starts with the first call, and sleeps as soon as a period passes without a
-/// call, so it costs an idle node nothing. Thread-safe.
+/// The watchdog thread starts with the first such call, and sleeps as soon as a period passes
+/// without a call, so it costs an idle node nothing. Thread-safe.
 public final class LoopWatchdog implements AutoCloseable {
-    /// A blocked call holds its loop for one to two periods.
+    /// The time between two inspections. A blocked call therefore stalls its loop for one to two
+    /// periods.
     static final long PERIOD_MS = 20;
 
     private static final RateLimitedLog failures =
@@ -83,6 +85,9 @@ public final class LoopWatchdog implements AutoCloseable {
         }
     }
 
+    /// Replaces the thread of each loop that is still in the same call as at the previous
+    /// inspection.
+    ///
     /// @return whether any loop is in a call
     @SuppressWarnings("ReferenceEquality") // compares the identity of the call
     private boolean inspect() {

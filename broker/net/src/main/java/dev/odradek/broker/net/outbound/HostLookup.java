@@ -47,7 +47,7 @@ final class HostLookup implements AutoCloseable {
         }
     }
 
-    /// Does not wait for lookups in progress.
+    /// Stops the lookup threads without waiting for lookups in progress.
     @Override
     public synchronized void close() {
         closed = true;

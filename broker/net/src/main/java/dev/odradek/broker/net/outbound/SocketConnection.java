@@ -55,7 +55,8 @@ final class SocketConnection implements PeerConnection, FrameSink {
     private final PeerEvents events;
     private final Clock clock;
 
-    /// Frames that were sent before the connection was open.
+    /// Frames that were passed to [#send] before the connection was open. They are written when it
+    /// opens.
     private final ArrayDeque<ByteBuf> pendingFrames = new ArrayDeque<>();
 
     private @Nullable Channel channel;

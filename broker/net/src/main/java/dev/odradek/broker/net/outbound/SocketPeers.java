@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /// Opens connections from this node to other nodes, on the replication loops and the control loop.
 ///
-/// Threads: any thread may call [#connect]; the returned connection is confined to its event loop.
+/// Any thread may call [#connect]; the returned connection is confined to its event loop.
 public final class SocketPeers implements Peers, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.net.SocketPeers");
 
@@ -47,8 +47,8 @@ public final class SocketPeers implements Peers, AutoCloseable {
         this.loops = loops;
         this.allocator = allocator;
         this.clock = clock;
-        // Accepted connections fill the loops from the first, so outbound connections start with
-        // the last.
+        // Accepted connections tend to be assigned to the first loops, so the order is reversed for
+        // outbound connections to spread the load.
         this.queues = loops.of(LoopRole.REPLICATION).reversed().stream().map(loops::queue).toList();
         this.handshakes = ConnectionLogs.limited(log, clock);
     }

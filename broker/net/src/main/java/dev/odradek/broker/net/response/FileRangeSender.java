@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 @OwnedBy("the connection's event loop")
 public final class FileRangeSender {
-    /// From this size on, sendfile is cheaper than reading and writing.
+    /// The minimum size of a range for which sendfile is cheaper than reading into a buffer and
+    /// writing it.
     public static final int MIN_SENDFILE_BYTES = 32 * 1024;
 
     /// The maximum size of one write to the channel. It is small enough that data found in the page
@@ -31,8 +32,9 @@ public final class FileRangeSender {
     private final boolean isShort;
     private final long end;
     private long nextPosition;
-    // The position of the last load. It ensures progress even if the residency probe always reports
-    // false.
+    // The file position at which a worker thread last loaded data from disk. The chunk at this
+    // position is sent without checking the page cache, which ensures progress even if that check
+    // always fails.
     private long loadedAt = -1;
     // The reference count: one for this object, plus one for each chunk that the channel holds.
     private int references = 1;
@@ -59,12 +61,13 @@ public final class FileRangeSender {
         return end - nextPosition;
     }
 
-    /// Whether the range is long enough that its reader will probably also fetch what follows it.
+    /// Whether the range is long enough that the client will probably also fetch the records that
+    /// follow it.
     boolean isLong() {
         return !isShort;
     }
 
-    /// Records that the next chunk has just been loaded into memory.
+    /// Records that the next chunk has just been loaded into the page cache.
     void loaded() {
         loadedAt = nextPosition;
     }
@@ -123,7 +126,7 @@ public final class FileRangeSender {
         }
     }
 
-    /// Releases one reference. The last one releases the records.
+    /// Releases one reference. Releasing the last reference releases the records.
     void release() {
         references--;
         if (references == 0) {

@@ -8,13 +8,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Keeps encoded responses on the heap while [ResponseBudget] is exhausted. Large responses with
-/// the same content share one copy: thousands of clients that request the metadata of all topics
-/// get the same bytes, except for the correlation ID.
+/// Keeps encoded responses on the heap ("parks" them) while [ResponseBudget] is exhausted. Large
+/// responses with the same content share one copy, because thousands of clients that request the
+/// metadata of all topics get the same bytes, except for the correlation ID.
 ///
 /// Thread-safe.
 public final class ParkedResponses {
-    /// The length and the correlation ID.
+    /// The size of the frame length and the correlation ID, which precede the shared part of a
+    /// response.
     private static final int PREFIX_BYTES = 2 * Integer.BYTES;
 
     private static final int MIN_SHARED_BYTES = 16 * 1024;
@@ -38,12 +39,14 @@ public final class ParkedResponses {
         return usedBytes.get();
     }
 
-    /// Whether connections that do not read their parked responses should be closed.
+    /// Whether the parked responses exceed their limit, so that connections whose clients do not
+    /// read them should be closed.
     boolean isAboveLimit() {
         return usedBytes.get() > limitBytes;
     }
 
-    /// Whether another response would endanger the heap.
+    /// Whether the parked responses exceed 1.5 times their limit, so that parking another large
+    /// response would risk exhausting the heap.
     boolean isFull() {
         return usedBytes.get() > limitBytes + limitBytes / 2;
     }

@@ -8,7 +8,8 @@ import java.nio.channels.FileChannel;
 final class RecordsRegion extends DefaultFileRegion {
     private final FileRangeSender range;
 
-    /// @param range retained by the caller for this chunk
+    /// @param range the range that the chunk belongs to; the caller has already added a reference
+    ///   to it for this chunk
     RecordsRegion(FileChannel channel, FileRangeSender range, long position, int sizeBytes) {
         super(channel, position, sizeBytes);
         this.range = range;

@@ -7,8 +7,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /// may always use. No connection waits for this budget: if it is exhausted, a connection sends
 /// smaller chunks.
 ///
-/// Half of it is reserved for connections that have proved to be fast, so that slow consumers
-/// cannot reduce the throughput of followers and fast consumers.
+/// Half of the budget is reserved for connections whose clients have been reading quickly (see
+/// [SendWindow]), so that slow consumers cannot reduce the throughput of followers and fast
+/// consumers.
 ///
 /// Thread-safe and lock-free.
 public final class ResponseBudget {

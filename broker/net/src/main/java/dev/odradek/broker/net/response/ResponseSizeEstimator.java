@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.FileRegion;
 import io.netty.channel.MessageSizeEstimator;
 
-/// Counts file regions like bytes in memory, so that a client that does not read its responses is
-/// detected in both cases.
+/// Counts file regions toward a channel's write buffer limit like bytes in memory, so that a client
+/// that does not read its responses is detected even if they are sent with sendfile.
 public enum ResponseSizeEstimator implements MessageSizeEstimator, MessageSizeEstimator.Handle {
     INSTANCE;
 

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 @OwnedBy("the connection's event loop")
 public final class ResponseStream {
-    /// The amount that a worker loads at once. It is larger than a chunk, so that the next chunks
-    /// are being read while the current one is sent.
+    /// The number of bytes that a worker thread loads from disk at once. It is larger than a chunk,
+    /// so that the next chunks are being read while the current one is sent.
     private static final long LOAD_BYTES = 1024 * 1024;
 
     private final ByteBufAllocator allocator;
@@ -95,7 +95,8 @@ public final class ResponseStream {
         return diskNanos;
     }
 
-    /// Returns the end position of the last added response, in the unit of [#written()].
+    /// Returns the number of parts added so far. The most recently added response has been written
+    /// once [#written()] reaches this value.
     public long added() {
         return added;
     }
@@ -128,7 +129,7 @@ public final class ResponseStream {
         return waiting.peek() instanceof FramePart.Bytes(ByteBuf bytes) ? bytes.readableBytes() : 0;
     }
 
-    /// Whether the responses hold memory that other connections lack.
+    /// Whether the responses hold memory that other connections need.
     public boolean holdsScarceMemory() {
         return window.holdsScarceMemory();
     }
@@ -156,10 +157,10 @@ public final class ResponseStream {
         }
     }
 
-    /// Called after the channel was flushed. Ends the batch now, or when the socket has accepted
-    /// it.
+    /// Called after the channel was flushed. Ends the current write batch (see [SendWindow]) now if
+    /// the socket has accepted all of it, and otherwise once it has.
     ///
-    /// @param onReady called when the next batch can be written
+    /// @param onReady called when the next write batch can begin
     public void flushed(ChannelHandlerContext context, Consumer<@Nullable IOException> onReady) {
         ChannelOutboundBuffer buffer = context.channel().unsafe().outboundBuffer();
         if (closed || awaitsDrain || buffer == null) {
@@ -172,7 +173,8 @@ public final class ResponseStream {
             long sinceNanos = nanoTime.getAsLong();
             context.writeAndFlush(Unpooled.EMPTY_BUFFER)
                     .addListener(write -> {
-                        // After a failure the channel is closed, which releases the window.
+                        // After a failed write the channel is closed, which releases the
+                        // SendWindow's memory.
                         if (write.isSuccess()) {
                             awaitsDrain = false;
                             onDrained(context, nanoTime.getAsLong() - sinceNanos, onReady);
@@ -195,7 +197,7 @@ public final class ResponseStream {
         return !closed && !loading && !awaitsDrain && context.channel().isWritable();
     }
 
-    /// @return false if the batch is full
+    /// @return false if the write batch is full
     private boolean sendNextPart(ChannelHandlerContext context) {
         switch (waiting.element()) {
             case FramePart.Bytes(ByteBuf bytes) -> {
@@ -219,7 +221,8 @@ public final class ResponseStream {
         return true;
     }
 
-    /// Records in memory are encoded with the response and never form a separate part.
+    /// Casts the records to [FileRecords]. Records in memory never get here, because they are
+    /// encoded with the response instead of forming a separate part.
     private static FileRecords inFile(RecordBytes records) {
         if (records instanceof FileRecords inFile) {
             return inFile;
@@ -238,7 +241,7 @@ public final class ResponseStream {
         }
     }
 
-    /// @return false if the batch is full
+    /// @return false if the write batch is full
     private boolean send(
             ChannelHandlerContext context,
             FileRangeSender file,

@@ -9,25 +9,28 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// Accounts for the memory of one connection's responses: the encoded responses that are queued,
-/// and the batch of bytes that is in the channel. The next batch is read once the socket has
-/// accepted the previous one.
+/// and the current *write batch*. A write batch is the bytes that have been written to the channel
+/// but that the socket has not accepted yet; it is unrelated to record batches. The next write
+/// batch begins once the socket has accepted the previous one.
 ///
-/// A batch may always hold [#BASE_BYTES], and up to [#MAX_BATCH_BYTES] as far as [ResponseBudget]
-/// allows. Records that are sent with `sendfile` use no memory and do not count.
+/// A write batch may always hold [#BASE_BYTES], and up to [#MAX_BATCH_BYTES] as far as
+/// [ResponseBudget] allows. Records that are sent with `sendfile` use no memory and do not count.
 @OwnedBy("the connection's event loop")
 public final class SendWindow {
-    /// Fits in a buffer of 8 KiB after encryption.
+    /// The size of a write batch that needs no budget. It fits in a buffer of 8 KiB after
+    /// encryption.
     static final int BASE_BYTES = 8000;
 
     static final int MAX_BATCH_BYTES = 256 * 1024;
 
-    /// Queued responses up to this total size are not charged.
+    /// Queued responses up to this total size are not charged to the [ResponseBudget].
     private static final int FREE_QUEUED_BYTES = 4 * 1024;
 
     private static final int MIN_LEASE_BYTES = 32 * 1024;
 
-    /// A connection is fast after it has sent this much without a slow batch. Socket buffers hold
-    /// less, so the client must have read it.
+    /// A connection counts as fast after it has sent this many bytes with no write batch taking
+    /// longer than [#SLOW_BATCH_NANOS]. Socket buffers hold less than this, so the client must
+    /// actually have been reading.
     private static final long FAST_BYTES = 8 * 1024 * 1024;
 
     private static final long SLOW_BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -40,7 +43,8 @@ public final class SendWindow {
     private long freeQueuedBytes;
     private long queuedBytes;
 
-    /// The charge of responses that have left the queue, and may still be in the channel.
+    /// The bytes still charged to the budget for responses that have left the queue, but may still
+    /// be in the channel.
     private long dequeuedBytes;
 
     private List<Runnable> parked = List.of();
@@ -117,9 +121,9 @@ public final class SendWindow {
         }
     }
 
-    /// Reserves room for the next chunk of the batch.
+    /// Reserves room for the next chunk in the write batch.
     ///
-    /// @return how many of `wantedBytes` may be written now; 0 if the batch is full
+    /// @return how many of `wantedBytes` may be written now; 0 if the write batch is full
     int reserve(long wantedBytes) {
         int total = (int) Math.min(MAX_BATCH_BYTES, batchBytes + wantedBytes);
         int missing = total - BASE_BYTES - leasedBytes;
@@ -136,13 +140,15 @@ public final class SendWindow {
         batchBytes += bytes;
     }
 
-    /// Whether the batch is full, or holds a part of the budget.
+    /// Whether the connection must wait until the socket has accepted the write batch. That is the
+    /// case if the batch has reached [#BASE_BYTES] or holds a part of the budget.
     boolean needsDrain() {
         return batchBytes >= BASE_BYTES || leasedBytes > 0 || dequeuedBytes > 0;
     }
 
-    /// Called when the socket has accepted the whole batch, after the connection waited
-    /// `waitedNanos` for it.
+    /// Called when the socket has accepted the whole write batch.
+    ///
+    /// @param waitedNanos how long the connection waited for the socket
     void onDrained(long waitedNanos) {
         fastBytes = waitedNanos > SLOW_BATCH_NANOS ? 0 : fastBytes + batchBytes;
         budget.release(leasedBytes + dequeuedBytes);

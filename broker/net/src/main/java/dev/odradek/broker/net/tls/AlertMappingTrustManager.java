@@ -7,8 +7,8 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// Gives BoringSSL a reason for each rejected certificate, so that the peer receives the alert that
-/// the JDK's engine would send. Without a reason it receives internal_error.
+/// Gives BoringSSL a reason for each rejected certificate, so that the peer receives the TLS alert
+/// that the JDK's engine would send. Without a reason, the peer receives internal_error.
 final class AlertMappingTrustManager extends ForwardingTrustManager {
     /// X509_V_ERR_SUBJECT_ISSUER_MISMATCH, for which BoringSSL sends the alert certificate_unknown.
     private static final int NO_KNOWN_ISSUER = 29;
@@ -29,7 +29,8 @@ final class AlertMappingTrustManager extends ForwardingTrustManager {
         }
     }
 
-    /// Netty maps these to alerts itself.
+    /// Whether Netty itself maps this rejection to an alert, as it does for a certificate that is
+    /// expired, not yet valid or revoked.
     private static boolean hasAlert(CertificateException rejection) {
         return rejection.getCause() instanceof CertPathValidatorException path
                 && (path.getReason() == BasicReason.EXPIRED

@@ -39,7 +39,8 @@ final class BoringSslProfile {
     private static final Map<Integer, String> GROUPS =
             Map.of(29, "x25519", 23, "secp256r1", 24, "secp384r1", 25, "secp521r1");
 
-    /// P-521, Ed25519, Ed448 and RSASSA-PSS keys: the JDK verifies them, and BoringSSL does not.
+    /// The signature schemes that the JDK can verify but BoringSSL cannot: those for P-521,
+    /// Ed25519, Ed448 and RSASSA-PSS keys.
     private static final Set<Integer> JDK_ONLY_SCHEMES =
             Set.of(0x0603, 0x0807, 0x0808, 0x0809, 0x080a, 0x080b);
 
@@ -49,7 +50,8 @@ final class BoringSslProfile {
     private final List<Integer> groups;
     private final List<Integer> jdkOnlySchemes;
 
-    /// Empty if TLS 1.2 is left to the JDK.
+    /// The TLS 1.2 cipher suites to enable in BoringSSL; empty if all TLS 1.2 handshakes use the
+    /// JDK's engine.
     private final List<Integer> tls12Suites;
 
     private BoringSslProfile(
@@ -59,7 +61,8 @@ final class BoringSslProfile {
         this.verifiesPeers = verifiesPeers;
         this.groups = retain(enabled.groups(), GROUPS.keySet());
         this.jdkOnlySchemes = retain(enabled.signatureSchemes(), JDK_ONLY_SCHEMES);
-        // In TLS 1.2 BoringSSL accepts handshake signatures with SHA-1, which the JDK disables.
+        // In TLS 1.2 BoringSSL accepts handshake signatures with SHA-1, which the JDK disables. TLS
+        // 1.2 therefore uses the JDK's engine whenever peer signatures are verified.
         this.tls12Suites =
                 enabled.versions().contains(TLS_1_2) && !verifiesPeers
                         ? retain(enabled.cipherSuites(), suitesOf(key).keySet())
@@ -72,7 +75,8 @@ final class BoringSslProfile {
     static @Nullable BoringSslProfile of(
             TlsCredentials credentials, ClientHello enabled, boolean verifiesPeers) {
         List<List<X509Certificate>> chains = credentials.chains();
-        // The engines choose differently among several keys.
+        // With several keys, the JDK's engine is used, because BoringSSL might select a different
+        // key than the JDK.
         BoringSslKey key = chains.size() == 1 ? BoringSslKey.of(chains.getFirst()) : null;
         if (!chains.isEmpty() && (key == null || !credentials.hasExportableKeys())) {
             return null;

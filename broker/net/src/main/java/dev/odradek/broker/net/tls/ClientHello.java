@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The parameters that a TLS client offers, as IANA code points in the client's order. They only
-/// select an engine, which then parses and validates the message itself.
+/// The parameters that a TLS client offers, as IANA code points in the client's order. They are
+/// used only to select an engine, which then parses and validates the ClientHello itself.
 ///
 /// Source: RFC 8446 sections 4.1.2, 4.2 and 5.1.
 ///
-/// @param signatureSchemes accepted for handshake signatures
-/// @param certificateSignatureSchemes accepted for signatures in certificates
+/// @param signatureSchemes the schemes accepted for handshake signatures
+/// @param certificateSignatureSchemes the schemes accepted for signatures in certificates
 record ClientHello(
         List<Integer> versions,
         List<Integer> cipherSuites,

@@ -69,8 +69,8 @@ final class ExpiringContext<C> {
             validation.run();
             for (X509Certificate certificate : chain) {
                 long expiryMs = certificate.getNotAfter().toInstant().toEpochMilli();
-                // A certificate that had already expired is a trust anchor, or is not part of the
-                // validated path.
+                // Certificates that had already expired are ignored. Validation succeeded, so such
+                // a certificate is a trust anchor or is not part of the validated path.
                 if (expiryMs >= startMs) {
                     earliestExpiryMs.accumulateAndGet(expiryMs, Math::min);
                 }

@@ -6,7 +6,8 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// A trust manager that runs every check of another one through a single method.
+/// A trust manager that delegates to another trust manager, and routes all of the delegate's checks
+/// through [#check].
 abstract class ForwardingTrustManager extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager delegate;
 

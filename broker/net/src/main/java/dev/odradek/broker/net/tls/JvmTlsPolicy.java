@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class JvmTlsPolicy {
     private static final Set<String> PROPERTY_PREFIXES = Set.of("jdk.tls.", "jsse.");
 
-    /// System properties whose effect is visible in a ClientHello, or that concern features that
-    /// BoringSSL lacks.
+    /// The JSSE system properties that do not rule out BoringSSL, because their effect is visible
+    /// in a ClientHello or they concern features that BoringSSL lacks.
     private static final Set<String> KNOWN_PROPERTIES =
             Set.of(
                     "jdk.tls.namedGroups",

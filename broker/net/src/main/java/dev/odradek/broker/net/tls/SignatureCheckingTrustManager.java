@@ -9,7 +9,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /// Rejects certificates that are signed with a scheme that the JVM disables. The JDK's trust
 /// manager queries the engine for the enabled schemes, but Netty's engine reports a fixed list.
 final class SignatureCheckingTrustManager extends ForwardingTrustManager {
-    /// The algorithms of that list that [BoringSslProfile] does not require to be enabled.
+    /// The signature algorithms in Netty's fixed list that [BoringSslProfile] does not require to
+    /// be enabled, with their IANA code points.
     private static final Map<String, Integer> OPTIONAL_SCHEMES =
             Map.of(
                     "SHA1withRSA", 0x0201,

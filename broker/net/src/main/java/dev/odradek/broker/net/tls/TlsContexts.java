@@ -16,19 +16,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The contexts of both engines for one set of credentials, as a server or as a client. The JDK's
-/// context defines the behavior; a BoringSSL context exists only where it behaves the same.
+/// The TLS contexts of the JDK and of BoringSSL for one set of credentials, as a server or as a
+/// client. The JDK's context defines the behavior; a BoringSSL context exists only where it behaves
+/// the same.
 @OwnedBy("the monitor of TlsEngines")
 final class TlsContexts {
     private static final Logger log = LoggerFactory.getLogger(TlsContexts.class);
 
-    /// The issuer key types that BoringSSL can be used with. Netty's engine makes the trust manager
-    /// reject certificates with other signatures.
+    /// The key types of trusted issuers with which BoringSSL can be used. With Netty's BoringSSL
+    /// engine, the trust manager rejects certificates that are signed with other key types.
     private static final Set<String> BORING_SSL_ISSUER_KEYS = Set.of("RSA", "EC");
 
     private final TlsCredentials credentials;
 
-    /// Null if sessions must not be resumed.
+    /// The JDK's shared context. Null if sessions must not be resumed, in which case each handshake
+    /// gets a new context.
     private final @Nullable ExpiringContext<JdkEngines> jdk;
 
     private final @Nullable BoringSsl boringSsl;

@@ -55,7 +55,8 @@ public final class TlsEngines {
     private final WorkerPool workers;
     private final Clock clock;
     private final AtomicLong lastInlineTaskNanos;
-    // Guarded by this, because a replaced context is released immediately.
+    // Guarded by this, because a context is released as soon as it is replaced, so it must not be
+    // in use by another thread at that time.
     private @Nullable TlsContexts server;
     private @Nullable TlsContexts client;
     private boolean hasFastHandshake;
@@ -146,9 +147,10 @@ public final class TlsEngines {
                                 channel.alloc(), host, port, tasks(channel.eventLoop())));
     }
 
-    /// Records a failed handshake with another node. A client cannot know the server's key or
-    /// cipher suites in advance, so the JDK's engine is tried after BoringSSL. If that also fails,
-    /// the engine was not the cause, and BoringSSL is tried again.
+    /// Records a failed handshake with another node. A client cannot know in advance whether
+    /// BoringSSL supports the server's key and cipher suites, so after a failure with BoringSSL the
+    /// next connection tries the JDK's engine. If that also fails, the engine was not the cause,
+    /// and BoringSSL is tried again.
     ///
     /// @return whether the next connection tries the JDK's engine instead of `failed`
     public synchronized boolean fallBack(PeerAddress address, SSLEngine failed) {
@@ -172,9 +174,9 @@ public final class TlsEngines {
         return boringSsl;
     }
 
-    /// Disables renegotiation, which could change the peer's identity and which Kafka and BoringSSL
-    /// reject. The JDK has no per-engine switch, but cannot start a handshake without cipher
-    /// suites.
+    /// Disables renegotiation, because it could change the peer's identity; Kafka and BoringSSL
+    /// reject it too. The JDK has no per-engine switch for this, so all cipher suites are disabled
+    /// after the first handshake, which makes any further handshake fail.
     private static SslHandler withoutRenegotiation(SslHandler jdk) {
         SSLEngine engine = jdk.engine();
         jdk.handshakeFuture()
@@ -187,9 +189,10 @@ public final class TlsEngines {
         return jdk;
     }
 
-    /// Returns an executor for handshake tasks. A worker takes its next task only after the event
-    /// loop has resumed the previous handshake, so that a burst of handshakes never builds a long
-    /// queue that delays other connections.
+    /// Returns an executor that runs handshake tasks on worker threads. A worker takes its next
+    /// task only after the event loop has resumed the previous handshake. A burst of handshakes
+    /// therefore never builds up a long queue on the event loop, which would delay other
+    /// connections.
     private Executor tasks(EventLoop loop) {
         return task -> {
             try {

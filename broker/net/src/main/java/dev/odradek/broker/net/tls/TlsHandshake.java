@@ -12,9 +12,9 @@ import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Follows the TLS handler in the pipeline, and passes data on only after the handshake has
-/// succeeded and the peer has been accepted. If the handshake fails, the TLS handler itself alerts
-/// the peer and closes the connection.
+/// The handler that comes after the TLS handler in the pipeline. It passes data on only after the
+/// handshake has succeeded and the peer has been accepted. If the handshake fails, the TLS handler
+/// itself alerts the peer and closes the connection.
 @OwnedBy("the connection's event loop")
 public final class TlsHandshake extends ChannelInboundHandlerAdapter {
     /// Parts of the messages with which engines report input that is not TLS.
@@ -30,7 +30,7 @@ public final class TlsHandshake extends ChannelInboundHandlerAdapter {
         REJECTED
     }
 
-    /// Called on the event loop.
+    /// Receives the result of the handshake. Called on the event loop.
     public interface Listener {
         /// @return the reason to reject the peer despite the successful handshake, for the log;
         ///   null to accept it
@@ -87,7 +87,8 @@ public final class TlsHandshake extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (state != State.REJECTED) {
-            // The decoder wraps the exceptions of its engine.
+            // Netty's decoder wraps the exceptions of the SSLEngine, so an IOException is unwrapped
+            // here.
             context.fireExceptionCaught(
                     cause.getCause() instanceof IOException broken ? broken : cause);
         }
