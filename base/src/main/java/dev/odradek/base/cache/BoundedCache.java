@@ -10,15 +10,14 @@ import org.jspecify.annotations.Nullable;
 /// A cache that evicts its least recently used entry when it is full. A hit takes no blocking lock
 /// and allocates nothing. The cache starts no thread and reads no clock.
 ///
-/// It does not use Caffeine's `maximumSize`, whose admission policy draws from `ThreadLocalRandom`
-/// and may drop a new entry almost at once. It uses the access order that Caffeine keeps for expiry
-/// instead, so a simulation evicts the same entries in every run, and a new entry outlives all
-/// entries that were not used since.
+/// The cache does not use Caffeine's `maximumSize`, whose admission policy draws from
+/// `ThreadLocalRandom` and may drop a new entry almost at once. It uses the access order that
+/// Caffeine keeps for expiry instead. A simulation therefore evicts the same entries in every run,
+/// and a new entry outlives all entries that have not been used since it was added.
 ///
-/// The first instance loads classes of Caffeine. Create it when its feature is used, not at
-/// startup.
+/// The first instance loads Caffeine's classes, so create a cache on first use, not at startup.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class BoundedCache<K, V> {
     private final int entriesMax;
     private final Cache<K, V> cache;

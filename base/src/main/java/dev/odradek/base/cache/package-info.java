@@ -1,6 +1,6 @@
 /// Bounded in-memory caches that behave the same in every run of a simulation.
 ///
-/// Threads: any.
+/// Thread-safe.
 @NullMarked
 package dev.odradek.base.cache;
 

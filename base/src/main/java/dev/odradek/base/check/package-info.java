@@ -1,7 +1,7 @@
 /// Invariant checks that stay enabled in production, and the annotation that documents thread
 /// ownership.
 ///
-/// Threads: any.
+/// Thread-safe.
 @NullMarked
 package dev.odradek.base.check;
 

@@ -18,27 +18,28 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Performs blocking disk reads on behalf of event loops. It loads ranges that are missing from the
-/// page cache, and reads ahead for sequential readers.
+/// Performs reads that miss the page cache ("cold" reads), so that event loops do not block on the
+/// disk. It loads the missing byte ranges of a file, and reads ahead for sequential readers.
 ///
 /// ```
-///   loop: is it resident? -- yes --> send
-///                         -- no ---> lane of the directory -> a worker waits -> loop: send
+///   event loop: in the page cache? -- yes --> send
+///                                  -- no ---> directory queue -> worker -> event loop: send
 /// ```
 ///
-/// Each directory has a fixed share of the pool's threads, so a stalled directory does not affect
-/// the others. Waiting readers take priority over read-ahead.
+/// Each log directory has its own queue and a fixed share of the pool's threads, so a stalled
+/// directory does not affect the others. Waiting readers take priority over read-ahead.
 ///
-/// Threads: any. Submitted tasks run on the pool.
+/// Thread-safe. Submitted tasks run on the pool.
 public final class ColdReads implements AutoCloseable {
     /// A directory whose reads make no progress for this long counts as stalled.
     static final long STALLED_MS = 1000;
 
-    /// Lanes in addition to those of the log directories: for the metadata log, and for partitions
-    /// that were removed during a fetch.
+    /// The number of read queues ([Lane]) in addition to one per log directory: one for the
+    /// metadata log, and one for partitions that were removed during a fetch.
     private static final int OTHER_LANES = 2;
 
-    /// The minimum size of a load, because a small read is usually followed by more.
+    /// The minimum number of bytes to load into the page cache at once, because a small read is
+    /// usually followed by more reads.
     private static final long LOAD_BYTES_MIN = 1024 * 1024;
 
     /// The read-ahead distance for a sequential reader.
@@ -80,7 +81,7 @@ public final class ColdReads implements AutoCloseable {
         return parent == null ? partition : parent;
     }
 
-    /// A callback for the completion of a load.
+    /// Notified when a byte range has been loaded into the page cache, or the load has failed.
     public interface LoadCallback {
         /// Called on a worker thread, or on the caller's thread if the pool has shut down.
         ///
@@ -93,7 +94,7 @@ public final class ColdReads implements AutoCloseable {
         return waits.sum();
     }
 
-    /// Whether no read is in flight in any directory. One volatile read.
+    /// Whether no read is in flight in any directory. Costs one volatile read.
     public boolean isIdle() {
         return busyLanes.get() == 0;
     }

@@ -65,7 +65,7 @@ public interface Disk {
         return FileSystemFlush.NONE;
     }
 
-    /// The calls in flight in a directory. Only a [WatchedDisk] records any.
+    /// Returns the file system calls in flight in a directory. Only a [WatchedDisk] records calls.
     default DiskActivity activity(Path directory) {
         return new DiskActivity(directory);
     }
@@ -108,8 +108,8 @@ public interface Disk {
     }
 
     /// Like [#force(Path)], for a file whose write-back error may already have been reported to
-    /// another caller. The page cache then holds data that the device lacks and that no flush would
-    /// write.
+    /// another caller. After such an error, the page cache holds data that the device lacks and
+    /// that no flush would write, so this method writes the data again.
     ///
     /// @param position the position from which the file is rewritten in place
     default void rewriteAndForce(Path file, long position) throws IOException {
@@ -134,8 +134,9 @@ public interface Disk {
     }
 
     /// Writes the replacement of a small file to its [#staged] path, in preparation for a
-    /// [#rename]. A temporary file left by a crash is deleted first, so that its already durable
-    /// name cannot refer to partial content.
+    /// [#rename]. A temporary file left by a crash is deleted first. Its name may already be
+    /// durable, so reusing the file could expose partial content under that name after another
+    /// crash.
     ///
     /// @param durably whether the content must be on the device when this method returns
     default void stage(Path file, byte[] content, boolean durably) throws IOException {
@@ -169,7 +170,7 @@ public interface Disk {
 
     long lastModifiedMs(Path path) throws IOException;
 
-    /// Returns the stamp of the file or directory at `path`.
+    /// Returns the [FileStamp] of the file or directory at `path`.
     ///
     /// @throws java.nio.file.NoSuchFileException if the path does not exist
     FileStamp stamp(Path path) throws IOException;

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 /// The file system calls in flight in one directory. [WatchedDisk] records them, and
 /// [StallWatchdog] samples them and publishes the result here.
 ///
-/// A call costs one compare-and-set on a cache line that its thread rarely shares. It reads no
-/// clock and takes no lock.
+/// Recording a call costs one compare-and-set on a cache line that is rarely shared with another
+/// thread. It reads no clock and takes no lock.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class DiskActivity {
     private static final int SLOTS = 64;
 
@@ -25,12 +25,13 @@ public final class DiskActivity {
     private final Path directory;
     private final AtomicReferenceArray<@Nullable Call> slots =
             new AtomicReferenceArray<>(SLOTS * STRIDE);
-    // True while a sample is scheduled, and before there is a watchdog to wake.
+    // True while a sample is scheduled. Also true until a watchdog is attached, because there is
+    // nothing to wake before then.
     private final AtomicBoolean sampling = new AtomicBoolean(true);
     private volatile Runnable wakeWatchdog = () -> {};
     private volatile @Nullable Stall stall;
 
-    /// A call in flight, closed when it returns. The watchdog owns the counters.
+    /// A call in flight, closed when it returns. Only the watchdog uses the sample counters.
     final class Call implements AutoCloseable {
         final DiskOperation operation;
         final Path file;
@@ -98,7 +99,7 @@ public final class DiskActivity {
         return calls;
     }
 
-    /// Sets the task that the first call after [#trySleep] runs.
+    /// Sets the task that wakes the watchdog. It runs when the first call begins after [#trySleep].
     void onWake(Runnable task) {
         wakeWatchdog = task;
     }

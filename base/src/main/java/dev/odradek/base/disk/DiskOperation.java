@@ -14,8 +14,9 @@ public enum DiskOperation {
     DELETE,
     STAT;
 
-    /// Whether one call can take long on a healthy device, because it covers any amount of data.
-    /// The last close of a deleted file frees its blocks.
+    /// Whether one call can take a long time even on a healthy device, because it may cover any
+    /// amount of data. This includes CLOSE, because the last close of a deleted file frees its
+    /// blocks.
     boolean mayBeLarge() {
         return this == FLUSH || this == DELETE || this == CLOSE;
     }

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Closes the cached files of one directory. A close can block like any other call, so it never
-/// runs on an event loop or on a thread that works for another directory. Thread-safe.
+/// Closes the cached files of one directory. Closing a file can block like any other disk call, so
+/// it never runs on an event loop or on a thread that works for another directory. Thread-safe.
 final class FileCloser {
     private static final Logger log = LoggerFactory.getLogger(FileCloser.class);
 
@@ -30,8 +30,8 @@ final class FileCloser {
         return directory;
     }
 
-    /// Closes a file that the caller has used: immediately, or on a worker if the caller owns an
-    /// event loop.
+    /// Closes a file that the caller has used: immediately, or on a worker if the caller is an
+    /// event loop thread.
     void close(DiskFile file) {
         if (LoopThread.isOwner()) {
             enqueue(file);

@@ -34,7 +34,7 @@ public final class FileLease {
         }
     }
 
-    /// Like [#release], but only queues the close.
+    /// Like [#release], but the last release only queues the file in its [FileCloser].
     void releaseWithoutClosing() {
         if (releasesLast()) {
             closer.enqueue(file);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// | `mincore(2)`, through the JDK | all files in the page cache, but needs a mapping |
 /// | [LoadedRanges] | file systems with their own cache, such as ZFS |
 ///
-/// Threads: any.
+/// Thread-safe.
 final class FilePages {
     private static final int LOAD_BYTES = 128 * 1024;
     // The size of each read-ahead hint, small enough for a device to accept at once.
@@ -30,10 +30,11 @@ final class FilePages {
     private final Path path;
     private final FileChannel channel;
     private volatile int descriptor = UNOPENED;
-    // Whether an event loop has needed the descriptor. An event loop must not open it.
+    // Whether an event loop has needed the descriptor. Opening it may block, so a worker does that
+    // later.
     private volatile boolean isDescriptorWanted;
-    // Whether `mincore` reported a missing page, and it is not yet known whether it works for this
-    // file.
+    // Whether `mincore` has reported a missing page, and it is not yet known whether `mincore`
+    // works for this file.
     private volatile boolean mincoreUnverified;
     private volatile @Nullable LoadedRanges loaded;
     // Whether the last queried range was resident, which predicts the next read of a sequential
@@ -50,7 +51,8 @@ final class FilePages {
     /// See [DiskFile#isResident].
     boolean areResident(long position, long sizeBytes) {
         if (!LinuxPages.isLinked()) {
-            // The first load links the native calls.
+            // The first call to load() links the native functions. Until then, residency is
+            // unknown.
             return false;
         }
         LoadedRanges known = loaded;
@@ -176,7 +178,7 @@ final class FilePages {
             }
         }
         // Wait for only one page of each chunk. Reading every page would copy the data and make the
-        // pages look hotter than they are.
+        // kernel treat the pages as more frequently used than they are.
         var one = ByteBuffer.allocateDirect(1);
         for (long at = position; at < end; at += LOAD_BYTES) {
             long until = Math.min(at + LOAD_BYTES, end);
@@ -203,8 +205,9 @@ final class FilePages {
         }
     }
 
-    /// Returns a separate descriptor, because the channel does not expose its own. It is opened on
-    /// first use, unless the path may refer to a different file by then.
+    /// Returns a separate file descriptor, because the channel does not expose its own. The
+    /// descriptor is opened on first use. Returns a negative value if it cannot be opened, or if
+    /// the path may refer to a different file by then.
     private int descriptor(LinuxPages linux) {
         int known = descriptor;
         if (known != UNOPENED) {

@@ -26,12 +26,13 @@ import org.slf4j.LoggerFactory;
 /// stalled directory therefore blocks only callers that need one of its files.
 public final class HandleCache implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HandleCache.class);
-    // When descriptors run out, the cache evicts one in this many files.
+    // When descriptors run out, the cache evicts this fraction of its files (1 / EVICTION_DIVISOR).
     private static final int EVICTION_DIVISOR = 4;
 
     private final Disk disk;
     private final Cache<Path, FileLease> leases;
-    // A token for each file that is being opened. Its removal keeps the handle out of the cache.
+    // A token for each file that is being opened. invalidate() removes the token, which prevents
+    // the new handle from being cached.
     private final ConcurrentHashMap<Path, Object> opening = new ConcurrentHashMap<>();
     private final List<FileCloser> closers = new CopyOnWriteArrayList<>();
     private final FileCloser defaultCloser = new FileCloser(Path.of(""), Runnable::run);
@@ -113,7 +114,7 @@ public final class HandleCache implements AutoCloseable {
     }
 
     /// Caches a handle, unless the path was invalidated during the open or another thread cached a
-    /// handle first. In those cases the handle is closed with the caller's lease.
+    /// handle first. In those cases the handle is closed when the caller releases its lease.
     private void cacheHandle(Path path, Object token, FileLease lease) {
         opening.compute(
                 path,
@@ -139,8 +140,9 @@ public final class HandleCache implements AutoCloseable {
         return defaultCloser;
     }
 
-    /// Closes evicted files. The caller closes those of the directory that it already blocks on,
-    /// which keeps a directory from opening files faster than they are closed.
+    /// Closes evicted files. The caller itself closes the files of the directory in which it has
+    /// just opened a file, so that a directory cannot open files faster than it closes them. Files
+    /// of other directories are closed by their workers.
     private void closeEvicted(FileCloser own) {
         own.closeQueued();
         defaultCloser.closeQueued();
@@ -186,7 +188,8 @@ public final class HandleCache implements AutoCloseable {
         }
         lease.file().invalidatePath();
         if (cause.wasEvicted()) {
-            // This runs under the cache's eviction lock, on the thread of an arbitrary caller.
+            // Only queue the close, because this runs under the cache's eviction lock, on the
+            // thread of an arbitrary caller.
             lease.releaseWithoutClosing();
         } else {
             lease.release();

@@ -105,8 +105,8 @@ final class LinuxCalls {
         }
     }
 
-    /// Returns the exception to throw if a downcall itself threw, which a system error never
-    /// causes.
+    /// Returns the exception to throw if the downcall itself threw. A failed system call does not
+    /// throw, but sets `errno`.
     static RuntimeException callFailed(String call, Throwable cause) {
         if (cause instanceof Error error) {
             throw error;

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// `preadv2` alone would suffice, page by page, but on a missing page it starts read-ahead on the
 /// caller's thread. It is therefore called only where `cachestat` found pages. A file system
-/// without `RWF_NOWAIT` may keep its pages where `cachestat` does not look, as overlayfs does, so
-/// there only a positive result is trusted.
+/// without `RWF_NOWAIT`, such as overlayfs, may keep its pages where `cachestat` does not look. On
+/// such a file system, `cachestat` is trusted only when it reports that the pages are cached.
 final class LinuxPages {
     /// Whether a range is in the page cache.
     enum Residency {
@@ -231,8 +231,9 @@ final class LinuxPages {
 
     /// Fills a direct buffer if that is possible without blocking.
     ///
-    /// @return MISSING if some data was not in memory, or UNTOLD if non-blocking reads are
-    ///   unsupported; in both cases the buffer's position is unchanged
+    /// @return RESIDENT if the buffer was filled, MISSING if some data was not in memory, or
+    ///   UNKNOWN if non-blocking reads are unsupported; in the last two cases the buffer's position
+    ///   is unchanged
     Residency read(int descriptor, ByteBuffer target, long position) {
         Scratch buffers = scratch.get();
         int sizeBytes = target.remaining();
@@ -265,7 +266,8 @@ final class LinuxPages {
         }
     }
 
-    /// Begins to bring in a range; as much of it as the device takes at once.
+    /// Asks the kernel to start loading a byte range into the page cache. The kernel may load only
+    /// as much as the device accepts at once.
     void willNeed(int descriptor, long position, long sizeBytes) {
         try {
             int _ = (int) fadvise.invokeExact(descriptor, position, sizeBytes, WILLNEED);

@@ -54,7 +54,8 @@ final class LinuxSync implements FileSystemFlush {
     private final Path directory;
     private int descriptor = NOT_OPEN;
     private boolean closed;
-    // Null until the first flush has determined it.
+    // Whether `syncfs` reports every write error here. Null until the first flush has determined
+    // it.
     private @Nullable Boolean reportsAllErrors;
 
     private LinuxSync(Path directory) {
@@ -105,7 +106,8 @@ final class LinuxSync implements FileSystemFlush {
                         directory,
                         error);
             }
-            // The error is reported only once, and does not identify the file.
+            // The error is reported only once and does not identify the file, so later calls to
+            // `syncfs` cannot be trusted.
             reportsAllErrors = false;
         }
         return watched && reportsAllErrors;

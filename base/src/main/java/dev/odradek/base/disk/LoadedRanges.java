@@ -3,9 +3,9 @@ package dev.odradek.base.disk;
 import dev.odradek.base.check.OwnedBy;
 import java.util.BitSet;
 
-/// The ranges of a file that were read since it was opened, or recently written. They are assumed
-/// to be in memory if no system call can report residency. At worst, a thread that should not block
-/// waits for the disk.
+/// The byte ranges of a file that were read since it was opened, or recently written. They are
+/// assumed to be in memory if no system call can report residency. If that assumption is wrong, a
+/// thread that should not block waits for the disk.
 @OwnedBy("its own monitor")
 final class LoadedRanges {
     private static final int CHUNK_BYTES = 128 * 1024;

@@ -11,16 +11,19 @@ public final class OpenFileLimit {
     private static final Path LIMITS = Path.of("/proc/self/limits");
     private static final String LINE = "Max open files";
 
-    /// The minimum cache capacity for any heap size, if the limit allows it.
+    /// The minimum capacity of the [HandleCache] for any heap size, if the descriptor limit allows
+    /// it.
     private static final int CACHED_FILES_MIN = 3_000;
 
-    /// An open file takes about 1 KiB, and all of them may take a sixteenth of the heap.
+    /// An open file takes about 1 KiB of heap, and all cached files together may take a sixteenth
+    /// of the heap.
     private static final long HEAP_BYTES_PER_CACHED_FILE = 16 * 1024;
 
     private OpenFileLimit() {}
 
-    /// Returns the default capacity of the [HandleCache]. A file has a second descriptor once it is
-    /// read, so a third of the limit in files takes about half of it in descriptors.
+    /// Returns the default capacity of the [HandleCache]. A file gets a second descriptor once it
+    /// is read. The capacity is therefore a third of the descriptor limit, at which the cache
+    /// typically uses about half of the descriptors.
     ///
     /// @param limit the descriptor limit of the process
     public static int cachedFilesMax(long limit, long heapBytes) {

@@ -197,8 +197,8 @@ public final class RealDisk implements Disk {
 
     @Override
     public long usableBytes(Path path) throws IOException {
-        // Looking up a file store scans all mounts, so it is only the fallback. Unlike `File`, it
-        // reports the cause of a failure.
+        // Looking up a `FileStore` scans all mounts, so it is used only if `File` returns 0. Unlike
+        // `File`, it reports the cause of a failure.
         long bytes = path.toFile().getUsableSpace();
         return bytes > 0 ? bytes : Files.getFileStore(path).getUsableSpace();
     }

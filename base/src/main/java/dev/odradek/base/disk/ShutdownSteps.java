@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /// directory. Without a stall, a step has no time limit. A blocked thread is not interrupted,
 /// because interrupting a file channel waits for the blocked call.
 ///
-/// Threads: one caller at a time.
+/// Not thread-safe.
 public final class ShutdownSteps implements AutoCloseable {
     /// How long a directory must have been stalled before a shutdown continues without it.
     public static final long STALL_TIMEOUT_MS = 10_000;

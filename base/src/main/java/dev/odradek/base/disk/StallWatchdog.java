@@ -13,12 +13,13 @@ import org.slf4j.LoggerFactory;
 
 /// Detects that a directory is stalled: a call has made no progress for [#STALL_MS].
 ///
-/// Time is counted in samples and not read from a clock, so a pause of the process, of the
-/// collector or of the virtual machine counts as one sample. There are no samples while no call is
-/// in flight.
+/// Time is counted in samples and not read from a clock, so a pause of the process (by the garbage
+/// collector or the virtual machine, for example) counts as only one sample. No samples are taken
+/// while no call is in flight.
 ///
-/// A flush or a deletion can take long merely because it is large. While one is in flight, the
-/// watchdog writes, flushes and deletes a tiny file beside it, and counts that as progress.
+/// A flush or a deletion can take a long time merely because it is large. While such a call is in
+/// flight, the watchdog probes the directory by writing, flushing and deleting a tiny file, and
+/// counts a completed probe as progress.
 @OwnedBy("its queue")
 public final class StallWatchdog {
     /// Time without progress after which a directory is stalled.
@@ -26,7 +27,8 @@ public final class StallWatchdog {
 
     static final long SAMPLE_MS = 500;
 
-    /// A call that takes this long counts as stalled, even if the rest of the directory responds.
+    /// A flush, deletion or close that takes this long counts as stalled, even if the directory
+    /// responds to probes.
     static final long LARGE_CALL_MS_MAX = 10 * 60_000;
 
     private static final Logger log = LoggerFactory.getLogger(StallWatchdog.class);
@@ -106,15 +108,16 @@ public final class StallWatchdog {
         return call.operation.mayBeLarge() && call.samples * SAMPLE_MS < LARGE_CALL_MS_MAX;
     }
 
-    /// Runs on the prober.
+    /// Writes, flushes and deletes a tiny file to check that the directory responds. Runs on the
+    /// `prober` pool.
     private void probe() {
         Path file = activity.directory().resolve(PROBE_FILE);
         try {
             disk.stage(file, new byte[1], true);
             disk.delete(Disk.staged(file));
         } catch (IOException e) {
-            // An error also shows that the directory responds. The logs detect and handle errors
-            // themselves.
+            // An error also shows that the directory responds. The partition logs detect and handle
+            // I/O errors themselves.
             log.debug("Probing {} failed: {}", activity.directory(), e.toString());
         }
         if (!queue.tryExecute(this::onProbed)) {

@@ -10,17 +10,21 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.LoggerFactory;
 
-/// Runs the writes of event loops to one log directory without delaying other work.
+/// Runs the writes that event loops make to one log directory, without delaying the loops' other
+/// work.
 ///
-/// While the directory is fast, a write runs on the loop's own thread as a detached call and costs
-/// no thread switch. While it is slow ([WritePace]), writes queue for the directory's workers.
+/// While the directory is fast, a write runs on the event loop's own thread
+/// ([TaskQueue#runDetached]) and costs no thread switch. While the directory is slow ([WritePace]),
+/// writes are queued for its worker threads.
 ///
-/// The queue is limited in bytes, so that a stalled directory cannot use up the request memory of
-/// the others. Writes above the limit wait while the queue makes progress. They are rejected when
-/// the queue has stalled for a second or its oldest write has waited for five seconds.
+/// The queue is limited in bytes, so that a stalled directory cannot use up the request memory that
+/// other directories need. Writes above the limit wait as long as the queue makes progress. They
+/// are rejected when the queue has stalled for a second or its oldest write has waited for five
+/// seconds.
 ///
-/// Writes are not ordered: a caller submits its next write to a log after the previous one has
-/// completed. Thread-safe without a lock, because all event loops use the queue concurrently.
+/// Writes are not ordered, so a caller must submit its next write to a log only after the previous
+/// one has completed. Thread-safe and lock-free, because all event loops use the queue
+/// concurrently.
 public final class WriteLane {
     static final long STALL_MS = 1000;
     static final long BACKLOG_MS = 5000;
@@ -49,8 +53,8 @@ public final class WriteLane {
             return false;
         }
 
-        /// Performs the write. It does not own the loop, and may block on the disk and on a log's
-        /// write lock.
+        /// Performs the write. This method must not touch the event loop's state, and may block on
+        /// the disk and on a log's write lock.
         void run();
 
         /// Reports how long [#run] took. Called right after it, on the same thread.
@@ -63,13 +67,14 @@ public final class WriteLane {
         /// Called on the loop after [#run] has returned.
         void complete();
 
-        /// Reports that the write will not run because the lane is full or closed. Called on the
-        /// loop.
+        /// Reports that the write will not run, because the directory's write queue is full or no
+        /// worker is available. Called on the event loop.
         void reject();
     }
 
     /// @param workers the workers dedicated to this directory
-    /// @param queuedBytesMax the bytes that may be queued for the workers without a time limit
+    /// @param queuedBytesMax the queue size up to which writes wait for the workers indefinitely;
+    ///   writes above it are rejected if the queue stalls
     public WriteLane(Clock clock, TaskExecutor workers, long queuedBytesMax) {
         this.clock = clock;
         this.workers = workers;
@@ -77,8 +82,7 @@ public final class WriteLane {
         this.pace = new WritePace(clock);
     }
 
-    /// Starts `write`, which may complete before this method returns. Called by the owner of
-    /// `loop`.
+    /// Starts `write`, which may complete before this method returns. Must be called on `loop`.
     public void submit(TaskQueue loop, Write write) {
         var submission = new Submission(loop, write);
         if (submission.isCostly || pace.isSlow()) {
@@ -174,7 +178,8 @@ public final class WriteLane {
 
         @Override
         public void run() {
-            // An earlier call of the same turn may have found the directory slow.
+            // An earlier write in the same event loop iteration may have found that the directory
+            // is slow.
             if (!pace.isSlow()) {
                 runTimed();
                 hasRun = true;
@@ -223,8 +228,8 @@ public final class WriteLane {
                     rejectIfQueued();
                 }
             } catch (OutOfMemoryError e) {
-                // If this write stayed queued, it would consume the next write's task, and every
-                // later write would lag by one.
+                // No worker task was submitted for this write. If it stayed queued, it would
+                // consume the next write's task, and every later write would lag by one.
                 failures.error(
                         "Failed to start a thread for a write to a log directory. Raise the limit"
                                 + " on processes (ulimit -u)",

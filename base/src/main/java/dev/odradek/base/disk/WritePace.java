@@ -7,14 +7,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Decides whether writes to a directory are too slow for an event loop's thread.
 ///
 /// A directory is slow while a write is blocked, and for a second after a blocked write or a series
-/// of late ones. A single late write is ignored, because its thread may have been descheduled.
+/// of late writes (see [#LATE_NANOS]). A single late write is ignored, because its thread may have
+/// been descheduled.
 ///
-/// Thread-safe without a lock. On a fast directory no shared state is written.
+/// Thread-safe and lock-free. On a fast directory no shared state is written.
 final class WritePace {
     static final long SLOW_FOR_MS = 1000;
     static final int LATE_IN_A_ROW = 3;
 
-    /// A write is late after a millisecond plus its size at 250 MB/s.
+    /// A write is late if it takes longer than a millisecond plus the time to write its bytes at
+    /// 250 MB/s.
     private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final long NANOS_PER_BYTE = 4;

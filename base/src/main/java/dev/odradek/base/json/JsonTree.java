@@ -19,7 +19,8 @@ final class JsonTree {
     private static final int DEPTH_MAX = 256;
     private static final int DIGITS_MAX = 1000;
 
-    /// Keeps no state between texts: neither field names, which clients choose, nor buffers.
+    /// Keeps no state between documents: it caches neither field names, which clients choose, nor
+    /// buffers.
     private static final JsonFactory PARSERS =
             JsonFactory.builder()
                     .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)

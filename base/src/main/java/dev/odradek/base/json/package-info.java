@@ -1,6 +1,6 @@
 /// Parsing of small JSON documents, some of which are untrusted.
 ///
-/// Threads: any.
+/// Thread-safe.
 @NullMarked
 package dev.odradek.base.json;
 

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 /// VirtualMachineError` and call [#report]. Other errors propagate, such as a test's
 /// `AssertionError`.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class BugLog {
     /// The last sentence of every report. Test harnesses search the log for the word "bug".
     public static final String PLEASE_REPORT = "This is a bug in Odradek; please report it";
@@ -40,7 +40,8 @@ public final class BugLog {
         report(activity, "", bug);
     }
 
-    /// @param detail appended to the activity; failures that differ only in it share a rate limit
+    /// @param detail appended to the activity; failures that differ only in their detail share a
+    ///   rate limit
     public void report(String activity, String detail, Throwable bug) {
         log.error(RateLimitedLog.failureKey(activity, bug), () -> message(activity + detail), bug);
     }

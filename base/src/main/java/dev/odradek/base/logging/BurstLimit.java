@@ -44,7 +44,8 @@ final class BurstLimit implements LogLimit {
                     events,
                     PERIOD_MS / 1000);
         }
-        // A burst usually continues, so the next period is summarized from its start.
+        // A burst usually continues, so in the next period all messages are demoted and only
+        // summarized.
         isBurst = count > MESSAGES_MAX;
         isScheduled = isBurst;
         count = 0;

@@ -13,7 +13,7 @@ import org.slf4j.event.Level;
 /// that are passed as a [Supplier] without a key. A supplier is called only if its message is
 /// logged.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class RateLimitedLog {
     private static final long FAILURE_INTERVAL_MS = 10 * 60_000;
 
@@ -34,8 +34,8 @@ public final class RateLimitedLog {
         this.limit = limit;
     }
 
-    /// Logs one message per key every ten minutes. Uses the system clock, so it suits static
-    /// fields: only the log depends on that time.
+    /// Logs one message per key every ten minutes. Uses the system clock, so it can be stored in a
+    /// static field. That is safe in a simulation, because only log output depends on this clock.
     public static RateLimitedLog forFailures(Logger log) {
         return perInterval(log, Clock.system(), 1, FAILURE_INTERVAL_MS);
     }
@@ -59,7 +59,7 @@ public final class RateLimitedLog {
     }
 
     /// Logs up to ten messages in five seconds, regardless of keys. During a burst, such as a
-    /// failover, it logs their number every five seconds at INFO, and the messages at DEBUG.
+    /// failover, it logs the messages at DEBUG, and their count at INFO every five seconds.
     ///
     /// @param events the subject of the messages, as in "Suppressed 420 messages about leader
     ///   changes"
@@ -77,7 +77,7 @@ public final class RateLimitedLog {
         log(Level.INFO, NO_KEY, message, null);
     }
 
-    /// The message is its own key.
+    /// Logs a warning, with the message text as the rate-limit key.
     public void warn(String message) {
         warn(message, () -> message);
     }
@@ -90,7 +90,7 @@ public final class RateLimitedLog {
         log(Level.WARN, key, message, null);
     }
 
-    /// The message is its own key.
+    /// Logs an error, with the message text as the rate-limit key.
     public void error(String message) {
         error(message, () -> message);
     }

@@ -1,6 +1,6 @@
 package dev.odradek.base.logging;
 
-/// Admits the first messages, and then a fixed share of them.
+/// Admits the `first` messages, and after that one message in `every`.
 final class SampleLimit implements LogLimit {
     private final long first;
     private final long every;

@@ -1,6 +1,6 @@
 /// Logging for events that can repeat without bound: rate limits, and reports of bugs.
 ///
-/// Threads: any.
+/// Thread-safe.
 @NullMarked
 package dev.odradek.base.logging;
 

@@ -8,10 +8,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/// A value that only its owner, such as a coordinator's queue, can compute. The owner is queried on
-/// a read. The result is cached for a second, because metrics are read one after another.
+/// A cached value that only its owner, such as a coordinator's task queue, can compute. A read
+/// queries the owner. The result is cached for a second, because a scrape reads many metrics in
+/// quick succession.
 ///
-/// Threads: any thread that may block for a second.
+/// Thread-safe. A read may block for up to a second.
 public final class CachedSupplier<T> implements Supplier<T> {
     private static final long TTL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long TIMEOUT_MS = 1_000;

@@ -5,7 +5,7 @@ import dev.odradek.base.time.Clock;
 /// Measures the time from an append to its commit. Only one append is timed at a time; appends in
 /// the meantime are not sampled.
 ///
-/// Threads: the appending thread.
+/// Not thread-safe: used only on the thread that appends.
 public final class CommitTimer {
     private static final long NONE = -1;
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// A distribution of values. As in Kafka, quantiles cover the last few minutes and all other
 /// statistics cover the time since startup. See [HistogramBuckets] for the precision.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class Histogram implements Metric {
     private static final List<String> ATTRIBUTES =
             List.of(
@@ -38,8 +38,8 @@ public final class Histogram implements Metric {
     private final double unit;
     private final Consumer<HistogramBuckets> externalValues;
 
-    /// A thread records in the stripe that its ID selects. Each is created at first use and guarded
-    /// by its monitor.
+    /// A thread records in the stripe that its thread ID selects. Each stripe is created on first
+    /// use and guarded by its own monitor.
     private final AtomicReferenceArray<@Nullable HistogramBuckets> stripes;
 
     /// @param unit the divisor from recorded to reported values, such as 1000 to record

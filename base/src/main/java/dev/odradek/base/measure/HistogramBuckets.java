@@ -3,11 +3,11 @@ package dev.odradek.base.measure;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
-/// Records values for a [Histogram] without locking. It has one owner at a time, which may record
-/// at a high rate.
+/// Records values for a [Histogram] without locking, so recording is cheap at high rates. Not
+/// thread-safe.
 ///
-/// Bucket widths grow with the values, so that the error of a quantile is at most 3%. A value
-/// leaves the buckets after 2.5 to 5 minutes.
+/// Bucket widths grow with the values, so that the error of a quantile is at most 3%. A value stops
+/// counting toward quantiles after 2.5 to 5 minutes.
 public final class HistogramBuckets {
     private static final long HALF_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(150);
 

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A fixed set of metrics whose name has one key, such as `request`.
+/// A fixed set of metrics whose names differ in the value of one key, such as `request`.
 ///
 /// @param metrics the metrics by the value of that key
 public record KeyedMetrics(Map<String, Supplier<Metric>> metrics) implements MetricSource {

@@ -7,7 +7,7 @@ import dev.odradek.base.time.Clock;
 /// A pool that measures the queue time and run time of its tasks, and the idle ratio of its
 /// threads.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class MeasuredPool implements WorkerPool {
     private final WorkerPool pool;
     private final TaskTimes times;

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.LongAdder;
 /// are exponentially weighted moving averages, updated in steps of 5 seconds. There is no
 /// background thread: the next mark or read after a step updates them.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class Meter implements Metric {
     private static final List<String> ATTRIBUTES =
             List.of(
@@ -32,7 +32,7 @@ public final class Meter implements Metric {
     private final long sinceNanos;
     private final LongAdder count = new LongAdder();
 
-    /// Start of the current step. Only the thread that advances it takes the monitor.
+    /// Start of the current 5-second step. Only the thread that advances it takes the monitor.
     private final AtomicLong stepNanos;
 
     // Guarded by the monitor.
@@ -44,8 +44,8 @@ public final class Meter implements Metric {
         this(eventType, TimeUnit.SECONDS, clock);
     }
 
-    /// @param rateUnit the time unit of the rates; if nanoseconds are counted, a rate per
-    ///   nanosecond is a fraction of the time
+    /// @param rateUnit the time unit of the rates; a meter that counts nanoseconds per nanosecond
+    ///   reports a fraction of the elapsed time
     public Meter(String eventType, TimeUnit rateUnit, Clock clock) {
         this.eventType = eventType;
         this.rateUnit = rateUnit;

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 
 /// A metric with the same attributes as the corresponding Kafka MBean.
 ///
-/// Threads: any thread may read it at any time.
+/// Thread-safe.
 public sealed interface Metric permits Metric.Gauge, Metric.Group, Meter, Histogram, Timer {
     /// Returns the attribute names.
     List<String> attributes();

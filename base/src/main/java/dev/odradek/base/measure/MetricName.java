@@ -21,7 +21,7 @@ public record MetricName(String domain, String type, String name, List<String> k
     private static final String TYPE = "type=";
     private static final String NAME = "name=";
 
-    /// The values that Kafka leaves unquoted.
+    /// Matches the key values that Kafka leaves unquoted in an MBean name.
     private static final Pattern PLAIN = Pattern.compile("[\\w\\-%. \t]*");
 
     /// A parsed name.

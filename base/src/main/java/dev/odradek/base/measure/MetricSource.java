@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// Provides all metrics of one kind, such as the size of each partition's log. The metrics are
 /// created on demand from existing state, and all have the same attributes.
 ///
-/// Threads: any.
+/// Thread-safe.
 @FunctionalInterface
 public interface MetricSource {
     /// Receives the metrics one at a time.

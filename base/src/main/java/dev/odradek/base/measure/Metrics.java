@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// The registry of a node's metrics, under Kafka's MBean names and, for additional metrics, under
 /// `odradek.`. JMX and the HTTP endpoint read from it.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class Metrics {
-    /// The full names, by name without keys.
+    /// Maps a metric name without its keys to the registered names with keys.
     private final Map<MetricName, List<MetricName>> kinds = new ConcurrentHashMap<>();
 
     private final Map<MetricName, List<MetricSource>> sources = new ConcurrentSkipListMap<>();

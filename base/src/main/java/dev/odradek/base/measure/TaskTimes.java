@@ -4,7 +4,7 @@ import dev.odradek.base.time.Clock;
 
 /// The queue time and processing time of a queue's tasks.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class TaskTimes {
     private static final double MICROS_IN_MS = 1000;
 

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 
 /// Measures the rate of an operation and its duration in milliseconds.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class Timer implements Metric {
     private static final String LATENCY_UNIT = "LatencyUnit";
     private static final double MICROS_IN_MS = 1000;

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 /// Single-writer counters that cost one addition per event. Other threads read the totals and the
 /// amounts of the last half minute.
 ///
-/// Threads: only the owner calls [#add], [#peak] and [#tick]; any thread may call the other
+/// Only the writer thread may call [#add], [#peak] and [#tick]; any thread may call the other
 /// methods.
 ///
 /// @param <C> the enum that names the counters
@@ -19,7 +19,7 @@ public final class WindowedCounters<C extends Enum<C>> {
     private final AtomicLongArray totals;
     private final AtomicLongArray peaks;
 
-    /// The counter values at the start of each recent step. Guarded by the monitor.
+    /// The counter values at the start of each recent 10-second step. Guarded by the monitor.
     private final ArrayDeque<Step> steps = new ArrayDeque<>();
 
     /// @param peaks the highest values of the previous step
@@ -46,7 +46,7 @@ public final class WindowedCounters<C extends Enum<C>> {
         }
     }
 
-    /// Called about once a second.
+    /// Advances the window if the current step has ended. Called about once a second.
     public synchronized void tick(long nowNanos) {
         if (nowNanos - steps.getLast().nanos() < STEP_NANOS) {
             return;

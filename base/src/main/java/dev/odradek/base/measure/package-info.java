@@ -1,7 +1,7 @@
 /// The node's own metrics: counts, rates and times. Each component owns its meters, and the broker
 /// exposes them under Kafka's names.
 ///
-/// Threads: any.
+/// Thread-safe.
 @NullMarked
 package dev.odradek.base.measure;
 

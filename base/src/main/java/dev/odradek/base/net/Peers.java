@@ -6,13 +6,13 @@ import java.util.List;
 /// The abstraction for all connections to other nodes. A real node uses sockets on event loops; the
 /// simulator uses a network with losses, delays and partitions.
 public interface Peers {
-    /// Returns the loops for replication and other inter-broker traffic. The list is not empty and
-    /// never changes.
+    /// Returns the event loops for replication and other inter-broker traffic. The list is not
+    /// empty and never changes.
     List<TaskQueue> loops();
 
-    /// The loop for connections that the node's membership in the cluster depends on: the quorum
-    /// and the active controller. Its tasks must not access a log directory or take a partition's
-    /// lock.
+    /// Returns the event loop for the connections on which the node's cluster membership depends:
+    /// those to the KRaft quorum and the active controller. Its tasks must not access a log
+    /// directory or take a partition's lock.
     default TaskQueue controlLoop() {
         return loops().getFirst();
     }

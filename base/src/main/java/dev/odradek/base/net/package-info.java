@@ -1,6 +1,6 @@
 /// Connections to other nodes. They carry frames of bytes, which the caller interprets.
 ///
-/// Threads: each connection is owned by the loop on which it was opened.
+/// A connection is not thread-safe: it is used only on the event loop on which it was opened.
 @NullMarked
 package dev.odradek.base.net;
 

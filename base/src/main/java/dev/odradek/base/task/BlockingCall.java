@@ -3,7 +3,8 @@ package dev.odradek.base.task;
 /// Work that almost always returns at once but may block, such as a write to the page cache. See
 /// [TaskQueue#runDetached]. None of the methods throws.
 public interface BlockingCall {
-    /// Does the work. It does not own the queue, so it must not touch what the queue owns.
+    /// Does the work. The queue may run other tasks concurrently, so this method must not touch
+    /// state that is confined to the queue.
     void run();
 
     /// Reports that [#run] has not returned in time and that the queue continues without it. Called

@@ -8,9 +8,9 @@ import org.slf4j.LoggerFactory;
 
 /// Detects an event loop that waits for a disk, which would delay all its connections.
 ///
-/// A violation is logged as an error, and the call continues: on a healthy disk it does no harm.
-/// The test suites fail on it, by [#takeViolation] in their own process and by [#LOG_PREFIX] in the
-/// output of nodes. A check costs one type test of the current thread.
+/// A violation is logged as an error, but the call continues, because it does no harm on a healthy
+/// disk. Tests fail on a violation: they call [#takeViolation] in their own process, and search the
+/// output of other nodes for [#LOG_PREFIX]. A check costs one type test of the current thread.
 public final class LoopGuard {
     /// The start of the log message.
     public static final String LOG_PREFIX = "An event loop may block on the disk";
@@ -21,8 +21,8 @@ public final class LoopGuard {
 
     private LoopGuard() {}
 
-    /// Called before an operation that may block, which is allowed in a detached call but not on
-    /// the loop.
+    /// Called before an operation that may block. Such an operation is allowed in a detached call
+    /// ([TaskQueue#runDetached]), but not in an ordinary event loop task.
     ///
     /// @param action a verb for the log, such as "writes"
     /// @param subject the object of the action, such as a path
@@ -32,16 +32,17 @@ public final class LoopGuard {
         }
     }
 
-    /// Called before an operation that always waits for the device. Such an operation is not
-    /// allowed in a detached call either, because the loop waits some milliseconds for each
-    /// detached call.
+    /// Called before an operation that always waits for the device, such as a flush. Such an
+    /// operation is not allowed in a detached call either, because the event loop waits a few
+    /// milliseconds for a blocked call before it continues on another thread.
     public static void checkForce(Object subject) {
         if (Thread.currentThread() instanceof LoopThread) {
             report("forces", subject);
         }
     }
 
-    /// Returns the first violation since the last call, with its stack; null if there was none.
+    /// Returns the first violation since the last call, with its stack trace, or null if there was
+    /// none.
     public static @Nullable Throwable takeViolation() {
         return first.getAndSet(null);
     }

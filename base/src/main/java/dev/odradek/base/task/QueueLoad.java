@@ -3,10 +3,10 @@ package dev.odradek.base.task;
 import dev.odradek.base.time.Clock;
 import java.util.function.IntSupplier;
 
-/// The backlog and idle ratio of a queue. Only a queue with a dedicated thread, such as those of
-/// [ThreadTasks], reports them; otherwise the queue appears empty and idle.
+/// The backlog and idle ratio of a task queue. Only a queue with a dedicated thread, such as those
+/// of [ThreadTasks], reports them; any other queue appears empty and idle.
 ///
-/// Threads: the queue writes; any thread may read.
+/// Updated by the queue's thread; any thread may read it.
 public final class QueueLoad {
     private static final long WINDOW_NANOS = 30_000_000_000L;
 
@@ -43,17 +43,17 @@ public final class QueueLoad {
         waiting = tasks;
     }
 
-    /// Records that the owner starts waiting for a task.
+    /// Records that the queue's thread starts waiting for a task.
     void markIdle() {
         setBusy(0);
     }
 
-    /// Records that the owner starts or resumes work.
+    /// Records that the queue's thread starts or resumes work.
     void markBusy() {
         setBusy(1);
     }
 
-    /// Runs a task as one of the owners.
+    /// Runs a task, and counts one of the pool's threads as busy meanwhile.
     public void run(Runnable task) {
         addBusy(1);
         try {
@@ -87,8 +87,8 @@ public final class QueueLoad {
         return tasks.getAsInt();
     }
 
-    /// Returns the fraction of time, from 0 to 1, that the owner waited for a task. It covers at
-    /// least the last 30 seconds, or the time since the previous read if that is longer.
+    /// Returns the fraction of time, from 0 to 1, that the queue's thread waited for a task. It
+    /// covers at least the last 30 seconds, or the time since the previous read if that is longer.
     public synchronized double idleShare() {
         long nowNanos = clock.nanoTime();
         var now = new Sample(nowNanos, idleNanos(nowNanos));

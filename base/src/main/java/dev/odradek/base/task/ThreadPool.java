@@ -22,9 +22,10 @@ import org.slf4j.LoggerFactory;
 
 /// A pool that has only as many threads as it has concurrent tasks.
 ///
-/// A task goes to the thread that became idle last, so the threads of a past burst stay idle and
-/// exit after a minute. A thread starts only if none is idle. `ThreadPoolExecutor` does neither: it
-/// starts a thread for every task until it is full, and then uses all of them in turn.
+/// A task goes to the thread that became idle last, so the extra threads of a past burst stay idle
+/// and exit after a minute. A new thread starts only if no thread is idle. `ThreadPoolExecutor`
+/// does neither: it starts a thread for every task until it is full, and then uses all of them in
+/// turn.
 ///
 /// Submitting a task takes no lock, because all event loops may submit to one pool. No wakeup is
 /// lost: a submitter queues its task and then looks for a thread, while a thread first marks itself
@@ -188,7 +189,8 @@ final class ThreadPool implements WorkerPool {
     }
 
     private void checkExit() {
-        // The order matters: a task that has left the queue holds a thread until it completes.
+        // Check the queue before the thread count, because a task that has left the queue is
+        // visible only through the thread that runs it.
         if (closed && waiting.isEmpty() && threadCount.get() == 0) {
             allExited.countDown();
         }

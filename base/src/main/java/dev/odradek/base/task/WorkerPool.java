@@ -2,7 +2,8 @@ package dev.odradek.base.task;
 
 import java.util.function.BooleanSupplier;
 
-/// Named threads for work that blocks: cold reads, recovery, cleaning, fsync, deletion.
+/// Named threads for work that blocks: reads that miss the page cache, log recovery, compaction,
+/// fsync and deletion.
 public interface WorkerPool extends TaskExecutor, AutoCloseable {
     /// How long a closing pool waits for tasks that depend on external systems, in milliseconds.
     long CLOSE_TIMEOUT_MS = 5_000;

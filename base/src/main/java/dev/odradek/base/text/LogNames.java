@@ -1,7 +1,7 @@
 package dev.odradek.base.text;
 
-/// The loggers that have the same names as in Kafka, whose logging configurations route each to its
-/// own file.
+/// The names of loggers that Kafka also has. Kafka's logging configurations route each of them to
+/// its own file.
 public final class LogNames {
     /// Logs one line for each partition that this node starts to lead or follow, or a summary of
     /// many.

@@ -1,6 +1,6 @@
 /// Safe logging and matching of untrusted text, and the names and levels of loggers.
 ///
-/// Threads: each instance is used by one thread.
+/// A [dev.odradek.base.text.BoundedRegexMatcher] is not thread-safe; the other types are.
 @NullMarked
 package dev.odradek.base.text;
 

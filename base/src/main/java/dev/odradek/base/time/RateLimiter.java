@@ -5,10 +5,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Limits the rate of a quantity, such as bytes or connections.
 ///
 /// The only state is the time at which everything counted so far is paid off at the given rate.
-/// After a quiet period, a limited amount is allowed at once (the burst). The wait of a caller that
-/// far exceeded the rate is capped (the debt).
+/// After a quiet period, a limited amount is allowed at once (the burst). A caller that exceeds the
+/// rate runs up a debt, which is the time that it must wait; the debt is capped.
 ///
-/// Thread-safe without a lock, because all clients of a node may share one quota.
+/// Thread-safe and lock-free, because all clients of a node may share one quota.
 public final class RateLimiter {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final long NANOS_PER_MS = 1_000_000;
@@ -22,8 +22,8 @@ public final class RateLimiter {
     private final long debtNanosMax;
     private final AtomicLong paidOffNanos = new AtomicLong(NOTHING_COUNTED);
 
-    /// @param burstMs the amount allowed at once after a quiet period, expressed as time at the
-    ///   rate
+    /// @param burstMs the burst allowed after a quiet period, as the number of milliseconds in
+    ///   which the rate would allow that amount
     /// @param debtMsMax the maximum wait, or Long.MAX_VALUE for no limit
     public RateLimiter(long burstMs, long debtMsMax) {
         this.burstNanos = nanos(burstMs);

@@ -1,7 +1,7 @@
 /// Injectable time. Production code reads only the [dev.odradek.base.time.Clock] that it was given,
 /// so that a simulation can control time.
 ///
-/// Threads: any.
+/// Thread-safe.
 @NullMarked
 package dev.odradek.base.time;
 

@@ -190,7 +190,8 @@ public final class AddPartitionsToTxnSender {
             switch (outcome) {
                 case PeerOutcome.Responded<AddPartitionsToTxnResponse> responded ->
                         complete(sent, responded.response());
-                // The coordinator does not support broker requests, so skip verification.
+                // The coordinator does not support AddPartitionsToTxn from brokers, so skip
+                // verification.
                 case PeerOutcome.Unsupported<AddPartitionsToTxnResponse> _ ->
                         sent.forEach(pending -> pending.onComplete().accept(Map.of()));
                 case PeerOutcome.Failed<AddPartitionsToTxnResponse> failed -> {

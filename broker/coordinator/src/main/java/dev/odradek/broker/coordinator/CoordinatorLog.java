@@ -26,7 +26,8 @@ public interface CoordinatorLog {
 
     int leaderEpoch();
 
-    /// Returns the log directory of the partition. Shards in different directories share no thread.
+    /// Returns the log directory of the partition. Shards in different log directories never share
+    /// a thread.
     Path logDirectory();
 
     /// Returns whether the log directory is stalled, so that an append or read would block.
@@ -48,7 +49,7 @@ public interface CoordinatorLog {
     @Nullable Codec codec();
 
     /// Appends one batch, with the same minimum ISR check as acks=all. Called on the coordinator's
-    /// queue, and must not call back into it.
+    /// task queue; implementations must not call back into the coordinator.
     ///
     /// @param batch one record batch of magic 2 as the readable bytes; its offset and leader epoch
     ///   are filled in, and the buffer is not retained

@@ -11,7 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /// The measurements of a coordinator across all its shards. Times are in milliseconds.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class CoordinatorMeters {
     private static final double MICROS_PER_MS = 1000;
 
@@ -34,7 +34,8 @@ public final class CoordinatorMeters {
         batches = new Meter("batches", clock);
     }
 
-    /// Returns the load of each queue, as a live view that grows with the log directories in use.
+    /// Returns the [QueueLoad] of each coordinator task queue, as a live view that grows with the
+    /// number of log directories in use.
     public List<QueueLoad> queues() {
         return queues;
     }
@@ -44,7 +45,7 @@ public final class CoordinatorMeters {
         return requests;
     }
 
-    /// Returns the load times of shards.
+    /// Returns the time taken to load each shard from its partition.
     public Histogram loads() {
         return loads;
     }

@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
 /// leads, and routes requests to them.
 ///
 /// Every request receives exactly one response, on any thread, once its changes are committed. If
-/// its key is coordinated by another node or its shard is loading, it receives the API's error
-/// response.
+/// another node coordinates the request's key, or the shard is still loading, the request receives
+/// the API's error response.
 ///
 /// @param <S> the shard type
 @OwnedBy("any thread")
@@ -303,8 +303,8 @@ public final class CoordinatorRuntime<S extends CoordinatorShard> implements Aut
         }
     }
 
-    /// Loads the shard of a partition that this node now leads in the log's leader epoch. A
-    /// repeated call for the same epoch does nothing.
+    /// Loads the shard of a partition that this node now leads, in the leader epoch of `log`. Does
+    /// nothing if a shard already exists for the same or a later epoch.
     public void onElection(CoordinatorLog log) {
         shards.compute(
                 log.partition(),

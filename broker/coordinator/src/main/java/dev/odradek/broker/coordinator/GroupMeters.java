@@ -8,7 +8,7 @@ import java.util.function.ObjIntConsumer;
 
 /// Counts the events of the groups that this broker coordinates.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class GroupMeters implements ObjIntConsumer<GroupEvent> {
     private final Meter[] meters;
 

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sends requests to the controller to create the internal topics of streams groups, if the member
-/// is authorized. At most one request per topic is in flight. After a failure, the topic is not
-/// retried for a while, and members receive the error in the meantime.
+/// is authorized. At most one request per topic is in flight. After a failure, creation of the
+/// topic is not retried for two heartbeat intervals, and members receive the error in the meantime.
 ///
 /// Source: Kafka 4.3.1 KafkaApis.handleStreamsGroupHeartbeat, DefaultAutoTopicCreationManager.
 public final class InternalTopicCreation implements InternalTopics {

@@ -34,7 +34,7 @@ public final class MarkerAppender {
         this.clock = clock;
     }
 
-    /// Starts writing a marker. Called by the owner of `loop`, and does not block on the disk.
+    /// Starts writing a marker. Must be called on `loop`, and does not block on the disk.
     ///
     /// @param written called once, on any thread, with NONE when the marker is committed
     /// @return an action that abandons the marker, for a caller that has timed out
@@ -66,9 +66,9 @@ public final class MarkerAppender {
         }
     }
 
-    /// Maps coordinator errors to a partition leader's error, which is what a transaction
-    /// coordinator expects. Apache Kafka's coordinator gives up on any other code, and the
-    /// transaction never completes.
+    /// Maps the group coordinator's errors to NOT_LEADER_OR_FOLLOWER, because a transaction
+    /// coordinator expects the errors of a partition leader. Apache Kafka's transaction coordinator
+    /// does not retry after the original codes, so the transaction would never complete.
     private static ErrorCode toPartitionError(ErrorCode error) {
         return switch (error) {
             case COORDINATOR_NOT_AVAILABLE,
@@ -97,8 +97,8 @@ public final class MarkerAppender {
             this.written = written;
         }
 
-        /// Cancels the write. The coordinator resends the marker, and this copy must not end the
-        /// producer's next transaction.
+        /// Cancels the write. The transaction coordinator resends the marker, so this copy could
+        /// otherwise be appended late and end the producer's next transaction.
         void abandon() {
             isAbandoned = true;
             partition.removeWaiter(written);

@@ -35,9 +35,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends the markers of prepared transactions to the partition leaders, without a connection if the
-/// leader is this broker. It makes a single attempt; the caller retries, and never blocks on a
-/// disk.
+/// Sends the markers of prepared transactions to the partition leaders, or appends them directly if
+/// this broker is the leader. It makes a single attempt and leaves retries to the caller. It never
+/// blocks the caller on a disk.
 @OwnedBy("any thread")
 public final class MarkerSender {
     private static final Logger log = LoggerFactory.getLogger(MarkerSender.class);
@@ -94,8 +94,8 @@ public final class MarkerSender {
             PartitionRegistration registration =
                     image.topics().partition(partition.topic(), partition.partition());
             if (registration == null) {
-                // The partition was deleted. It existed when it was added to the transaction, so it
-                // cannot be too new for this image.
+                // The partition was deleted, so it needs no marker. It cannot be too new for this
+                // image, because it already existed when it was added to the transaction.
                 settled.put(partition, ErrorCode.NONE);
             } else if (registration.leader() == PartitionRegistration.NO_LEADER) {
                 settled.put(partition, ErrorCode.LEADER_NOT_AVAILABLE);

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /// Packs the records of a shard into batches, according to the current config of its topic.
 ///
-/// Threads: the shard's queue.
+/// Not thread-safe: used only on the shard's task queue.
 final class RecordBatches implements BatchLimit {
     private static final Logger LOG = LoggerFactory.getLogger(RecordBatches.class);
 
@@ -31,8 +31,9 @@ final class RecordBatches implements BatchLimit {
     /// An upper bound on a batch's header and the framing of its codec.
     private static final int BATCH_OVERHEAD_BYTES = 128;
 
-    /// Coordinators use no sequence numbers for the records that they write on behalf of a
-    /// producer, because they write them only once.
+    /// The base sequence of the batches that a coordinator writes on behalf of a producer. It is
+    /// constant because the coordinator writes each batch only once, so duplicates need not be
+    /// detected.
     private static final int COORDINATOR_SEQUENCE = 0;
 
     /// Clients retry a rejected write immediately, so each shard logs the error at most once per
@@ -67,7 +68,7 @@ final class RecordBatches implements BatchLimit {
         }
         long estimatedBytes = BATCH_OVERHEAD_BYTES + estimatedBytes(records);
         int maxBytes = log.maxBatchBytes();
-        // Compaction could not read a batch with a larger decompressed size.
+        // The log cleaner cannot read a batch whose decompressed size exceeds this limit.
         boolean isReadable = estimatedBytes <= ValidationRules.decompressedBytesMax(maxBytes);
         long sizeBytes = isReadable ? build(records, null).readableBytes() : estimatedBytes;
         if (sizeBytes > maxBytes) {
@@ -76,10 +77,11 @@ final class RecordBatches implements BatchLimit {
         return sizeBytes <= maxBytes;
     }
 
-    /// Returns the exclusive end index of the batch that starts at `from`. The batch has as many
-    /// whole units as certainly fit, and at least one, which [#admits] has accepted.
+    /// Returns the exclusive end index of the batch that starts at `from`. A unit is a run of
+    /// records that must be in the same batch. The batch has as many whole units as certainly fit.
+    /// It always has at least one unit, which fits because [#admits] has accepted it.
     ///
-    /// @param unitEnd returns the end of the unit that starts at an index
+    /// @param unitEnd returns the exclusive end index of the unit that starts at an index
     int batchEnd(List<EncodedRecord> records, int from, IntUnaryOperator unitEnd) {
         long leftBytes = (long) safeBytes() - BATCH_OVERHEAD_BYTES;
         int until = from;

@@ -35,13 +35,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs a shard on its partition: loads it, runs its operations on a queue, writes their records,
-/// and notifies it of commits.
+/// Runs a shard on its partition: loads the shard, runs its operations on a task queue, writes
+/// their records, and notifies the shard of commits.
 ///
-/// Consecutive operations are written together. An operation leaves its records pending, and the
-/// flush task is queued after the operations that are already waiting. Batches therefore grow with
-/// the load, and a single commit is not delayed. A batch ends between operations, or where an
-/// operation allows a split.
+/// The records of consecutive operations are written together. An operation leaves its records
+/// pending, and the flush task is queued after the operations that are already waiting. Batches
+/// therefore grow with the load, while an operation on an idle shard is written without delay. A
+/// batch ends between operations, or where an operation allows a split.
 @OwnedBy("coordinator queue")
 final class ShardDriver<S extends CoordinatorShard> {
     private static final Logger LOG = LoggerFactory.getLogger(ShardDriver.class);
@@ -162,13 +162,14 @@ final class ShardDriver<S extends CoordinatorShard> {
         enqueueRequest(future, () -> shard.execute(clock.wallMs(), action));
     }
 
-    /// Like [#submit], for an operation that no client waits for. It stays queued during a stall
-    /// instead of failing.
+    /// Like [#submit], for an operation that no client waits for. While the log directory is
+    /// stalled, the operation stays queued instead of failing.
     void submitInBackground(BiConsumer<S, CoordinatorResult> action) {
         enqueue(() -> run(ResponseFuture.IGNORED, () -> shard.execute(clock.wallMs(), action)));
     }
 
-    /// Like [#submit], for records that belong to a transaction. They form a batch of their own.
+    /// Like [#submit], for records that belong to a transaction. They are not batched with the
+    /// records of other operations.
     void submitInTransaction(
             TransactionalWrite transaction,
             ResponseFuture<?> future,
@@ -196,16 +197,16 @@ final class ShardDriver<S extends CoordinatorShard> {
                 });
     }
 
-    /// Enqueues a request. Fails it immediately during a stall, so that the client rediscovers the
-    /// coordinator.
+    /// Enqueues a request. Fails it immediately if the log directory is stalled or the queue is
+    /// full, so that the client rediscovers the coordinator.
     private void enqueueRequest(ResponseFuture<?> future, Runnable action) {
         if (log.isStalled() || !queue.offer(meters.requests().timed(() -> run(future, action)))) {
             future.fail(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         }
     }
 
-    /// Implements [dev.odradek.groups.shard.ShardExecutor#submit]. The operation is never rejected
-    /// while the queue is running.
+    /// Implements [dev.odradek.groups.shard.ShardExecutor#submit]. Unlike a request, the operation
+    /// is rejected only if the queue is closed.
     private void submitContinuation(ResponseFuture<?> waiting, Consumer<CoordinatorResult> action) {
         boolean isAccepted =
                 queue.tryExecute(() ->
@@ -237,8 +238,8 @@ final class ShardDriver<S extends CoordinatorShard> {
     /// Fails all pending requests and stops the shard. May be called on any thread; idempotent.
     void close() {
         if (!closing.getAndSet(true)) {
-            // Unregister now, because a successor may watch the same log before the queue runs
-            // closeNow().
+            // Unregister now, because the driver that replaces this one may watch the same log
+            // before the queue runs closeNow().
             log.unwatchHighWatermark();
             enqueue(this::closeNow);
             if (log.isStalled()) {
@@ -453,7 +454,8 @@ final class ShardDriver<S extends CoordinatorShard> {
                 case CoordinatorLog.AppendResult.Rejected(var error) -> {
                     onAppendRejected(error);
                     if (next > 0) {
-                        // Some of the records are in the log but have been undone in memory.
+                        // The earlier batches are in the log, but all of the records have been
+                        // undone in memory, so reload the shard.
                         onFailure.run();
                     }
                     return;

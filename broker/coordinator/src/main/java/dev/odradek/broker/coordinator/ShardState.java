@@ -8,6 +8,7 @@ public enum ShardState {
     ACTIVE,
     /// The shard failed to load and will be retried.
     FAILED,
-    /// Another broker leads the partition, or the node is shutting down.
+    /// The shard was unloaded: this broker no longer leads the partition, the shard is being
+    /// reloaded, or the node is shutting down.
     CLOSED
 }

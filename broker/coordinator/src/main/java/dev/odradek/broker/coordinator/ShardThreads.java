@@ -7,9 +7,9 @@ import dev.odradek.broker.config.ThreadCounts;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The queues and loader threads of a coordinator's shards in one log directory. A shard appends on
-/// its queue, so a stalled directory blocks only the shards that depend on it. Threads start on
-/// first use.
+/// The task queues and loader threads of a coordinator's shards in one log directory. An append
+/// blocks the shard's queue, so each log directory has its own queues and a stalled directory
+/// blocks only its own shards. Threads start on first use.
 final class ShardThreads {
     private static final int QUEUE_CAPACITY = 100_000;
 

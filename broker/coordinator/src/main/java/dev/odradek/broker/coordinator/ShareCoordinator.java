@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 
 /// The share coordinator, built from the broker settings.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class ShareCoordinator {
     private final CoordinatorRuntime<ShareCoordinatorShard> runtime;
     private final ShareMeters meters;

@@ -6,7 +6,7 @@ import dev.odradek.base.time.Clock;
 
 /// Measures the writes that share partition leaders send to this broker's share coordinator.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class ShareMeters {
     private static final double MICROS_PER_MS = 1000;
 

@@ -146,8 +146,8 @@ final class ShareStateClient<Q extends Message, R extends Message, P, A> {
             }
         }
 
-        /// Schedules a retry, or the failure after the timeout. Neither runs before this method
-        /// returns.
+        /// Schedules a retry, or delivers the error if the timeout has expired. Neither runs before
+        /// this method returns.
         private void failed(ErrorCode error) {
             long tookMs = TimeUnit.NANOSECONDS.toMillis(routes.clock().nanoTime() - sinceNanos);
             if (tookMs < routes.timeoutMs()) {
@@ -217,7 +217,8 @@ final class ShareStateClient<Q extends Message, R extends Message, P, A> {
             var taken = new LinkedHashMap<SharePartitionKey, PendingRequest>();
             for (Iterator<PendingRequest> each = queued.iterator(); each.hasNext(); ) {
                 PendingRequest pendingRequest = each.next();
-                // A response has only one result per partition.
+                // Take each partition at most once, because a response has only one result per
+                // partition.
                 if (pendingRequest.key.groupId().equals(groupId)
                         && taken.putIfAbsent(pendingRequest.key, pendingRequest) == null) {
                     each.remove();

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the writes to each share partition in order, even across retries. One write per partition
-/// is in flight, and those that arrive in the meantime are merged.
+/// Keeps the writes to each share partition in order, even across retries. At most one write per
+/// partition is in flight, and writes that arrive in the meantime are merged.
 ///
-/// Threads: any; the monitor guards the map.
+/// Thread-safe: the monitor guards the map.
 final class ShareStateWriteQueue {
     /// A write on behalf of one or more callers.
     record Write(
@@ -54,7 +54,8 @@ final class ShareStateWriteQueue {
         return next;
     }
 
-    /// Writes with different epochs cannot be merged, because only one of them may be fenced.
+    /// Writes with different epochs cannot be merged, because the coordinator may fence one of them
+    /// and accept the other.
     private static boolean haveSameEpochs(Write one, Write other) {
         PartitionData first = one.part().content();
         PartitionData second = other.part().content();

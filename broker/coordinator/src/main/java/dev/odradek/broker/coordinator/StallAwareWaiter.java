@@ -6,11 +6,11 @@ import dev.odradek.broker.partition.Partition;
 import dev.odradek.wire.ErrorCode;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Waits for a transaction marker to be committed, but gives up if the log directory stalls. The
-/// coordinator's other markers for this broker are blocked behind the response, and the partition
-/// may get another leader.
+/// Waits for a transaction marker to be committed, but gives up if the log directory stalls.
+/// Waiting longer would hold up the coordinator's other markers for this broker, which are queued
+/// behind the response. The partition may also get another leader by the time of the retry.
 ///
-/// Threads: any.
+/// Thread-safe.
 final class StallAwareWaiter implements CommitWaiter {
     private static final long CHECK_MS = 1_000;
 

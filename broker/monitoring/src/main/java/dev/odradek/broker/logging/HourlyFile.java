@@ -28,10 +28,12 @@ final class HourlyFile {
     private final ZoneId zone;
     private final Consumer<IOException> onRenameFailure;
 
-    /// A larger backward jump means that the clock was reset, and rolls the file.
+    /// If a line's time is more than this before the end of the file's hour, the clock is assumed
+    /// to have been reset and the file rolls over.
     private static final Duration CLOCK_BACK_MAX = Duration.ofHours(2);
 
-    /// A stream rather than a channel, which an interrupt of the logging thread would close.
+    /// A stream rather than a channel, because interrupting a thread while it logs would close a
+    /// channel.
     private @Nullable OutputStream out;
 
     /// Whether the last line may have been written only partially.

@@ -49,7 +49,8 @@ public final class JdkLoggerLevels implements LoggerLevels {
 
     @Override
     public void set(String name, @Nullable String level) {
-        // A plug-in library may have loggers with Kafka's names as well.
+        // Also set the logger with the given name itself, because a plug-in library may have
+        // loggers with Kafka's names.
         setOne(name.equals(ROOT) ? JDK_ROOT : name, level);
         for (String odradekName : KafkaLoggers.equivalentsOf(name)) {
             if (!odradekName.equals(name)) {

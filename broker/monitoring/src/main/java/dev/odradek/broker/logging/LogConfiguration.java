@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param location a file, a URL, or a comma-separated list of them
 record LogConfiguration(String location) {
-    /// In log4j's order of precedence: the first that is set applies. The last is for log4j 1
-    /// files.
+    /// The system properties that name a configuration, in log4j's order of precedence: the first
+    /// that is set applies. The last is for log4j 1 files.
     private static final List<String> PROPERTIES =
             List.of("log4j2.configurationFile", "log4j.configurationFile", "log4j.configuration");
 
     private static final int DEFAULT_BYTES_MAX = 64 * 1024;
 
     private static final String BYTE_ORDER_MARK =
-            "\u00ef\u00bb\u00bf"; // The UTF-8 mark, decoded as Latin-1.
+            "\u00ef\u00bb\u00bf"; // The UTF-8 byte-order mark, decoded as Latin-1.
 
     /// The SHA-256 digests of the configurations whose behavior [LogFiles] has built in: the
     /// unedited files shipped with Odradek and with Kafka.
@@ -67,8 +67,8 @@ record LogConfiguration(String location) {
         }
     }
 
-    /// Whether the location is a file that does not exist. Log4j also looks up relative names on
-    /// the class path.
+    /// Whether the location is a file that does not exist. Always false for a relative name,
+    /// because log4j also looks that up on the class path.
     boolean isMissing() {
         Path file = file();
         return file != null
@@ -77,8 +77,8 @@ record LogConfiguration(String location) {
                 && Files.notExists(file);
     }
 
-    /// Returns a hint about an unreadable file that log4j does not give, since most editors do not
-    /// show the encoding.
+    /// Returns a hint about why the file cannot be parsed, such as a byte-order mark. Log4j does
+    /// not report the encoding, and most editors do not show it.
     ///
     /// @return text to append to the error message; empty if there is no hint
     String hint() {

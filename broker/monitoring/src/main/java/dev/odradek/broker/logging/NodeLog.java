@@ -68,8 +68,8 @@ public final class NodeLog {
     /// Configures logging from the system properties. Problems do not prevent startup.
     ///
     /// @param opener called only for a configuration that differs from the defaults
-    /// @return one warning per problem, to be logged once the node starts, so that a failed startup
-    ///   ends with a single line
+    /// @return one warning per problem. The caller logs them only once the node starts, so that a
+    ///   failed startup prints nothing but its one error line
     public static List<String> open(ConfiguredLog.Opener opener, Clock clock) {
         toStandardOutput();
         List<String> warnings = new ArrayList<>();

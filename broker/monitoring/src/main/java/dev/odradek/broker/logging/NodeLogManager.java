@@ -9,8 +9,8 @@ public final class NodeLogManager extends LogManager {
     /// Called by the JDK.
     public NodeLogManager() {}
 
-    /// Does nothing, because the JDK's shutdown hook calls it concurrently with the node's own
-    /// hook.
+    /// Does nothing, because the JDK's shutdown hook calls this method and would close the handlers
+    /// while the node's own shutdown hook is still logging.
     @Override
     public void reset() {}
 }

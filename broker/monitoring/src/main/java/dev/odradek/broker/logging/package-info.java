@@ -1,10 +1,10 @@
-/// The node's logging: lines on standard output and in the files that Kafka operators know, or in
+/// The node's logging. Output goes to standard output and to the same log files as in Kafka, or to
 /// the appenders of a custom logging configuration. All other code logs through SLF4J.
 ///
-/// Files: `server.log` and its siblings, in the directory given by the system property
+/// The log files, such as `server.log`, are in the directory given by the system property
 /// `kafka.logs.dir`.
 ///
-/// Threads: any; the logging thread also does the writing.
+/// Thread-safe. Each line is written synchronously by the thread that logs it.
 @NullMarked
 package dev.odradek.broker.logging;
 

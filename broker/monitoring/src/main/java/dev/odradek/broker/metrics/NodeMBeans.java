@@ -11,9 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Exposes the node's metrics in the platform MBean server. The JDK creates that server on first
-/// use, possibly for an agent before `main`, with the builder class named in a system property,
-/// which the start script sets to this class. Until then JMX costs no time or memory, and afterward
-/// no MBean is created until it is read; see [MetricMBeanServer].
+/// use, which may be for an agent before `main` runs. It uses the builder class named in a system
+/// property, which the start script sets to this class.
+///
+/// JMX costs no time or memory until the server is created. Even then, no MBean is created until it
+/// is read; see [MetricMBeanServer].
 public final class NodeMBeans extends MBeanServerBuilder {
     private static final String BUILDER_PROPERTY = "javax.management.builder.initial";
     private static final AtomicReference<Metrics> PUBLISHED = new AtomicReference<>(new Metrics());
@@ -43,9 +45,10 @@ public final class NodeMBeans extends MBeanServerBuilder {
         return LoggerFactory.getLogger(NodeMBeans.class);
     }
 
-    /// The JDK loads the builder with the context class loader of the thread that creates the
-    /// server. The thread that serves `jcmd` and `jconsole` is created by a JVM-internal thread,
-    /// which has no context class loader to pass on.
+    /// Sets a context class loader on the JVM's internal threads, so that attached tools can load
+    /// this class. The JDK loads the builder with the context class loader of the thread that
+    /// creates the MBean server. The thread that serves `jcmd` and `jconsole` is created by a
+    /// JVM-internal thread, so it would otherwise inherit no context class loader.
     private static void letAttachedAgentsFindThisClass() {
         ThreadGroup root = Thread.currentThread().getThreadGroup();
         while (root.getParent() != null) {

@@ -3,7 +3,7 @@
 /// writes them in the Prometheus text format. Each gauge is defined in the package that it
 /// measures, and is computed only when it is read.
 ///
-/// Threads: any thread may read a metric, whose value comes from volatile or guarded state.
+/// Any thread may read a metric, because its value comes from volatile or lock-guarded state.
 @NullMarked
 package dev.odradek.broker.metrics;
 

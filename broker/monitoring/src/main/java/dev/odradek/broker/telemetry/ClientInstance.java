@@ -86,8 +86,9 @@ final class ClientInstance {
         return true;
     }
 
-    /// Whether a push is allowed: once per interval, and once after a subscription request, since
-    /// clients start after a fraction of the interval. A terminating push is allowed at any time.
+    /// Whether a push is allowed. A client may push once per interval. It may also push once right
+    /// after a subscription request, because clients send their first push after only a fraction of
+    /// the interval. A terminating push is allowed at any time.
     boolean tryPush(boolean isLast, long nowMs) {
         if (subscribedAtMs > pushedAtMs || nowMs - pushedAtMs >= subscription.intervalMs()) {
             pushedAtMs = nowMs;

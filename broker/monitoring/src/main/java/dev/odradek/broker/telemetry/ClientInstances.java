@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// Source: Kafka 4.3.1 ClientMetricsManager; requests are validated in the same order.
 @OwnedBy("its own monitor, which is not held during a callback")
 final class ClientInstances {
-    /// Clients choose their IDs, so the number must be bounded. The limit matches Kafka's.
+    /// The maximum number of tracked clients, as in Kafka. A bound is needed because clients choose
+    /// their own instance IDs.
     static final int INSTANCES_MAX = 16_384;
 
     private static final long SWEEP_MS = 10_000;
@@ -163,14 +164,16 @@ final class ClientInstances {
 
     /// Registers a connection that carries telemetry requests.
     ///
-    /// @return whether it is new, in which case the caller must report when it closes
+    /// @return whether the connection is new, in which case the caller must call [#disconnected]
+    ///   when it closes
     synchronized boolean connected(String connectionId) {
         return connections.putIfAbsent(connectionId, Uuid.ZERO) == null;
     }
 
     /// Removes the client of a closed connection.
     ///
-    /// @return the client's instance ID; null if it has since used another connection
+    /// @return the client's instance ID; null if the client is not tracked or has since used
+    ///   another connection
     synchronized @Nullable Uuid disconnected(String connectionId) {
         Uuid id = connections.remove(connectionId);
         ClientInstance instance = id == null ? null : instances.get(id);

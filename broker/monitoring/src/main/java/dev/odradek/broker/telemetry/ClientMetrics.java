@@ -89,8 +89,8 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
         return instances.getSubscriptions(context, request);
     }
 
-    /// Decides whether a client may push. Called on the event loop of its connection. If it may,
-    /// any metrics are then passed to [#export].
+    /// Decides whether a client may push. Called on the event loop of its connection. If the push
+    /// is admitted, the caller passes any metrics in it to [#export].
     public PushAdmission admit(RequestContext context, PushTelemetryRequest request) {
         trackConnection(context.connection());
         return instances.admit(context, request);
@@ -145,7 +145,8 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
         try {
             store(push, admission);
         } catch (MalformedMetricsException e) {
-            // A plug-in may understand the format.
+            // The payload is an error only if there is no plug-in, because a plug-in may understand
+            // other formats.
             if (plugins == null) {
                 logDecodeFailure(context, e);
                 return false;
@@ -154,7 +155,8 @@ public final class ClientMetrics implements MetadataPublisher.Subscriber {
         return true;
     }
 
-    /// Pushing requires no permission, so only metrics that a subscription requests are kept.
+    /// Stores the pushed values. Only metrics that a subscription requests are kept, because any
+    /// client may push without authorization.
     private void store(Push push, PushAdmission admission) {
         List<MetricsReader.Point> points =
                 MetricsReader.read(push.metrics()).stream()

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The latest values that clients pushed, for periodic scrapes. Clients push deltas, which are
-/// summed here. A value expires if it is not refreshed for a few intervals, and the values of a
-/// disconnected client expire after a minute.
+/// summed here. A value expires if it is not refreshed for a few push intervals, and the values of
+/// a disconnected client expire after a minute.
 @OwnedBy("its own monitor, which is not held during a callback")
 final class LatestValues {
     private static final Logger log = LoggerFactory.getLogger(LatestValues.class);

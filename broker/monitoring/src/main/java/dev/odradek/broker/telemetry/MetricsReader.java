@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Decodes the gauges and sums of an OpenTelemetry `MetricsData`, which is all that Kafka's clients
-/// push; histograms and summaries are skipped. Written here because opentelemetry-proto and
-/// protobuf-java would add 2.5 MB, and limit neither the number of values nor the length of
-/// strings.
+/// push; histograms and summaries are skipped. The opentelemetry-proto and protobuf-java libraries
+/// are not used because they would add 2.5 MB, and they limit neither the number of values nor the
+/// length of strings.
 ///
 /// Source: opentelemetry-proto 1.0, metrics.proto, common.proto, resource.proto.
 final class MetricsReader {
@@ -21,7 +21,8 @@ final class MetricsReader {
     /// skipped.
     static final int POINTS_MAX = 20_000;
 
-    /// A data point with more attributes or a longer string is skipped.
+    /// A data point is skipped if it has more attributes than this, or a string longer than
+    /// [#TEXT_CHARS_MAX].
     static final int ATTRIBUTES_MAX = 32;
 
     static final int TEXT_CHARS_MAX = 1024;
@@ -41,7 +42,7 @@ final class MetricsReader {
 
     private final List<Point> points = new ArrayList<>();
 
-    /// Includes the points that are skipped as invalid.
+    /// The number of data points seen so far, including those that are skipped as invalid.
     private int pointsSeen;
 
     private MetricsReader() {}

@@ -81,8 +81,8 @@ public final class ApiVersionsHandler
                 .finalizedFeatures(finalized(view));
     }
 
-    /// Omits ranges that start at 0 for request versions below 4, because those clients reject
-    /// them.
+    /// Returns the supported features. For request versions below 4, omits features whose minimum
+    /// level is 0, because those clients reject them.
     private static List<ApiVersionsResponse.SupportedFeatureKey> supported(
             FeatureView view, short apiVersion) {
         var keys = new ArrayList<ApiVersionsResponse.SupportedFeatureKey>();

@@ -17,8 +17,8 @@ public interface Authenticator {
         /// Lifts the request size limit for unauthenticated clients.
         void open();
 
-        /// Logs and counts the failure ahead of a delayed [#reject], so that a client cannot avoid
-        /// the log by disconnecting during the delay.
+        /// Logs and counts an authentication failure before a delayed [#reject], so that a client
+        /// cannot avoid being logged by disconnecting during the delay.
         ///
         /// @param detail for the log
         default void reportFailure(String detail) {}

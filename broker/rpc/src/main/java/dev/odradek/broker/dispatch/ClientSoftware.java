@@ -7,7 +7,8 @@ public record ClientSoftware(String name, String version) {
     private static final Pattern ALLOWED =
             Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9\\-.]*[a-zA-Z0-9])?");
 
-    /// Whether both are letters, digits, dashes and dots, with a letter or digit at either end.
+    /// Whether the name and the version consist of letters, digits, dashes and dots, and begin and
+    /// end with a letter or digit.
     public boolean isValid() {
         return ALLOWED.matcher(name).matches() && ALLOWED.matcher(version).matches();
     }

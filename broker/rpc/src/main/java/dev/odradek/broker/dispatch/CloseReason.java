@@ -11,8 +11,8 @@ public enum CloseReason {
     UNSUPPORTED_API,
     /// A request took too long to arrive.
     TOO_SLOW,
-    /// Request memory is exhausted and this connection made the worst use of its share, or there
-    /// was no memory left to handle a request or encode its response.
+    /// The client stopped reading responses while they held memory that other connections needed,
+    /// or there was not enough memory to receive a request, handle it or write its response.
     MEMORY,
     /// The connection was idle for `connections.max.idle.ms`.
     IDLE,

@@ -2,8 +2,9 @@ package dev.odradek.broker.dispatch;
 
 import dev.odradek.base.task.TaskQueue;
 
-/// The slot of a response that [LargeResponses] is building. Encodes the response before it reaches
-/// the event loop, and lets the next build begin once the loop has taken it.
+/// The [ResponseSlot] of a response that [LargeResponses] is building. Encodes the response before
+/// it reaches the event loop, and lets the next build begin once the event loop has taken the
+/// response.
 final class LargeResponseSlot implements ResponseSlot {
     private final ResponseSlot slot;
     private final TaskQueue loop;
@@ -51,7 +52,7 @@ final class LargeResponseSlot implements ResponseSlot {
         finish();
     }
 
-    /// The task is queued behind the one that delivers the response.
+    /// Ends the build in an event loop task, which runs after the task that delivers the response.
     private void finish() {
         if (!loop.tryExecute(builds::finished)) {
             builds.finished();

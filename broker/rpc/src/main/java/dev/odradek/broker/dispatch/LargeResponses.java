@@ -5,13 +5,15 @@ import dev.odradek.base.task.WorkerPool;
 import dev.odradek.base.time.Clock;
 import java.util.PriorityQueue;
 
-/// Builds and encodes large responses on workers, a bounded number at a time. The others wait as
-/// requests, which take little memory. See [Responder#build].
+/// Builds and encodes large responses on workers, a bounded number at a time. Further requests wait
+/// in a queue, where they take little memory because their responses do not exist yet. See
+/// [Responder#build].
 ///
-/// Smaller responses overtake larger ones, but only those that have waited for less than ten
+/// A smaller response may overtake a larger one, unless the larger one has been waiting for ten
 /// seconds.
 ///
-/// Thread-safe: the queue is guarded by this object's monitor, a leaf.
+/// Thread-safe: the queue is guarded by this object's monitor, and no other lock is acquired while
+/// it is held.
 public final class LargeResponses implements AutoCloseable {
     /// A response with more entries would block an event loop for more than a fraction of a
     /// millisecond.
@@ -52,7 +54,8 @@ public final class LargeResponses implements AutoCloseable {
         return clock.nanoTime();
     }
 
-    /// Runs `build` on a worker. It counts as running until [#finished] is called for it.
+    /// Runs `build` on a worker. The build counts toward the concurrency limit until [#finished] is
+    /// called.
     void submit(long entries, Runnable build) {
         long yieldingMs = Math.min(entries / ENTRIES_PER_MS_OF_YIELDING, YIELDING_MS_MAX);
         synchronized (this) {

@@ -20,8 +20,8 @@ public interface ListenerControl {
     /// Starts accepting connections on the named listener.
     void serve(String listener);
 
-    /// Closes the connections waiting for [#serve], and closes new ones until it is called. Does
-    /// nothing once the listeners are serving.
+    /// Closes the connections waiting for [#serve], and closes new connections until [#serve] is
+    /// called. Does nothing once the listeners are serving.
     void rejectConnections(ListenerRole role);
 
     /// Closes the connections of the listeners with this role, and new ones until the next

@@ -52,8 +52,8 @@ public final class OutgoingResponse {
         this.wrapped = wrapped;
     }
 
-    /// Returns a copy of this envelope response that wraps `carried`, whose errors are the ones
-    /// counted in metrics.
+    /// Returns a copy of this envelope response that wraps `carried`. Metrics count the errors of
+    /// `carried`, not those of the envelope.
     OutgoingResponse wrapping(OutgoingResponse carried) {
         return new OutgoingResponse(correlationId, headerVersion, bodyVersion, body, carried);
     }

@@ -41,8 +41,9 @@ public record RequestContext(
                 apiVersion, correlationId, clientId, receivedNanos, connection, image);
     }
 
-    /// The image in which a handler must look topics up. The authorization depends on which topics
-    /// existed, so it does not hold for a newer image.
+    /// Returns the metadata image in which a handler must look up topics: the image that the
+    /// request was authorized against, or `newest` if there is none. Authorization depends on which
+    /// topics existed, so its result does not hold for a newer image.
     public ClusterImage imageOr(ClusterImage newest) {
         return authorizedImage == null ? newest : authorizedImage;
     }

@@ -28,7 +28,7 @@ public final class RequestDispatcher {
     private volatile Map<String, Authenticator.Factory> authenticators = Map.of();
 
     /// Creates a dispatcher whose handlers are supplied later by [#install], because ports are
-    /// bound before there is anything to serve.
+    /// bound before the handlers exist.
     public RequestDispatcher() {}
 
     /// @param handlers at most one for each API key and listener role
@@ -177,7 +177,7 @@ public final class RequestDispatcher {
         return key >= 0 && key < byKey.size() ? byKey.get(key) : null;
     }
 
-    @SuppressWarnings("NullAway") // The constructor adds a list for each role.
+    @SuppressWarnings("NullAway") // The lookup has a default, so it never returns null.
     private List<@Nullable Route<?, ?>> routesOf(ListenerRole role) {
         return routes.getOrDefault(role, List.of());
     }
@@ -195,8 +195,9 @@ public final class RequestDispatcher {
         byKey.set(key, route);
     }
 
-    /// Clients send the highest version they know, so an unsupported version gets a response that
-    /// every version can parse. Source: KIP-511.
+    /// Builds the response to an ApiVersions request of an unsupported version. Clients send the
+    /// highest version they know, so the response uses version 0, which every client can parse.
+    /// Source: KIP-511.
     private static OutgoingResponse unsupportedApiVersions(
             int correlationId, ServedVersions served) {
         var response = new ApiVersionsResponse().errorCode(ErrorCode.UNSUPPORTED_VERSION.code());

@@ -17,7 +17,7 @@ public interface RequestHandler<Q extends Message, R extends Message> {
     Api<Q, R> api();
 
     /// The versions that are served; a request of another version closes its connection, as in
-    /// Apache Kafka. The default is every version that 4.3.1 calls stable.
+    /// Apache Kafka. The default is every version that is stable in Kafka 4.3.1.
     default ServedVersions versions() {
         return new ServedVersions(api().lowestVersion(), api().highestStableVersion());
     }
@@ -27,7 +27,7 @@ public interface RequestHandler<Q extends Message, R extends Message> {
         return versions();
     }
 
-    /// The listeners on which the API exists. On others it is unknown.
+    /// The roles of the listeners that serve the API. Other listeners treat its key as unknown.
     default Set<ListenerRole> listeners() {
         return Set.of(ListenerRole.BROKER);
     }
@@ -38,8 +38,8 @@ public interface RequestHandler<Q extends Message, R extends Message> {
         return false;
     }
 
-    /// Whether a request holds views of its frame. If so, the frame is retained until the handler
-    /// responds or reports through [FrameProgress] that it has finished with it.
+    /// Whether the parsed request references the bytes of its frame instead of copying them. If so,
+    /// the frame is retained until the handler responds or calls [FrameProgress#finished].
     default boolean readsFrame() {
         return false;
     }

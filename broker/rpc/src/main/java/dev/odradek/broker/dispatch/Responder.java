@@ -41,11 +41,13 @@ public interface Responder<R extends Message> {
     }
 
     /// Runs `work`, which builds a response without records and passes it to [#send]. A small
-    /// response is built at once. A large one is built and encoded by [LargeResponses], after the
-    /// client has read the responses before it, and not at all if the client has disconnected.
+    /// response is built at once. A large response is built and encoded by [LargeResponses] after
+    /// the client has read the earlier responses, and is not built at all if the client has
+    /// disconnected.
     ///
-    /// @param entries an estimate of the partitions, topics, settings or the like in the response
-    /// @param work does not block
+    /// @param entries an estimate of the number of partitions, topics, settings or the like in the
+    ///   response
+    /// @param work must not block
     default void build(long entries, Runnable work) {
         work.run();
     }

@@ -3,12 +3,12 @@ package dev.odradek.broker.dispatch;
 import dev.odradek.wire.codec.Message;
 
 /// A request's position in the response order of its connection; implemented by the network layer.
-/// The slot owns the request's frame. Exactly one of the three completing methods is called, once,
-/// on any thread.
+/// The slot owns the request's frame. Exactly one of [#respond], [#completeWithoutResponse] and
+/// [#close] is called, once, on any thread.
 public interface ResponseSlot {
-    /// Reports a parsed request for metrics and logging, just before its handler starts. Called a
-    /// second time for the inner request of an envelope, which then counts instead. Called on the
-    /// event loop.
+    /// Reports a parsed request for metrics and logging, just before its handler starts. For an
+    /// envelope, this is called again with the inner request, which is then counted instead of the
+    /// envelope. Called on the event loop.
     ///
     /// @param request owned by the handler; must not be retained
     default void onRequestStart(RequestContext context, Message request) {}
@@ -21,7 +21,8 @@ public interface ResponseSlot {
     default void pauseReading() {}
 
     /// Throttles the client: nothing is read from its connection for `timeMs`, while responses are
-    /// still sent. Does nothing if the connection is not the client's own. Source: KIP-219.
+    /// still sent. Does nothing if the request did not arrive on the client's own connection, as
+    /// with a forwarded request. Source: KIP-219.
     default void throttle(int timeMs) {}
 
     /// Runs `task` when the earlier responses of the connection have been written, or the

@@ -88,7 +88,8 @@ final class Route<Q extends Message, R extends Message> {
         Q request = api.readRequest(reader, context.apiVersion());
         slot.onRequestStart(context, request);
         if (!handler.readsFrame()) {
-            // The message holds copies, so a long-pending request does not pin its frame.
+            // The parsed request holds copies of the frame's data. Release the frame now, so that a
+            // long-pending request does not pin it.
             slot.releaseFrame();
         }
         RequestQuotas.Charge charge = quotas.begin(context, request, sizeBytes);
@@ -101,7 +102,8 @@ final class Route<Q extends Message, R extends Message> {
                 slot.close(CloseReason.MALFORMED, key() + ": " + e.getMessage());
             }
         } catch (OutOfMemoryError e) {
-            // Closing frees the request's memory. Its outcome is unknown, so no response is sent.
+            // Closing the connection frees the request's memory. The request's outcome is unknown,
+            // so no response is sent.
             failures.increment();
             if (responder.tryClaim()) {
                 slot.close(CloseReason.MEMORY, key() + ": " + e.getMessage());

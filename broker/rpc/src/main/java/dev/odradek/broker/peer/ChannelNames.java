@@ -35,8 +35,8 @@ public final class ChannelNames {
 
     private ChannelNames() {}
 
-    /// Whether channels with this name connect to controllers, and therefore belong on the control
-    /// loop.
+    /// Whether channels with this name connect to controllers, and therefore run on
+    /// [dev.odradek.base.net.Peers#controlLoop].
     static boolean isControl(String purpose) {
         return switch (purpose) {
             case RAFT, HEARTBEAT, ALTER_PARTITION, FORWARDING -> true;

@@ -36,7 +36,8 @@ public interface PeerChannel extends AutoCloseable {
     interface RequestBuilder<Q extends Message> {
         Q build(short version);
 
-        /// Overridden by a request that embeds another, whose version must suit the peer too.
+        /// Overridden by a request that embeds another request, because the peer must support the
+        /// version of the embedded request too.
         default Q build(short version, NodeApiVersions peer) {
             return build(version);
         }

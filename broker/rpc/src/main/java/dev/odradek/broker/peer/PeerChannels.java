@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// This node's channels to other nodes. A channel connects on first use, so creating one is cheap.
 ///
-/// Thread-safe: the table is guarded by this object's monitor, a leaf lock.
+/// Thread-safe: the channel collections are guarded by this object's monitor, which is a leaf lock.
 public final class PeerChannels implements AutoCloseable {
     /// The software name that Odradek nodes send in ApiVersions, by which they recognize each
     /// other. Source: KIP-511.
@@ -86,8 +86,8 @@ public final class PeerChannels implements AutoCloseable {
         return channel;
     }
 
-    /// Returns an event loop for work that stays in this node instead of using a channel. A given
-    /// `key` always gets the same loop.
+    /// Returns an event loop for work that is done within this node and so has no channel to take a
+    /// loop from. A given `key` always gets the same loop.
     public TaskQueue loopFor(long key) {
         List<TaskQueue> loops = peers.loops();
         return loops.get(Math.floorMod(key, loops.size()));

@@ -312,7 +312,8 @@ final class PipelinedChannel implements PeerChannel {
             if (pending.deadlineNanos() - now <= 0) {
                 if (link != null && versions != null) {
                     // The request may have spent most of its timeout waiting for this connection.
-                    // Another backoff would do the same to the next request.
+                    // Skip the backoff, which would use up the next request's timeout in the same
+                    // way.
                     link.needsBackoff = false;
                 }
                 abort(

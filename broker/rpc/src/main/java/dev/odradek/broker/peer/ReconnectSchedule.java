@@ -2,16 +2,17 @@ package dev.odradek.broker.peer;
 
 import dev.odradek.base.retry.ExponentialBackoff;
 
-/// The time and timeout of the next connection attempt. The backoff counts from the failure, not
-/// from the next request, so callers whose timeouts are shorter than the delay still get their
-/// attempts.
+/// The time and timeout of the next connection attempt. The backoff starts at the failure, not at
+/// the next request. Otherwise, requests whose timeouts are shorter than the backoff would never
+/// trigger an attempt.
 ///
 /// Source: Kafka's `reconnect.backoff.ms` and `reconnect.backoff.max.ms` and their defaults.
 final class ReconnectSchedule {
     private static final long BACKOFF_MS = 50;
     private static final long BACKOFF_MS_MAX = 1000;
 
-    // The setup timeout grows too, so that a slow node gets more time.
+    // The connection setup timeout also grows with each failure, so that a slow node gets more
+    // time.
     private static final long SETUP_MS = 2000;
     private static final long SETUP_MS_MAX = 10_000;
 

@@ -74,8 +74,9 @@ final class RequestDowngrade {
     }
 
     /// Before Kafka 4.2 the leader responds only when the new voter set is committed, which may
-    /// require a fetch from the sender. A shorter timeout lets the sender resume fetching before
-    /// the leader resigns; the change stays in the log.
+    /// require a fetch from the sender. The timeout is halved so that the sender resumes fetching
+    /// before the leader resigns for lack of fetches. The voter change stays in the leader's log
+    /// even if the request times out.
     private static Message addVoter(AddRaftVoterRequest request) {
         return copy(Apis.ADD_RAFT_VOTER, request)
                 .ackWhenCommitted(true)

@@ -18,15 +18,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Notifies the coordinators of the internal topic partitions that this broker leads, and of
-/// deleted topics. Runs after the replica changes of an image have been applied.
+/// Notifies each coordinator when this broker gains or loses leadership of a partition of its
+/// internal topic, and when topics are deleted. Runs after the replica changes of a metadata image
+/// have been applied.
 public final class CoordinatorElections implements MetadataPublisher.Subscriber {
     private final int brokerId;
     private final Partitions partitions;
     private final TaskExecutor metadataQueue;
     private final Map<String, CoordinatorRuntime<?>> coordinatorByTopic = new LinkedHashMap<>();
 
-    /// @param metadataQueue runs a task between two metadata images
+    /// @param metadataQueue the queue that applies metadata images, so that its tasks never run
+    ///   during an update
     public CoordinatorElections(
             int brokerId,
             Partitions partitions,

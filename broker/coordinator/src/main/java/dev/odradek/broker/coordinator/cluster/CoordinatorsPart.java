@@ -146,7 +146,7 @@ public final class CoordinatorsPart implements NodePart {
                 groupMeters);
     }
 
-    /// Returns the dynamic config of a group, by name.
+    /// Returns the dynamic config overrides of a group, keyed by config name.
     private Map<String, String> overrides(String groupId) {
         return node.image().configs().of(ConfigResource.group(groupId));
     }

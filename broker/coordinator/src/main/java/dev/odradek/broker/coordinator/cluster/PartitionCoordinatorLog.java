@@ -65,9 +65,10 @@ final class PartitionCoordinatorLog implements CoordinatorLog {
         return partition.log().logEndOffset();
     }
 
-    /// Returns 0 once the leader epoch has ended, because another leader's committed records may
-    /// have replaced those appended here. Leadership is checked last, which proves that it held
-    /// when the offset was read.
+    /// Returns the high watermark, or 0 once the leader epoch has ended, because another leader's
+    /// committed records may have replaced those appended in this epoch. Leadership is checked
+    /// after the high watermark is read, which proves that this broker was still the leader at the
+    /// time of the read.
     @Override
     public long highWatermark() {
         long committed = partition.log().highWatermark();

@@ -29,8 +29,8 @@ public final class ClusterText {
     private final RemoteEndOffsets remoteEndOffsets;
     private final Clock clock;
 
-    /// Record timestamps from the last scrape, with one entry for each position at which a group is
-    /// lagging.
+    /// The timestamp of the next record to read at each offset where a group was lagging in the
+    /// last scrape.
     private volatile Map<GroupProgress.Position, Long> recordTimestamps = Map.of();
 
     /// @param groups queried for the committed offsets, on its own threads

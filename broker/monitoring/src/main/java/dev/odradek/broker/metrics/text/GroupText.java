@@ -153,7 +153,8 @@ final class GroupText {
                         partition, Math.max(offset, local.log().logStartOffset()));
         Long known = recordTimestamps.getOrDefault(next, previousTimestamps.get(next));
         if (known == null && local.log().isStalled()) {
-            // The read could block the whole scrape, which has to report the stall.
+            // Skip the read, because it could block the whole scrape, and the scrape is needed to
+            // report the stalled directory.
             return UNKNOWN;
         }
         try {

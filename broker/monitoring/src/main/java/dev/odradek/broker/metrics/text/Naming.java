@@ -103,8 +103,9 @@ public enum Naming {
         }
     };
 
-    /// @param name matches the MBean name; its group is kept in the series name
-    /// @param attribute matches the attribute; its group, if any, is a quantile
+    /// @param name matches the MBean's `name` key; its capturing group becomes part of the series
+    ///   name
+    /// @param attribute matches the attribute; its capturing group, if any, is a quantile
     /// @param suffix appended to the series name
     /// @param keyless whether the rule applies only to MBeans without additional keys
     private record Rule(

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /// Writes topic and broker metrics under the names of kafka_exporter. That exporter runs once per
-/// cluster and many queries sum its series, so each series is reported by only one broker: the
-/// partition's leader.
+/// cluster, and many dashboard queries sum its series. To avoid double counting, each series is
+/// reported by only one broker: the partition's leader.
 final class PartitionText {
     private static final List<Column> COLUMNS =
             List.of(

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes all metrics of a registry under the names of one [Naming]. A source is named when it has
-/// its first metric; after that, a series costs only the copying of its text.
+/// Writes all metrics of a registry under the names of one [Naming]. The series names of a
+/// [MetricSource] are computed once, when it first has a metric. After that, writing a series only
+/// copies prepared text.
 ///
 /// Thread-safe.
 final class RegistryText {
@@ -35,8 +36,8 @@ final class RegistryText {
     private final Map<MetricName, Kind> kinds = new IdentityHashMap<>();
     private final Map<String, List<Part>> families = new LinkedHashMap<>();
 
-    /// The named sources and columns of one kind of metric. Its sources may differ in their
-    /// attributes.
+    /// The columns of one kind of metric, and the sources whose series names have been computed.
+    /// The sources may differ in their attributes.
     ///
     /// @param columns by attribute; empty for an attribute that is not exported
     private record Kind(Set<MetricSource> sources, Map<String, Optional<Column>> columns) {
