@@ -126,7 +126,8 @@ public final class BrokerConfig {
         return variables.redact(message);
     }
 
-    /// The values of the variables in [#clusterDefaults] and [#brokerOverrides].
+    /// The resolved values of the config provider variables in [#clusterDefaults] and
+    /// [#brokerOverrides].
     public DynamicVariables variables() {
         return variables;
     }
@@ -158,7 +159,7 @@ public final class BrokerConfig {
 
     /// Returns a copy with the given dynamic settings, whose variables are already resolved.
     ///
-    /// @param found receives the problems
+    /// @param found receives a one-line description of each entry that is not applied as written
     public BrokerConfig withDynamic(
             Map<String, String> clusterDefaults,
             Map<String, String> brokerOverrides,
@@ -237,7 +238,7 @@ public final class BrokerConfig {
     @SuppressWarnings({
         "unchecked",
         "NullAway"
-    }) // parsed() stores the value that this setting parsed
+    }) // parsed() stores only values returned by this setting's parse()
     public <T extends @Nullable Object> T get(Setting<T> setting) {
         Object value = values.get(setting.name());
         return value == null ? setting.defaultValue() : (T) value;

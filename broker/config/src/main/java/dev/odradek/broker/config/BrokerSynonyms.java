@@ -13,8 +13,8 @@ public final class BrokerSynonyms {
                     List.of("log.roll.ms", "log.roll.hours"),
                     List.of("log.roll.jitter.ms", "log.roll.jitter.hours"),
                     List.of("log.retention.ms", "log.retention.minutes", "log.retention.hours"));
-    // This pair is one-way: the scheduler interval is the default of the flush interval, but is
-    // also a setting of its own.
+    // These synonyms apply in one direction only: the scheduler interval is the default of the
+    // flush interval, but is also a setting of its own.
     private static final List<String> FLUSH =
             List.of("log.flush.interval.ms", "log.flush.scheduler.interval.ms");
     private static final Pattern LISTENER_PREFIXED =

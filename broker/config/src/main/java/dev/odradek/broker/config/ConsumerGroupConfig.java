@@ -57,8 +57,8 @@ public record ConsumerGroupConfig(
                         broker.get(ShareGroupSettings.GROUP_SHARE_MAX_ASSIGNMENT_INTERVAL_MS)));
     }
 
-    /// Returns the group's override clamped to the broker's bounds, or the broker's value if there
-    /// is none.
+    /// Returns the group's override clamped to the broker's bounds, or the broker's value if the
+    /// group has no valid override.
     static int value(
             Map<String, String> overrides,
             Setting<Integer> setting,

@@ -92,8 +92,8 @@ public final class DynamicRules {
 
     /// Validates a complete dynamic configuration before it is stored.
     ///
-    /// @param variables null to skip values with variables, which are validated by the broker that
-    ///   can resolve them
+    /// @param variables the resolved config provider variables, or null to skip values that contain
+    ///   variables. The broker that can resolve those values validates them instead.
     /// @throws InvalidSettingException if a setting cannot be updated dynamically or a value is
     ///   invalid
     public static void check(
@@ -152,7 +152,7 @@ public final class DynamicRules {
     }
 
     /// Returns the definition of a dynamic setting, named with or without a listener prefix, or
-    /// null.
+    /// null if the setting is unknown or read-only.
     private static @Nullable Setting<?> dynamic(String name) {
         String base = BrokerSynonyms.baseName(name);
         return isDynamic(base) ? find(base) : null;

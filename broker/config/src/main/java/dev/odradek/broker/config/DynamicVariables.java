@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// metadata log stores the variable, and each node resolves it with the providers defined in its
 /// file, the cluster defaults and its own dynamic settings. Immutable.
 public final class DynamicVariables {
-    /// An instance without environment variables and custom providers, which only a running node
-    /// has.
+    /// An instance with no environment variables and no custom providers. Both are available only
+    /// in a running node.
     static final DynamicVariables NONE = new DynamicVariables(Map.of(), null, Map.of(), Map.of());
 
     private static final String VALUE = "value";
@@ -31,10 +31,10 @@ public final class DynamicVariables {
     private final Map<String, String> environment;
     private final ValueSource.@Nullable Factory plugins;
 
-    /// Resolved values by their stored text.
+    /// Resolved values, keyed by the stored text that contains the variables.
     private final Map<String, String> resolved;
 
-    /// Resolved values that must not appear in messages, by their stored text.
+    /// Resolved values that must not appear in messages, keyed by the stored text.
     private final Map<String, String> confidential;
 
     private DynamicVariables(
@@ -55,7 +55,7 @@ public final class DynamicVariables {
         return new DynamicVariables(environment, plugins, Map.of(), Map.of());
     }
 
-    /// Whether a stored text may contain a variable.
+    /// Returns whether the stored text of a setting may contain a variable.
     public static boolean occurIn(String text) {
         return text.contains("${");
     }
@@ -75,8 +75,8 @@ public final class DynamicVariables {
     }
 
     /// Queries the providers again, which may block. Each value is resolved separately, so a
-    /// provider that fails affects only the settings that use it. These keep their previous value,
-    /// if any.
+    /// provider that fails affects only the settings that use it. Those settings keep their
+    /// previous value, if any.
     ///
     /// @param onFailure receives the name of each setting whose provider failed, and the reason
     public DynamicVariables resolve(
@@ -124,7 +124,8 @@ public final class DynamicVariables {
         return "Failed to resolve the variables in " + name + ": " + reason;
     }
 
-    /// Resolves one text, and opens only the providers that it names.
+    /// Resolves the variables in one setting's text. Opens only the providers that the text refers
+    /// to.
     private String query(Map<String, String> definitions, String text) {
         String providers = NodeSettings.CONFIG_PROVIDERS.name();
         Map<String, String> values = new HashMap<>(definitions);
@@ -148,8 +149,9 @@ public final class DynamicVariables {
                 setting, className, "only the built-in providers are available here");
     }
 
-    /// Passwords need no redaction because messages never quote them. A valid number or boolean is
-    /// public because clients need it.
+    /// Returns whether a resolved value must be redacted from messages. Passwords need no redaction
+    /// because messages never quote them. A valid number or boolean is not confidential because
+    /// clients need it.
     private static boolean isConfidential(String name, String value) {
         Setting<?> setting = DynamicRules.find(BrokerSynonyms.baseName(name));
         return setting == null

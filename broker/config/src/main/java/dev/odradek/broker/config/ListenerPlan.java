@@ -259,8 +259,9 @@ public record ListenerPlan(
     }
 
     /// Returns the address to advertise for a controller listener that is missing from
-    /// `advertised.listeners`. If it binds all interfaces, the first controller listener uses this
-    /// node's voter address, and otherwise the machine's host name is used.
+    /// `advertised.listeners`. A listener that binds a specific host advertises that host. A
+    /// listener that binds all interfaces advertises this node's voter address if it is the first
+    /// controller listener and the node is a static voter, and the machine's host name otherwise.
     private static Listener reachable(BrokerConfig config, Listener listener, boolean first) {
         boolean wildcard = listener.host() == null || listener.host().equals(WILDCARD);
         if (!wildcard) {

@@ -9,7 +9,7 @@ import dev.odradek.wire.codec.Uuid;
 import java.util.random.RandomGenerator;
 
 /// The resources that a node gets from its host: time, threads, files and randomness. A simulation
-/// supplies its own.
+/// replaces them with simulated ones.
 ///
 /// @param random may be used by several threads
 /// @param flushes measures the flushes of all logs, including the metadata log

@@ -2,7 +2,7 @@ package dev.odradek.broker.config;
 
 import org.jspecify.annotations.Nullable;
 
-/// The security protocol of a listener, with the ID that registrations use.
+/// The security protocol of a listener, with its ID in broker and controller registrations.
 public enum SecurityProtocol {
     PLAINTEXT(0),
     SSL(1),

@@ -4,9 +4,9 @@ import dev.odradek.broker.config.setting.Setting;
 import dev.odradek.broker.config.setting.SettingType;
 import org.jspecify.annotations.Nullable;
 
-/// The interpretation of a stored value. Another release may have stored a value that this release
-/// would reject, so it is not validated like new input. It falls back to the nearest valid value
-/// that deletes no records.
+/// The interpretation of a setting's value as stored in the cluster metadata. Another release may
+/// have stored a value that this release would reject, so stored values are not validated like new
+/// input. An invalid value falls back to the nearest valid value that deletes no records.
 ///
 /// @param value the value to use, or null to behave as if the setting were not stored
 /// @param problem a one-line warning if the value differs from the stored text, otherwise null
@@ -15,7 +15,7 @@ public record StoredValue(@Nullable Object value, @Nullable String problem) {
         return of(setting, text, text);
     }
 
-    /// @param stored the text before its variables were resolved; a problem quotes this text
+    /// @param stored the text before its variables were resolved, which is what [#problem] quotes
     public static StoredValue of(Setting<?> setting, String text, String stored) {
         Object value = setting.tryParse(text);
         if (value != null) {

@@ -13,7 +13,7 @@ public record Subnet(InetAddress address, int prefixBits) {
         }
     }
 
-    /// Parses `10.0.0.0/8`, or a single address. Host names are not resolved.
+    /// Parses a CIDR block such as `10.0.0.0/8`, or a single address. Host names are not resolved.
     ///
     /// @throws IllegalArgumentException if the text is neither
     public static Subnet parse(String text) {

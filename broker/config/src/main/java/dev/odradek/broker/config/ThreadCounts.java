@@ -12,14 +12,17 @@ import dev.odradek.broker.config.table.ReplicationSettings;
 public record ThreadCounts(BrokerConfig config, int processors) {
     private static final int THREADS_MIN = 2;
 
-    /// Smaller machines replicate on the client loops: more threads than processors would only add
-    /// context switches.
+    /// The minimum processor count for separate replication event loops. Smaller machines replicate
+    /// on the client event loops, because more threads than processors would only add context
+    /// switches.
     private static final int PROCESSORS_FOR_REPLICATION_LOOPS = 4;
 
     private static final int BLOCKING_THREADS_MIN = 4;
 
-    /// Event loops do the work of Kafka's network threads and request handlers. Kafka's sample
-    /// files spell out the defaults of both settings, so the defaults are not taken as a limit.
+    /// The number of event loops for client connections. They do the work of Kafka's network
+    /// threads and request handlers, so `num.network.threads` and `num.io.threads` limit their
+    /// number. Default values are not treated as a limit, even if set explicitly, because Kafka's
+    /// sample files set both settings to their defaults.
     public int clientLoops() {
         if (!config.isBroker()) {
             return withinMachine(config.get(NetworkSettings.NUM_NETWORK_THREADS));

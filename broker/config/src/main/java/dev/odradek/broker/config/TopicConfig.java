@@ -99,7 +99,7 @@ public final class TopicConfig {
     }
 
     /// Returns the value of a topic setting; null only if the setting's type is nullable.
-    @SuppressWarnings({"unchecked", "NullAway"}) // of() stores the value that this setting parsed
+    @SuppressWarnings({"unchecked", "NullAway"}) // of() stores only values of this setting's type
     public <T extends @Nullable Object> T get(Setting<T> setting) {
         Object value = values.get(setting.name());
         return value == null ? setting.defaultValue() : (T) value;

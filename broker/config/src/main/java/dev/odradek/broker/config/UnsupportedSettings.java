@@ -9,8 +9,8 @@ import dev.odradek.broker.config.table.Settings;
 import java.util.Map;
 import java.util.Objects;
 
-/// Refuses to start with a setting that is not implemented and must not be ignored. Tiered storage
-/// is the only such feature.
+/// Prevents the node from starting with a setting that is not implemented and must not be ignored.
+/// Tiered storage is the only such feature.
 public final class UnsupportedSettings {
     private UnsupportedSettings() {}
 

@@ -22,8 +22,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The content that a broker adds to its HTTP port. The console's pages and threads are created on
-/// first use, because most brokers never serve the console.
+/// The console and the metrics that a broker adds to its HTTP port. The console's pages and threads
+/// are created on first use, because most brokers never serve the console.
 final class BrokerConsole implements AutoCloseable {
     private static final int WORKERS = 4;
     private static final int QUEUE_CAPACITY = 1_000;
@@ -34,8 +34,8 @@ final class BrokerConsole implements AutoCloseable {
     private final ClientMetrics clientMetrics;
     private volatile @Nullable Opened opened;
 
-    /// @param requests starts the request handlers that the console calls, so that they do not
-    ///   delay clients
+    /// @param requests the task queue on which the console's calls to request handlers start, so
+    ///   that those calls do not delay Kafka clients
     private record Opened(ConsolePages pages, WorkerPool workers, TaskQueue requests) {}
 
     BrokerConsole(
@@ -68,7 +68,8 @@ final class BrokerConsole implements AutoCloseable {
         return logs.paths().stream().filter(logs::isOffline).toList();
     }
 
-    /// Called on the event loop of the port.
+    /// Returns the console's pages, creating them on first use. Called on the event loop of the
+    /// HTTP port.
     ConsolePages pages(Access access, HttpHost host) {
         Opened current = opened;
         if (current == null) {

@@ -38,8 +38,8 @@ public final class Console implements HttpPages {
     private static final Set<Part> DEFAULT_PARTS =
             EnumSet.of(Part.STRIMZI, Part.KAFKA_EXPORTER, Part.CLIENTS);
 
-    /// The maximum number of queued and running scrapes. A scrape outlives its connection if the
-    /// connection is closed to make room for another.
+    /// The maximum number of queued and running scrapes. The connection limit does not bound them,
+    /// because a scrape keeps running when its connection is closed to make room for another.
     static final int SCRAPES_MAX = 256;
 
     private final Semaphore scrapes = new Semaphore(SCRAPES_MAX);
@@ -52,10 +52,11 @@ public final class Console implements HttpPages {
     private final TaskQueue timer;
     private final int failureDelayMs;
 
-    /// @param metrics supplies null while the node is being constructed
-    /// @param console supplies null during startup, and on a node that is not a broker
-    /// @param workers render metrics and verify passwords
-    /// @param failureDelayMs the delay of the response to a wrong password
+    /// @param metrics supplies the metrics, or null while the node is being constructed
+    /// @param console supplies the console, or null during startup and on a node that is not a
+    ///   broker
+    /// @param workers the threads that render metrics and verify passwords
+    /// @param failureDelayMs how long the response to a wrong password is delayed
     public Console(
             Access access,
             BooleanSupplier isReady,
@@ -80,7 +81,8 @@ public final class Console implements HttpPages {
         switch (request.path()) {
             case "/health/live" -> reply.text(200, "live");
             case "/health/ready" -> {
-                // One stalled disk must not take clients away from the node's healthy disks.
+                // One stalled log directory does not fail this check, because that would take
+                // clients away from the node's healthy disks.
                 StorageHealth health = storage.get();
                 boolean ready = isReady.getAsBoolean() && health.isUsable();
                 reply.text(ready ? 200 : 503, health.describe(ready ? "ready" : "not ready"));
@@ -198,8 +200,8 @@ public final class Console implements HttpPages {
         }
     }
 
-    /// Requests a password only if it could be accepted, because a browser would otherwise send it
-    /// unprotected.
+    /// Sends an HTTP authentication challenge if a password could be accepted on this connection,
+    /// and 403 otherwise. A needless challenge could make a browser send the password unprotected.
     private void challenge(Request request, Responder reply, String message) {
         String obstacle = access.authenticator().passwordObstacle(request);
         if (obstacle == null) {
@@ -243,7 +245,8 @@ public final class Console implements HttpPages {
                 return null;
             }
         }
-        // The two share some metric names, and a scrape must contain each name only once.
+        // The strimzi and confluent formats share some metric names, and a scrape must contain each
+        // name only once.
         return parts.contains(Part.STRIMZI) && parts.contains(Part.CONFLUENT) ? null : parts;
     }
 }

@@ -35,7 +35,8 @@ public final class ConsoleOperations {
 
     /// The services that the console needs.
     ///
-    /// @param workers handle console requests, so that no event loop waits for the console
+    /// @param workers the threads that handle console requests, so that no event loop waits for the
+    ///   console
     /// @param everySecond schedules a short task to run every second
     /// @param isOwnHost tests whether a lower-case host name belongs to this node according to its
     ///   settings
@@ -54,7 +55,7 @@ public final class ConsoleOperations {
                 context.config().get(NetworkSettings.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS));
     }
 
-    /// Creates all operations, each once.
+    /// Creates one instance of every API operation.
     static List<ConsoleOperation> all(ConsoleNode node, Access access, Dependencies dependencies) {
         NodeContext context = node.context();
         RandomGenerator random = context.environment().random();

@@ -40,7 +40,8 @@ public final class ConsolePages {
     /// The body size limit for unauthenticated requests.
     private static final int LOGIN_BYTES_MAX = 4 * 1024;
 
-    /// The body size limit for other requests. It must fit a produced record.
+    /// The body size limit for authenticated requests. It must be large enough for a record that is
+    /// produced from the console.
     private static final int BODY_BYTES_MAX = 1024 * 1024;
 
     /// The maximum number of concurrent logins. Verifying a password takes milliseconds of CPU
@@ -57,7 +58,7 @@ public final class ConsolePages {
     private final Semaphore requests = new Semaphore(REQUESTS_MAX);
     private final Semaphore logins = new Semaphore(LOGINS_MAX);
 
-    /// @param failureDelayMs the delay of the response to a wrong password
+    /// @param failureDelayMs how long the response to a wrong password is delayed
     ConsolePages(
             List<ConsoleOperation> operations,
             ConsoleUsers users,

@@ -28,8 +28,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// Serves metrics, health checks and the console over HTTP, if a port is configured. The port may
-/// open while the rest of the node is still being constructed, so its content is added step by
-/// step.
+/// open while the rest of the node is still being constructed, so the metrics and the console are
+/// added later, as they become available.
 public final class ConsolePart implements NodePart {
     private final NodeContext node;
     private final NodeNetwork network;

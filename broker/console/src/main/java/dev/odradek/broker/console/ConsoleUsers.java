@@ -14,21 +14,22 @@ import org.jspecify.annotations.Nullable;
 /// Identifies the user of a console request: by session cookie, by client certificate, or as an
 /// anonymous user on this machine.
 ///
-/// Threads: any; methods that may block are marked.
+/// Thread-safe. Methods that may block say so.
 final class ConsoleUsers {
     private final Access access;
     private final HttpAuthenticator authenticator;
     private final ConsoleSessions sessions;
 
-    /// Holds the quota state and caches of users without a cookie. Separate from [#sessions]
-    /// because these keys are not secret.
+    /// Holds the quota state and caches of users without a session cookie. It is separate from
+    /// [#sessions] because its keys (address, listener and principal) are not secret, so they must
+    /// not be accepted as session tokens.
     private final ConsoleSessions cookieless;
 
     private final Clock clock;
     private final String cookie;
 
-    /// @param nodeId part of the cookie name, because browsers share cookies between the ports of a
-    ///   host
+    /// @param nodeId becomes part of the cookie name, because browsers share cookies between the
+    ///   ports of a host and several nodes may run on one host
     /// @param random a cryptographically strong generator
     ConsoleUsers(Access access, int nodeId, Clock clock, RandomGenerator random) {
         this.access = access;

@@ -51,8 +51,9 @@ record HttpAccessSetup(
                 () -> !authorization.isEnabled() && hasAnonymousConsole(listeners));
     }
 
-    /// A proxy that adds no headers is indistinguishable from a local browser. By default, the
-    /// console is therefore anonymous only if there is no authentication that such a proxy could
+    /// Returns whether a browser on this machine may use the console without logging in. A local
+    /// proxy that adds no headers is indistinguishable from such a browser. By default, the console
+    /// is therefore anonymous only if there is no authentication that the proxy's clients could
     /// bypass.
     private boolean hasAnonymousConsole(List<ListenerPolicy> listeners) {
         BrokerConfig config = node.config();
@@ -116,7 +117,8 @@ record HttpAccessSetup(
         try {
             PrincipalBuilder.CustomPrincipal built = builder.build(connection);
             if (isTlsListener && connection.tls() == null) {
-                // The builder saw a plaintext client, which it may mistake for an internal one.
+                // The listener uses TLS but this connection does not. The principal builder may
+                // mistake a plaintext client for an internal one, so its result is not trusted.
                 return Principal.ANONYMOUS;
             }
             connection.setCustomPrincipal(built);

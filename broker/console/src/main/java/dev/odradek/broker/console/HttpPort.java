@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Binds a node's HTTP port. The port opens once the node has started, so that it does not slow
-/// down startup, or after three seconds, so that liveness probes succeed during a long startup. A
-/// failed bind is retried and never keeps the node from serving clients.
+/// Binds a node's HTTP port. The port opens only once the node has started, so that it does not
+/// slow down startup. If startup takes longer than three seconds, it opens then, so that liveness
+/// probes succeed. A failed bind is retried and never keeps the node from serving clients.
 final class HttpPort implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("dev.odradek.broker.NodeConsole");
     private static final int WORKERS = 2;
@@ -30,10 +30,10 @@ final class HttpPort implements AutoCloseable {
     private final Site site;
     private final HttpMeters meters;
 
-    /// Null until the port opens. Written on the lifecycle queue.
+    /// Null until the port opens. Written only on the node's lifecycle task queue.
     private volatile @Nullable WorkerPool workers;
 
-    /// Creates the pages of the port, for each attempt to bind it.
+    /// Creates the request handler of the HTTP port. Called for each attempt to bind the port.
     interface Site {
         HttpPages pages(WorkerPool workers, HttpMeters meters);
     }
@@ -65,8 +65,8 @@ final class HttpPort implements AutoCloseable {
         }
     }
 
-    /// Binds on a worker, not on the queue that sends heartbeats, because resolving the host name
-    /// may block.
+    /// Binds on a worker thread, because resolving the host name may block and the lifecycle task
+    /// queue also sends heartbeats.
     private void bindOn(WorkerPool pool, boolean isFirstAttempt) {
         if (!pool.tryExecute(() -> bind(pool, isFirstAttempt))) {
             log.debug("Not opening the HTTP port because the node is shutting down");

@@ -47,7 +47,9 @@ record SameSite(Predicate<String> isOwnHost, Proxies proxies) {
         }
     }
 
-    /// A rebinding page can forge proxy headers, but not its `http://` origin.
+    /// Returns whether a TLS certificate has verified the host name for the browser. The origin is
+    /// checked too, because a DNS rebinding page can forge the proxy headers that claim HTTPS, but
+    /// cannot hide its `http://` origin.
     private boolean isVerifiedByTls(Request request) {
         String origin = request.header("origin");
         return proxies.isEncrypted(request) && (origin == null || origin.startsWith("https://"));
@@ -71,8 +73,9 @@ record SameSite(Predicate<String> isOwnHost, Proxies proxies) {
                 || authority.equalsIgnoreCase(forwarded)) {
             return true;
         }
-        // A proxy may replace Host without reporting it, or report it without the port. The
-        // browser has compared the origins itself, and pages cannot set this header.
+        // A proxy may replace Host without sending X-Forwarded-Host, or may send that header
+        // without the port. Rely on Sec-Fetch-Site then: the browser sets it by comparing the
+        // origins itself, and pages cannot override it.
         return "same-origin".equals(site)
                 && (forwarded == null || Hosts.name(forwarded).equals(Hosts.name(authority)));
     }

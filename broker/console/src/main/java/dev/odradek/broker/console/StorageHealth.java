@@ -7,17 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// The state of the node's directories, for the health checks. Health checks need no
-/// authentication, so this names directories but not files, whose paths contain topic names.
+/// authentication, so problems name only directories. File paths would reveal topic names.
 ///
 /// @param problems a line for each directory that is stalled or offline
-/// @param isUsable false while the metadata directory or every online log directory is stalled
+/// @param isUsable false while the metadata directory is stalled, or while every log directory is
+///   stalled or offline
 public record StorageHealth(List<String> problems, boolean isUsable) {
     public static final StorageHealth HEALTHY = new StorageHealth(List.of(), true);
 
-    /// Reads volatile fields only.
+    /// Returns the current health. Does not block, because it reads only volatile fields.
     ///
     /// @param directories the log directories and the metadata directory
-    /// @param logDirectories empty on a controller
+    /// @param logDirectories empty on a node that is not a broker
     public static StorageHealth of(
             List<DiskActivity> directories,
             DiskActivity metadata,

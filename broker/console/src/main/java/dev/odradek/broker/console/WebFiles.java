@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// only the index page. The index refers to all other files under a version folder derived from
 /// their content, so those files need no revalidation.
 ///
-/// Threads: any except event loops.
+/// Thread-safe. Must not be called on an event loop, because it reads from the jar.
 final class WebFiles {
     private static final String FOLDER =
             WebFiles.class.getPackageName().replace('.', '/') + "/web/";
@@ -87,7 +87,8 @@ final class WebFiles {
         }
         var headers = new HashMap<>(HEADERS);
         headers.put("Content-Type", type);
-        // Behind a proxy, the index page may have come from a node that runs another release.
+        // Allow permanent caching only for this node's own version. Behind a proxy, the index page
+        // may have come from a node that runs another release.
         if (hasVersion && version.group().equals(index().version())) {
             headers.put("Cache-Control", "max-age=31536000, immutable");
         }

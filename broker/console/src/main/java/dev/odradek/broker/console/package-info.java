@@ -1,7 +1,7 @@
-/// The content of a node's HTTP port: metrics, health checks and the web console. Start with
-/// `ConsolePart`, which assembles it. `Console` routes requests by path, `ConsolePages` serves the
-/// console's files and logins, and `ConsoleOperations` lists the operations of its API. The HTTP
-/// listener itself is in `broker.net.http`.
+/// The endpoints of a node's HTTP port: metrics, health checks and the web console. Start with
+/// `ConsolePart`, which assembles them. `Console` routes requests by path, `ConsolePages` serves
+/// the console's files and handles logins, and `ConsoleOperations` lists the operations of the
+/// console API. The HTTP listener itself is in `broker.net.http`.
 ///
 /// | sub-package | content |
 /// | --- | --- |
@@ -10,8 +10,9 @@
 /// | `cluster` | the view of the cluster that a user is authorized to see |
 /// | `json` | request input, response objects, paging and errors |
 ///
-/// Threads: scrapes run on the pool `metrics`, and console operations on the pool `console`. Their
-/// calls to request handlers start on the queue `console-requests`.
+/// Threads: metrics scrapes run on the `metrics` thread pool, and console operations on the
+/// `console` thread pool. When an operation calls a Kafka request handler, the call starts on the
+/// `console-requests` task queue.
 @NullMarked
 package dev.odradek.broker.console;
 

@@ -1,5 +1,5 @@
 /// The handlers of the requests that a broker serves itself. Each sub-package lists its handlers in
-/// `*Handlers` classes, and `cluster.DispatchPart` installs the handlers of all parts in the
+/// `*Handlers` classes, and `cluster.DispatchPart` installs the handlers of every `NodePart` in the
 /// dispatcher. Requests for the controller are handled in `broker.forward`.
 ///
 /// | sub-package | content |

@@ -7,8 +7,9 @@ import java.util.Optional;
 public sealed interface ChangeOutcome {
     /// The change is valid and may be stored.
     ///
-    /// @param written the values to store by name, empty to remove one. Unchanged entries are
-    ///   omitted, except for brokers, where storing the same value again makes them reload files
+    /// @param written the values to store, by name; an empty `Optional` removes the setting.
+    ///   Unchanged entries are omitted, except in broker configurations, because storing the same
+    ///   value again makes a broker reload its files
     /// @param stored the complete configuration of the resource after the change
     record Accepted(Map<String, Optional<String>> written, Map<String, String> stored)
             implements ChangeOutcome {

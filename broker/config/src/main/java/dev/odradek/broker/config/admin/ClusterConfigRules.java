@@ -68,8 +68,9 @@ public final class ClusterConfigRules implements ConfigRules {
         return new ConfigChanges(node.get());
     }
 
-    /// Only a broker itself can validate settings against its properties file, which it does before
-    /// forwarding a change. A change sent directly to a controller is validated without that file.
+    /// Validates a broker configuration. Only the broker itself can validate settings against its
+    /// properties file, and it does so before forwarding a change. A change for another node that
+    /// is sent directly to a controller is validated without that file.
     private ChangeOutcome.@Nullable Rejected validateBroker(
             String name, Map<String, String> configs, Map<String, String> before) {
         if (name.isEmpty()) {
@@ -133,8 +134,8 @@ public final class ClusterConfigRules implements ConfigRules {
                 : effective(setting, overrides, nodeValues(configs)).value();
     }
 
-    /// Returns a stored value in its canonical form, without spaces, or null if it is missing or
-    /// unusable.
+    /// Returns a stored value in its canonical form, without surrounding spaces, or null if it is
+    /// missing or unusable.
     private static @Nullable String read(Scope scope, String name, Map<String, String> stored) {
         String text = stored.get(name);
         Setting<?> setting = text == null ? null : Settings.find(scope, name);

@@ -131,8 +131,9 @@ public final class ConfigChanges {
         };
     }
 
-    /// Validates a change for all brokers or for another broker, using only the checks that do not
-    /// depend on a broker's file: whether each setting can be updated at this level, and its value.
+    /// Validates a change for all brokers or for another broker. Runs only the checks that do not
+    /// depend on a broker's properties file: whether each setting can be updated at this level, and
+    /// whether its value is valid.
     ///
     /// @return null if the change is valid
     static @Nullable Rejected validateForAnyBroker(
@@ -321,10 +322,11 @@ public final class ConfigChanges {
         }
     }
 
-    /// Resolves the variables that the broker would have after a change.
+    /// Resolves the config provider variables that the broker would have after a change.
     ///
-    /// @throws InvalidSettingException if a provider fails because of the change. A provider that
-    ///   is merely unavailable does not block changes of other settings.
+    /// @throws InvalidSettingException if a provider fails for a changed setting, or if any
+    ///   provider fails and the change modifies the provider definitions. An unavailable provider
+    ///   does not block changes to other settings.
     private DynamicVariables resolve(
             boolean forOneBroker, Map<String, String> proposed, Map<String, String> changed) {
         boolean changesProviders =

@@ -148,7 +148,8 @@ public final class ConfigEntries {
         String stored =
                 config.brokerOverrides().getOrDefault(name, config.clusterDefaults().get(name));
         if (stored != null && DynamicVariables.occurIn(stored) && !isScalar(name)) {
-            // Text from a config provider may be a secret, regardless of the setting.
+            // Return the unresolved text, because a value from a config provider may be a secret
+            // even if the setting is not sensitive.
             return stored;
         }
         Setting<?> setting = Settings.find(Scope.BROKER, name);

@@ -118,7 +118,8 @@ final class GroupOverrides {
         }
         List<String> before = conflicts(broker, existing);
         for (String line : conflicts(broker, proposed)) {
-            // Each message names the settings that it concerns.
+            // Reject a conflict that is new or that involves a changed setting. Each message names
+            // its settings, so a text search finds the second kind.
             if (!before.contains(line) || changed.keySet().stream().anyMatch(line::contains)) {
                 return Rejected.invalidConfig(line);
             }

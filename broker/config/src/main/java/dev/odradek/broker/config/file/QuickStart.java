@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The properties of a node that is started without a properties file, for evaluation: a single
-/// voter that listens on this machine only.
+/// The properties of a node that is started without a properties file, to try Odradek out: a single
+/// combined broker and controller that listens on this machine only.
 public final class QuickStart {
     /// The address for clients.
     public static final String ADDRESS = "127.0.0.1:9092";
@@ -33,7 +33,7 @@ public final class QuickStart {
         values.put("transaction.state.log.min.isr", "1");
         values.put("share.coordinator.state.topic.replication.factor", "1");
         values.put("share.coordinator.state.topic.min.isr", "1");
-        // A trial typically runs one consumer, so there are no other members to wait for.
+        // A quick start typically runs one consumer, so there are no other members to wait for.
         values.put("group.initial.rebalance.delay.ms", "0");
         ServerProperties.override(values, overrides);
         if (logDirs.contains(",") && logDirs.equals(values.get("log.dirs"))) {

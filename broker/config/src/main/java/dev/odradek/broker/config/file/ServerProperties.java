@@ -82,8 +82,9 @@ public final class ServerProperties {
     }
 
     /// Decodes a file. UTF-16 is detected by its byte order mark, or by the zero byte in an ASCII
-    /// character. In a node's file each byte remains one character, even after a UTF-8 byte order
-    /// mark, so that the name of an existing log directory does not change.
+    /// character. Any other file is decoded with `charset`, even after a UTF-8 byte order mark. A
+    /// node's properties file therefore stays ISO 8859-1, so that the name of an existing log
+    /// directory does not change.
     private static String text(byte[] bytes, Charset charset) {
         int first = bytes.length < 2 ? -1 : Byte.toUnsignedInt(bytes[0]);
         int second = bytes.length < 2 ? -1 : Byte.toUnsignedInt(bytes[1]);

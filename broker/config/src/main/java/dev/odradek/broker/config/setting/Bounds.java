@@ -17,7 +17,7 @@ public sealed interface Bounds {
     /// valid.
     String rule();
 
-    /// Returns the normalized value. Some lists drop duplicate entries.
+    /// Returns the normalized value. For example, [Distinct] drops duplicate list entries.
     default Object normalize(Object value) {
         return value;
     }
@@ -74,8 +74,8 @@ public sealed interface Bounds {
         }
     }
 
-    /// A range plus one special value, such as the gzip levels and the marker for the library's
-    /// default.
+    /// A range plus one special value outside it, such as the gzip levels plus the value that
+    /// selects the library's default level.
     record BetweenOr(int min, int max, int otherwise) implements Bounds {
         @Override
         public boolean accepts(Object value) {

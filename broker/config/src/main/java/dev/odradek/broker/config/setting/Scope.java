@@ -2,9 +2,10 @@ package dev.odradek.broker.config.setting;
 
 /// The kind of resource or entity that a setting applies to.
 public enum Scope {
-    /// A node. Set in the properties file; some can also be updated dynamically.
+    /// A setting of a node. It is set in the properties file, and some can also be updated
+    /// dynamically.
     BROKER,
-    /// A node, dynamic only: the replication throttle rates.
+    /// A setting of a node that can only be set dynamically: the replication throttle rates.
     BROKER_AT_RUN_TIME,
     TOPIC,
     GROUP,

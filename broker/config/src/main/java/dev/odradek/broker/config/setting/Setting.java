@@ -55,7 +55,7 @@ public final class Setting<T extends @Nullable Object> {
     }
 
     /// The default value; null if the setting has no default or is required.
-    @SuppressWarnings({"unchecked", "NullAway"}) // a draft is created with a default of type T
+    @SuppressWarnings({"unchecked", "NullAway"}) // SettingTable passes a default of type T
     public T defaultValue() {
         return (T) defaultValue;
     }

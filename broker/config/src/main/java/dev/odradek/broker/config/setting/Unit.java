@@ -16,7 +16,7 @@ public enum Unit {
         this.symbol = symbol;
     }
 
-    /// The text that follows a number; empty for a plain count.
+    /// The unit as written after a number, such as `ms`; empty for a plain count.
     public String symbol() {
         return symbol;
     }

@@ -1,7 +1,7 @@
 package dev.odradek.broker.config.table;
 
-/// Reasons for having no effect that several settings share. They appear in warnings and in the
-/// settings reference.
+/// Explanations of why a setting has no effect, each shared by several settings. They appear in
+/// warnings and in the settings reference.
 final class NoEffectReasons {
     static final String NO_TIERED_STORAGE = "tiered storage is not supported";
     static final String NO_PURGING = "a delayed request is removed as soon as it completes";

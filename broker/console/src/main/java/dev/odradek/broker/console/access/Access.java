@@ -34,7 +34,8 @@ public record Access(
         FORBIDDEN
     }
 
-    /// Returns the same rules with another queue as the owner of the connections.
+    /// Returns the same rules with `owner` as the task queue that owns each client's
+    /// [ConnectionState].
     public Access on(TaskQueue owner) {
         return new Access(authenticator.on(owner), authorization, requiresTls, hasAnonymousConsole);
     }
@@ -58,7 +59,8 @@ public record Access(
 
     /// Checks access for a metrics request. May take milliseconds, or block in a plug-in.
     ///
-    /// @throws dev.odradek.broker.security.acl.Authorizer.NoAnswerException if the authorizer fails
+    /// @throws dev.odradek.broker.security.acl.Authorizer.AuthorizerFailedException if the
+    ///   authorizer fails
     public Verdict check(Request request) {
         if (!authorization.isEnabled() && authenticator.anonymous(request) != null) {
             return Verdict.ALLOWED;

@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
 /// Authenticates HTTP requests with the credentials of the Kafka listeners. A listener's
 /// credentials are accepted only if the request meets all requirements of that listener.
 ///
-/// Threads: any; methods that may block are marked.
+/// Thread-safe. Methods that may block say so.
 ///
 /// @param listeners all listeners of `role`
-/// @param loop the owner of the connections that represent HTTP clients to handlers and plug-ins
+/// @param loop the task queue that owns the [ConnectionState] objects, which represent HTTP clients
+///   to request handlers and plug-ins
 public record HttpAuthenticator(
         List<ListenerPolicy> listeners,
         ListenerRole role,
@@ -85,7 +86,9 @@ public record HttpAuthenticator(
         };
     }
 
-    /// A proxy's handshake proves nothing about the clients behind it.
+    /// Returns whether the client itself completed a TLS handshake with this listener's settings.
+    /// Forwarded requests do not count, because a proxy's handshake proves nothing about the
+    /// clients behind it.
     private boolean passedHandshake(Request request, ListenerPolicy listener) {
         return listener.sharesTls()
                 && request.transport().tls() != null
@@ -98,7 +101,7 @@ public record HttpAuthenticator(
             return false;
         }
         try {
-            // A connection may outlive its certificate.
+            // Check the expiry on each request, because a connection may outlive its certificate.
             return tls.getPeerCertificates()[0] instanceof X509Certificate certificate
                     && clock.wallMs() <= certificate.getNotAfter().toInstant().toEpochMilli();
         } catch (SSLPeerUnverifiedException _) {

@@ -29,7 +29,7 @@ public record ListenerPolicy(
     public enum Encryption {
         NONE,
         TLS,
-        /// A custom SSL engine factory, which may check anything about a client.
+        /// A custom SSL engine factory, which may apply arbitrary checks to a client.
         CUSTOM_TLS,
         CLIENT_CERTIFICATE
     }

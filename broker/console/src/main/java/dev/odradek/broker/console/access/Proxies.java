@@ -8,10 +8,11 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Interprets the headers that reverse proxies add. Any client can send them, so only those from a
-/// trusted peer may grant anything. Source: RFC 7239, and the X-Forwarded-* convention.
+/// Interprets the headers that reverse proxies add. Any client can send these headers, so they may
+/// grant access only if they come from a trusted peer. Source: RFC 7239, and the X-Forwarded-*
+/// convention.
 ///
-/// @param trusted `odradek.http.trusted.proxies`
+/// @param trusted the subnets in `odradek.http.trusted.proxies`
 public record Proxies(List<Subnet> trusted) {
     private static final Set<String> HEADERS =
             Set.of("forwarded", "via", "x-real-ip", "x-client-ip", "true-client-ip", "x-scheme");
@@ -29,8 +30,9 @@ public record Proxies(List<Subnet> trusted) {
         return HEADERS.contains(name) || HEADER_PREFIXES.stream().anyMatch(name::startsWith);
     }
 
-    /// The address that ACLs, sessions and the log use: the last hop before the trusted proxies.
-    /// Earlier entries of `X-Forwarded-For` are the client's own claims.
+    /// Returns the client address that ACLs, sessions and the log use: the last hop before the
+    /// trusted proxies. Earlier entries of `X-Forwarded-For` are ignored, because the client could
+    /// have forged them.
     public InetAddress clientAddress(Request request) {
         InetAddress client = request.peer();
         String header = request.header("x-forwarded-for");
@@ -46,7 +48,8 @@ public record Proxies(List<Subnet> trusted) {
     }
 
     /// Whether the client used TLS, either to this node or to a proxy that is trusted or on this
-    /// machine. A local process that falsely claims TLS exposes nothing to the network.
+    /// machine. A local proxy need not be trusted, because a local process that falsely claims TLS
+    /// exposes nothing to the network.
     public boolean isEncrypted(Request request) {
         if (request.transport().tls() != null) {
             // A proxy may accept plain HTTP and forward it by HTTPS.
@@ -62,7 +65,8 @@ public record Proxies(List<Subnet> trusted) {
                 && (!request.peer().isLoopbackAddress() || forwarded(request, "proto") != null);
     }
 
-    /// Whether the browser appears to use HTTPS. Unverified: use it only to restrict.
+    /// Whether the browser appears to use HTTPS. The result is not verified, so use it only to add
+    /// restrictions, such as a `Secure` cookie, and never to grant access.
     public static boolean looksLikeHttps(Request request) {
         String origin = request.header("origin");
         return request.transport().tls() != null

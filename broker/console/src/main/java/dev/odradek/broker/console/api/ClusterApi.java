@@ -77,8 +77,8 @@ public final class ClusterApi {
         return listing.pageByIndex(found, move -> item(move, sizes));
     }
 
-    /// `size` is the replica's size in bytes on the leader, and `copied` its size on each broker
-    /// that is being added.
+    /// Returns the JSON item of a reassignment. `size` is the replica's size in bytes on the
+    /// leader, and `copied` is its size on each broker that is being added.
     private static JsonObject item(Reassignment move, ReplicaSizes sizes) {
         PartitionRegistration registration = move.registration();
         var copied = new JsonObject();

@@ -44,7 +44,8 @@ public final class ConfigsApi {
                     "group", Type.GROUP,
                     "client-metrics", Type.CLIENT_METRICS);
 
-    /// Indexed by Kafka's code. Source: DescribeConfigsResponse.ConfigSource.
+    /// Display names of config sources, indexed by protocol code. Source:
+    /// DescribeConfigsResponse.ConfigSource.
     private static final List<String> SOURCES =
             List.of(
                     "unknown",
@@ -59,7 +60,8 @@ public final class ConfigsApi {
 
     private static final int DEFAULT_SOURCE = 5;
 
-    /// Indexed by Kafka's code. Source: DescribeConfigsResponse.ConfigType.
+    /// Display names of config types, indexed by protocol code. Source:
+    /// DescribeConfigsResponse.ConfigType.
     private static final List<String> VALUE_TYPES =
             List.of(
                     "unknown",
@@ -118,7 +120,8 @@ public final class ConfigsApi {
                 }
             }
             default -> {
-                // The existence of cluster resources is not confidential.
+                // No check is needed, because the existence of a broker or subscription is not
+                // confidential.
             }
         }
         return new ConfigResource(type, name);
@@ -183,8 +186,8 @@ public final class ConfigsApi {
         ConfigResource resource = resource(user, input);
         int broker = broker(resource);
         if (broker != node.nodeId()) {
-            // The other broker forwards the request with this broker's principal, so the user is
-            // authorized here.
+            // Authorize the user here, because the other broker forwards the request to the
+            // controller with this broker's principal, not the user's.
             permissions.requireOnCluster(user, ALTER_CONFIGS);
         }
         var changed =

@@ -11,9 +11,9 @@ import java.util.concurrent.CompletableFuture;
 /// An operation of the console API, under `/console/api/`.
 ///
 /// @param isPost whether the operation changes state
-/// @param declaredPermissions not enforced here: only the action knows the resources, so it does
-///   the checks. `NodeConsoleTest` verifies that it requires each of these. Empty if every
-///   authenticated user may call the operation
+/// @param declaredPermissions the permissions that the operation requires; empty if every
+///   authenticated user may call it. The action enforces them, because only the action knows the
+///   resources. `NodeConsoleTest` verifies that each declared permission is enforced
 public record ConsoleOperation(
         boolean isPost,
         String path,
@@ -22,7 +22,8 @@ public record ConsoleOperation(
     /// The permission to perform an operation on a resource type.
     public record RequiredPermission(AclOperation operation, ResourceType resource) {}
 
-    /// Returns a JSON object or throws a `ConsoleException`. Runs on a worker, and may block it.
+    /// The implementation of an operation: returns a JSON object or throws a `ConsoleException`.
+    /// Runs on a worker thread, and may block.
     public interface Action {
         JsonObject handle(ConsoleUser user, Input input);
     }

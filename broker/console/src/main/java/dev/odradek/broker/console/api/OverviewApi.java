@@ -37,8 +37,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Console operations that describe the current user and the state of the cluster.
 public final class OverviewApi {
-    /// Disk usage is cached for at least this long, and for at least [#DISKS_CACHE_FACTOR] times as
-    /// long as it took to compute, which is a fraction of a second with 100,000 partitions.
+    /// The minimum time for which disk usage is cached. Computing it takes a fraction of a second
+    /// with 100,000 partitions, so a result is also cached for at least [#DISKS_CACHE_FACTOR] times
+    /// as long as it took to compute.
     private static final long DISKS_CACHE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final int DISKS_CACHE_FACTOR = 100;
@@ -105,8 +106,8 @@ public final class OverviewApi {
                                         permissions.allowsOnCluster(user, ALTER_CONFIGS)));
     }
 
-    /// If `after` is given, which is the `changes` value of an earlier response, waits until
-    /// something has changed.
+    /// Returns the overview. If the request has `after`, which is the `changes` value of an earlier
+    /// response, this is a long poll that first waits for a change.
     private CompletableFuture<JsonObject> nextOverview(ConsoleUser user, Input input) {
         return input.has("after")
                 ? changes.after(input.number("after", 0, Long.MAX_VALUE))
@@ -160,7 +161,8 @@ public final class OverviewApi {
                             .with("port", address == null ? null : address.port())
                             .with("rack", broker == null ? null : broker.rack())
                             .with("roles", roles)
-                            // Brokers do not know whether a controller is alive.
+                            // Null for a controller-only node, because brokers do not know whether
+                            // a controller is alive.
                             .with("alive", broker == null ? null : !broker.fenced())
                             .with("leaders", counts.leaders(id))
                             .with("replicas", counts.replicas(id)));

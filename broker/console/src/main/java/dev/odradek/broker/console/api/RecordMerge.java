@@ -50,7 +50,7 @@ final class RecordMerge {
     }
 
     /// @param inOrder whether to stop when a partition runs out of fetched records but has more in
-    ///   its log
+    ///   its log. Its next record might be older than those of the other partitions
     private void run(int limit, boolean inOrder) {
         var byTime =
                 new PriorityQueue<Source>(

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 /// Converts keys, values and headers for the console: to text if the bytes are valid UTF-8,
 /// otherwise to Base64.
 public final class RecordText {
-    /// Longer data is truncated.
+    /// The maximum displayed size of a key, value or header value. Longer data is truncated.
     public static final int SHOWN_BYTES_MAX = 64 * 1024;
 
     private RecordText() {}
 
-    /// @param sizeBytes negative for null
+    /// @param sizeBytes negative if the key, value or header value is null
     public static @Nullable JsonObject of(ByteBuf buffer, int at, int sizeBytes) {
         if (sizeBytes < 0) {
             return null;

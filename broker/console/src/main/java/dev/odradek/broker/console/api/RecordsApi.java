@@ -50,7 +50,8 @@ public final class RecordsApi {
     private static final int DEFAULT_LIMIT = 100;
     private static final int WAIT_MS_MAX = 5_000;
 
-    /// The maximum wait on a remote leader, where the fetches of other users queue behind this one.
+    /// The maximum time that a fetch waits on another broker. It is short because the fetches of
+    /// other console users to that broker queue behind it.
     private static final int REMOTE_WAIT_MS_MAX = 500;
 
     static final int PARTITIONS_MAX = 100;
@@ -264,7 +265,8 @@ public final class RecordsApi {
         return request;
     }
 
-    /// Adds a fetch response. Responses from several leaders are added one at a time.
+    /// Adds the records of a fetch response to `reads`. Synchronized because responses from several
+    /// leaders may arrive concurrently.
     private static void addResponse(FetchResponse response, Map<Integer, FetchedRecords> reads) {
         ConsoleException.check(response.errorCode(), null);
         synchronized (reads) {

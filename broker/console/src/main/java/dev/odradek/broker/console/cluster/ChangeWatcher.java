@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// console left open costs an idle node almost nothing. Each detected change increments the
 /// version.
 ///
-/// Thread-safe: all state is guarded by this object's monitor, which is not held while a wait is
-/// completed.
+/// Thread-safe: all state is guarded by this object's monitor. The futures of waiting requests are
+/// completed outside the monitor.
 public final class ChangeWatcher {
     /// The maximum wait. Proxies commonly time out a response after a minute.
     static final long WAIT_MS_MAX = 54_000;
@@ -21,7 +21,8 @@ public final class ChangeWatcher {
     /// the console's request limit. Further requests return immediately.
     static final int WAITING_MAX = 16;
 
-    /// The number of ticks between checks. A page that does not wait polls at the same rate.
+    /// The number of calls to [#tick] between checks for changes. A page that is not long polling
+    /// refreshes at the same rate.
     static final int TICKS_PER_CHECK = 3;
 
     private final BooleanSupplier hasChanged;
@@ -73,8 +74,8 @@ public final class ChangeWatcher {
         return !waiting.isEmpty() && ++ticks % TICKS_PER_CHECK == 0;
     }
 
-    /// Removes and returns the oldest wait if it is due. It is always the first to become due, by
-    /// version and by deadline.
+    /// Removes and returns the oldest wait if it is due, or returns null. Later waits need no
+    /// check, because the oldest has both the oldest version and the earliest deadline.
     private synchronized @Nullable Wait pollDue() {
         Wait oldest = waiting.peek();
         boolean isDue =

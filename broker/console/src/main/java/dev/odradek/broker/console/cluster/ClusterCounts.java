@@ -26,7 +26,7 @@ public final class ClusterCounts {
         this.clock = clock;
     }
 
-    /// Not modified after it is returned.
+    /// Topic, partition and replica counts. Not modified after being returned.
     public static final class Counts {
         public int topics;
         public int partitions;
@@ -61,14 +61,15 @@ public final class ClusterCounts {
         }
     }
 
-    /// Replicas that a reassignment is still adding do not make a partition under-replicated.
+    /// Returns whether the ISR is smaller than the replica set. Replicas that a reassignment is
+    /// still adding are not counted.
     public static boolean isUnderReplicated(PartitionRegistration partition) {
         return partition.isr().size()
                 < partition.replicas().size() - partition.addingReplicas().size();
     }
 
     /// Returns the counts for the whole cluster.
-    @SuppressWarnings("ReferenceEquality") // comparing all topics would take longer than counting
+    @SuppressWarnings("ReferenceEquality") // equals() would be slower than counting
     public synchronized Counts of(TopicsImage topics) {
         long nowNanos = clock.nanoTime();
         if (counted == null || (counted != topics && nowNanos - countedNanos >= CACHE_NANOS)) {

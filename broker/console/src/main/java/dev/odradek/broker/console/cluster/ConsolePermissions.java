@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 
 /// Checks the permissions of console users with the node's authorizer.
 ///
-/// Threads: any except event loops, because the authorizer may block.
+/// Thread-safe. Must not be called on an event loop, because the authorizer may block.
 public record ConsolePermissions(Authorization authorization) {
     public boolean allows(
             ConsoleUser user, AclOperation operation, ResourceType resource, String name) {
@@ -79,7 +79,8 @@ public record ConsolePermissions(Authorization authorization) {
         }
     }
 
-    /// Checks a request that this broker sends to another one under its own principal.
+    /// Authorizes the user for a request that this broker will send to another broker. The other
+    /// broker cannot do so, because it sees this broker's principal.
     <Q extends Message, R extends Message> AuthorizationResult<R> check(
             ConsoleUser user, Api<Q, R> api, Q request) {
         return runCheck(
@@ -92,7 +93,8 @@ public record ConsolePermissions(Authorization authorization) {
                                 request));
     }
 
-    /// Filters the response to such a request, removing what the user may not see.
+    /// Filters the response to a request authorized by [#check], removing what the user is not
+    /// authorized to see.
     <R extends Message> R complete(ConsoleUser user, AuthorizationResult<R> checked, R response) {
         return checked.isComplete() ? response : runCheck(user, () -> checked.complete(response));
     }

@@ -7,10 +7,10 @@ import dev.odradek.broker.dispatch.RequestContext;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A user of the console. Handlers and authorizers see a client of the listener whose credentials
-/// were used.
+/// A user of the console. To request handlers and authorizers, the user appears as a client of the
+/// listener whose credentials were used.
 ///
-/// Threads: any.
+/// Thread-safe.
 public final class ConsoleUser {
     /// The client ID of console requests, in logs and for quotas.
     static final String CLIENT_ID = "odradek-console";

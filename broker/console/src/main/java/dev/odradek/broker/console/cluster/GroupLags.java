@@ -81,7 +81,8 @@ public record GroupLags(ConsoleNode node, GroupOffsets committed, Offsets offset
         positions.forEach((partition, position) -> {
             long offset = position.offset();
             Long end = ends.get(partition);
-            // A commit may be newer than the end that was looked up.
+            // The lag is clamped to 0, because the group may have committed after the end offset
+            // was looked up.
             Long records =
                     position.lag() != null || end == null
                             ? position.lag()
@@ -122,7 +123,8 @@ public record GroupLags(ConsoleNode node, GroupOffsets committed, Offsets offset
             if (local == null) {
                 return null;
             }
-            // Records that retention has deleted will never be consumed.
+            // Start no earlier than the log start offset, because records that retention has
+            // deleted will never be consumed.
             var position =
                     new PartitionOffset(partition, Math.max(offset, local.log().logStartOffset()));
             Long writtenMs = known.get(position);
@@ -142,7 +144,7 @@ public record GroupLags(ConsoleNode node, GroupOffsets committed, Offsets offset
             try {
                 return local.read(log -> log.timestampAt(offset)).longValue();
             } catch (LogFailureException _) {
-                // The log has already reported the failure.
+                // The partition log has already logged the failure.
                 return -1;
             }
         }

@@ -210,8 +210,8 @@ public record GroupMembers(NodeRequests requests, ConsoleUser user) {
                         ShareGroupDescribeResponse.TopicPartitions::partitions));
     }
 
-    /// Describes a streams member: its tasks, and as its partitions those that its active tasks
-    /// read.
+    /// Describes a member of a streams group. Its assignment lists the partitions that its active
+    /// tasks read.
     private static JsonObject streams(
             StreamsGroupDescribeResponse.@Nullable Topology topology,
             StreamsGroupDescribeResponse.Member member) {
@@ -235,7 +235,7 @@ public record GroupMembers(NodeRequests requests, ConsoleUser user) {
                 .with("tasks", byRole);
     }
 
-    /// Returns the topics that a subtopology reads; empty while the topology waits for its topics.
+    /// Returns the topics that a subtopology reads; empty until the topics of the topology exist.
     private static List<String> sources(
             StreamsGroupDescribeResponse.@Nullable Topology topology, String subtopologyId) {
         var subtopologies = topology == null ? null : topology.subtopologies();

@@ -95,8 +95,8 @@ public record GroupOffsets(NodeRequests requests, Supplier<ClusterImage> image) 
         return committed;
     }
 
-    /// Resolves the topic name, because newer versions identify topics only by ID. Returns null if
-    /// the topic was deleted.
+    /// Resolves the topic name, because newer OffsetFetch versions identify topics only by ID.
+    /// Returns null if the topic was deleted.
     private @Nullable String name(String name, Uuid id) {
         if (!name.isEmpty()) {
             return name;

@@ -40,7 +40,7 @@ final class HandlerCall<R extends Message> implements ResponseSlot {
         this.pending = pending;
     }
 
-    /// The frame is on the heap and needs no release.
+    /// Does nothing, because the request frame is on the heap and needs no release.
     @Override
     public void releaseFrame() {}
 

@@ -36,12 +36,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /// Executes Kafka requests for console users. Local requests go through the same handlers as client
-/// requests, with the user's permissions and quotas. Requests to other brokers are sent as this
-/// broker, after the local authorizer has allowed them.
+/// requests, with the user's permissions and quotas. Requests to other brokers are sent with this
+/// broker's principal, after the local authorizer has allowed them for the user.
 ///
-/// Threads: any except event loops.
+/// Thread-safe. Must not be called on an event loop.
 public final class NodeRequests {
-    /// The response timeout, in addition to the time that a request is meant to wait.
+    /// The response timeout. It is added to any wait that the request itself specifies, such as the
+    /// maximum wait of a fetch.
     static final int TIMEOUT_MS = 15_000;
 
     private final int brokerId;
@@ -96,9 +97,9 @@ public final class NodeRequests {
         return await(begin(user, broker, api, request));
     }
 
-    /// Sends a request to a broker without blocking. The future completes on a worker.
+    /// Sends a request to a broker without blocking. The future completes on a worker thread.
     ///
-    /// @param waitMs the time that the request is meant to wait
+    /// @param waitMs the wait that the request itself specifies, which is added to the timeout
     public <Q extends Message, R extends Message> CompletableFuture<R> callAsync(
             int broker, ConsoleUser user, Api<Q, R> api, Q request, int waitMs) {
         CompletableFuture<Pending<R>> pending = begin(user, broker, api, request);
@@ -116,7 +117,7 @@ public final class NodeRequests {
         return await(pending, TIMEOUT_MS);
     }
 
-    /// Waits with a custom timeout, for data that is optional on a page.
+    /// Waits with a custom timeout, for data that a page can be shown without.
     <R> R await(CompletableFuture<Pending<R>> pending, long timeoutMs) {
         try {
             return pending.get(timeoutMs, TimeUnit.MILLISECONDS).read();
@@ -211,8 +212,8 @@ public final class NodeRequests {
             return CompletableFuture.completedFuture(() -> error);
         }
         var pending = new CompletableFuture<Pending<R>>();
-        // Responses arrive in order and a fetch may wait for records, so fetches have their own
-        // channel.
+        // Fetches have their own channel. Responses on a channel arrive in order, so a fetch that
+        // waits for records would delay other requests.
         String channelName =
                 api.equals(Apis.FETCH) ? ChannelNames.CONSOLE_FETCH : ChannelNames.CONSOLE;
         peers.channel(channelName, endpoint.address())
@@ -235,9 +236,9 @@ public final class NodeRequests {
         return pending;
     }
 
-    /// Prepares a response from another broker. Copies its records, which are released with the
-    /// frame, and fills in topic names, because newer versions carry only topic IDs and the
-    /// authorizer needs names.
+    /// Prepares a response from another broker. Copies the records of a Fetch response, because
+    /// they are released with the network frame. Fills in the topic names of an OffsetFetch
+    /// response, because newer versions carry only topic IDs and the authorizer needs names.
     private void prepareResponse(Message response) {
         if (response instanceof FetchResponse fetched) {
             for (var topic : fetched.responses()) {
@@ -255,7 +256,9 @@ public final class NodeRequests {
                         topic.name(known.name());
                     }
                 }
-                // A topic without a name cannot be authorized, and might get one later.
+                // Drop topics with an unknown ID, because they cannot be authorized without a name.
+                // If they were kept, the caller might resolve the name later and show them
+                // unchecked.
                 group.topics().removeIf(topic -> topic.name().isEmpty());
             }
         }

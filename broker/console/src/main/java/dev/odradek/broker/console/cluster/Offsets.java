@@ -42,12 +42,13 @@ public final class Offsets {
         this.requests = requests;
     }
 
-    /// The offsets of a partition; null if currently unknown.
+    /// The start and end offsets of a partition; each is null if currently unknown.
     ///
     /// @param end the offset after the last record that consumers may read
     public record Range(@Nullable Long start, @Nullable Long end) {}
 
-    /// Returns the ranges of one topic's partitions, by partition index.
+    /// Returns the start and end offsets of one topic's partitions, by partition index. The start
+    /// offset is known only for partitions with a replica on this broker.
     public Map<Integer, Range> ranges(TopicImage topic, Collection<Integer> partitions) {
         var ranges = new HashMap<Integer, Range>();
         var remote = new ArrayList<TopicPartition>();

@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 /// a broker listener, and controllers on a controller listener (KIP-919).
 ///
 /// While there is no active controller, a controller responds with a retriable error. Apache Kafka
-/// instead responds without a controller ID; its admin client caches that response for minutes, and
-/// requests for the active controller time out.
+/// instead responds without a controller ID, but Kafka's admin client caches such a response for
+/// minutes, during which its requests for the active controller time out.
 public final class DescribeClusterHandler
         implements RequestHandler<DescribeClusterRequest, DescribeClusterResponse> {
     private static final byte BROKERS = 1;

@@ -14,7 +14,8 @@ import dev.odradek.metadata.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Completes the handlers of all other parts and installs them in the node's dispatcher.
+/// Adds the forwarding and ApiVersions handlers to those of every other [NodePart], and installs
+/// them all in the node's dispatcher.
 public final class DispatchPart implements NodePart {
     private final NodeContext node;
     private final ControllerChannels controller;
@@ -27,8 +28,8 @@ public final class DispatchPart implements NodePart {
                 new LargeResponses(node.tasks(), node.threads().handlerWork(), node.clock());
     }
 
-    /// Adds a forwarding handler for each controller API that no part serves, and the ApiVersions
-    /// handler, which advertises the resulting set.
+    /// Adds a forwarding handler for each controller API that is missing from `partHandlers`, and
+    /// the ApiVersions handler, which advertises the resulting set of APIs.
     public List<RequestHandler<?, ?>> complete(List<RequestHandler<?, ?>> partHandlers) {
         List<RequestHandler<?, ?>> handlers = new ArrayList<>(partHandlers);
         handlers.addAll(

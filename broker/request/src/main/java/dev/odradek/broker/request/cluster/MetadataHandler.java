@@ -127,7 +127,8 @@ public final class MetadataHandler implements RequestHandler<MetadataRequest, Me
                                     .port(endpoint.get().port())
                                     .rack(broker.rack()));
             if (controllerId < 0) {
-                // Any broker can stand in for the controller, because it forwards the requests.
+                // Any broker can be reported as the controller, because brokers forward controller
+                // requests.
                 controllerId = broker.id();
             }
         }

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 final class PartitionCounts {
     private PartitionCounts() {}
 
-    /// Returns the total partition count. It is extrapolated if the number of topics alone makes
-    /// the response large.
+    /// Returns the total partition count. If the number of topics alone makes the response large,
+    /// the count is extrapolated from the first topics.
     static long ofAll(ClusterImage image) {
         long partitions = 0;
         int topics = 0;

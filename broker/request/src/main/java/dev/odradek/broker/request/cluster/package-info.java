@@ -1,5 +1,5 @@
 /// Handlers that describe the cluster: brokers, topics and partitions. `DispatchPart` installs the
-/// handlers of all parts in the dispatcher.
+/// handlers of every `NodePart` in the dispatcher.
 @NullMarked
 package dev.odradek.broker.request.cluster;
 

@@ -18,8 +18,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The validation that a broker performs before it forwards a config change: each key must appear
-/// once and have a value. The broker also fully validates its own settings, which the controller
-/// cannot. Source: Kafka ConfigAdminManager.preprocess.
+/// once and have a value. The broker also fully validates changes to its own settings, because the
+/// controller does not have the broker's properties file. Source: Kafka
+/// ConfigAdminManager.preprocess.
 final class ConfigRequestChecks {
     private final Supplier<BrokerConfig> node;
     private final Supplier<ClusterImage> image;

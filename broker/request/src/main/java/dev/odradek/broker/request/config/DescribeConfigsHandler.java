@@ -30,7 +30,8 @@ import java.util.function.Supplier;
 /// and its loggers, groups and client metrics subscriptions. Source: Kafka ConfigHelper.
 public final class DescribeConfigsHandler
         implements RequestHandler<DescribeConfigsRequest, DescribeConfigsResponse> {
-    /// Approximately the number of topic configs.
+    /// The estimated number of response entries per resource, which is roughly the number of topic
+    /// configs.
     private static final int SETTINGS_PER_RESOURCE = 40;
 
     private final Supplier<BrokerConfig> node;

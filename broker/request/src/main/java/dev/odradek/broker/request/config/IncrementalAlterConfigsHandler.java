@@ -27,8 +27,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /// Handles IncrementalAlterConfigs, which sets, deletes, appends to and subtracts from individual
-/// configs. This node handles its own logger levels and rejects resources that fail its validation,
-/// and forwards the rest to the controller. The response is in request order.
+/// configs. This node applies changes to its own logger levels itself and rejects resources that
+/// fail its validation. It forwards the remaining resources to the controller. The response is in
+/// request order.
 public final class IncrementalAlterConfigsHandler
         implements RequestHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> {
     private final ConfigRequestChecks checks;

@@ -35,7 +35,7 @@ public final class FindCoordinatorHandler
         }
     }
 
-    /// @param coordinators the coordinators of the supported types
+    /// @param coordinators one coordinator for each supported key type
     public FindCoordinatorHandler(
             List<CoordinatorRuntime<?>> coordinators, CoordinatorDirectory directory) {
         this.coordinators = List.copyOf(coordinators);

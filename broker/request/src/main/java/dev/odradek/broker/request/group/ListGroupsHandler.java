@@ -40,8 +40,9 @@ public final class ListGroupsHandler
                                 () -> reply.send(merge(listed))));
     }
 
-    /// Merges the responses of the shards. If any shard is loading, the whole request fails. A
-    /// shard that has just moved is skipped, because its new coordinator lists its groups.
+    /// Merges the responses of the coordinator shards, one per partition of the offsets topic. If
+    /// any shard is loading, the whole request fails. A shard that has just moved to another broker
+    /// is skipped, because that broker lists its groups.
     private static ListGroupsResponse merge(List<ListGroupsResponse> listed) {
         var response = new ListGroupsResponse();
         for (ListGroupsResponse part : listed) {

@@ -106,7 +106,8 @@ public final class OffsetCommitHandler
         return context.mayResolve(topicId) ? topics.nameOf(topicId) : null;
     }
 
-    /// Merges both responses so that each topic appears once, with all of its partitions.
+    /// Merges the errors for missing partitions with the coordinator's response, so that each topic
+    /// appears once, with all of its partitions.
     private static OffsetCommitResponse merge(
             OffsetCommitResponse missing, OffsetCommitResponse committed, boolean byId) {
         if (missing.topics().isEmpty()) {

@@ -64,8 +64,8 @@ public final class OffsetDeleteHandler
                 Apis.OFFSET_DELETE, context, known, deleted -> reply.send(merge(missing, deleted)));
     }
 
-    /// Merges both responses so that each topic appears once. A group-level error is returned
-    /// alone.
+    /// Merges the errors for missing partitions with the coordinator's response, so that each topic
+    /// appears once. If the coordinator returned a group-level error, only that error is returned.
     private static OffsetDeleteResponse merge(
             OffsetDeleteResponse missing, OffsetDeleteResponse deleted) {
         if (deleted.errorCode() != ErrorCode.NONE.code()) {

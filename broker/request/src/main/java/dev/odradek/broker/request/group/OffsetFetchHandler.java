@@ -117,8 +117,8 @@ public final class OffsetFetchHandler
         return unknown;
     }
 
-    /// Fills in the topic IDs of a response for all topics, and drops the topics that no longer
-    /// exist.
+    /// Fills in the missing topic IDs of a response, as is needed when the request was for all
+    /// topics, and drops the topics that no longer exist.
     private void addTopicIds(OffsetFetchResponseGroup response) {
         response.topics()
                 .removeIf(topic -> {

@@ -30,7 +30,8 @@ final class DelayedDeleteRecords {
     private final List<PartitionWaiter> waiting = new ArrayList<>();
     private @Nullable DeleteRecordsResponse response;
     private @Nullable ScheduledTask timer;
-    // The initial number of partitions that are waited for.
+    // The number of partitions that were pending when the wait began, for the delayed operation
+    // metrics.
     private int awaited;
 
     DelayedDeleteRecords(RequestContext context, Responder<DeleteRecordsResponse> reply) {

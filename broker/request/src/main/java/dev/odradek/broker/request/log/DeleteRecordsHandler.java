@@ -60,7 +60,8 @@ public final class DeleteRecordsHandler
                 result.partitions().add(prepare(topic.name(), partition, delayed, batch));
             }
         }
-        // Each job reports its own failure, in its partition's result.
+        // The batch's own outcome is ignored, because each job records its failure in its
+        // partition's result.
         batch.start(_ -> delayed.allStarted(response, request.timeoutMs()));
     }
 

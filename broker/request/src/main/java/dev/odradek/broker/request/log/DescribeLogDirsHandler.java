@@ -98,8 +98,8 @@ public final class DescribeLogDirsHandler
         }
     }
 
-    /// Returns only the partitions that have a log on this broker, so that a request cannot make
-    /// the set large.
+    /// Returns the requested partitions that have a log on this broker. The others are dropped so
+    /// that a large request cannot make the set large.
     private Set<TopicPartition> known(List<DescribableLogDirTopic> topics) {
         var known = new LinkedHashSet<TopicPartition>();
         for (DescribableLogDirTopic topic : topics) {

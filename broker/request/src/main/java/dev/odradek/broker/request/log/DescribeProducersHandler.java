@@ -60,7 +60,8 @@ public final class DescribeProducersHandler
         });
     }
 
-    /// Followers respond too, so that tools can compare the producer state of replicas.
+    /// Describes the producers of one partition. Followers respond too, so that tools can compare
+    /// the producer state of replicas.
     private PartitionResponse describe(String topic, int index, DirectoryPools.Batch batch) {
         var result = new PartitionResponse().partitionIndex(index);
         Optional<String> violation = TopicNames.validationError(topic);

@@ -95,7 +95,8 @@ public final class ListOffsetsHandler
                     switch (lookup.find(Uuid.ZERO, id.topic(), id.partition(), false)) {
                         case PartitionLookup.NotHosted(ErrorCode error) ->
                                 result.errorCode(error.code());
-                        // The log end offset is in memory, so no worker thread is needed.
+                        // The latest offset is known without reading the log, so no worker thread
+                        // is needed.
                         case PartitionLookup.Found(var found)
                                 when partition.timestamp() == OffsetForTime.LATEST ->
                                 find(version, request, partition, found, result);

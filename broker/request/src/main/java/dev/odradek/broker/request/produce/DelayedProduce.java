@@ -34,8 +34,8 @@ final class DelayedProduce {
     private static final short ACKS_ALL = -1;
     private static final long NO_OFFSET = -1;
 
-    /// The minimum append timeout. Kafka applies a request's timeout only to replication, so
-    /// clients may send a very short one.
+    /// The minimum time that an append may wait for its log directory. Clients may send a very
+    /// short request timeout, because Kafka applies that timeout only to replication.
     private static final int MIN_APPEND_TIMEOUT_MS = 5000;
 
     private final short acks;
@@ -48,9 +48,11 @@ final class DelayedProduce {
     private @Nullable ScheduledTask timer;
     private @Nullable ErrorCode firstError;
     private final Runnable expirePending = this::expirePending;
-    // The initial number of partitions that are waited for.
+    // The number of partitions that were pending when the wait began, for the delayed operation
+    // metrics.
     private int awaited;
-    // The number of appends in progress, plus one until all have started.
+    // The number of appends in progress, plus one until allStarted() is called, so that the count
+    // cannot reach zero early.
     private int appending = 1;
     private boolean responded;
 
@@ -67,7 +69,7 @@ final class DelayedProduce {
         this.reply = reply;
     }
 
-    /// A partition whose records are appended but not yet committed.
+    /// A partition whose records are appended but not yet committed (acks=all) or flushed (acks=1).
     private final class PartitionWaiter implements CommitWaiter {
         private final Partition partition;
         private final PartitionProduceResponse pending;
@@ -186,8 +188,8 @@ final class DelayedProduce {
         countDown();
     }
 
-    /// After the last append, responds immediately or waits for the partitions that still need
-    /// acknowledgment.
+    /// Counts one append as ended. After the last one, responds immediately or waits for the
+    /// partitions that still need acknowledgment.
     private void countDown() {
         if (--appending > 0) {
             return;

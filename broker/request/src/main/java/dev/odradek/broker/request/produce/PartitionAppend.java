@@ -16,14 +16,16 @@ import org.slf4j.LoggerFactory;
 
 /// One batch of a Produce request, in flight through the [WriteLane] of its partition.
 ///
-/// It ends exactly once, on the connection's event loop. A delayed append is abandoned when the
-/// request times out or this broker stops leading the partition. If its write has already started,
-/// the records may still reach the log, as after any timeout.
+/// The append ends exactly once, on the connection's event loop. A delayed append is abandoned when
+/// the request times out or this broker stops leading the partition. If the write to the log has
+/// already started, the records may still reach the log, as after any timeout.
 abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
-    /// Decompressing more than this takes long enough to be worth a thread switch.
+    /// The size from which a compressed batch takes long enough to decompress that handing it to a
+    /// worker thread is worthwhile.
     static final int COSTLY_COMPRESSED_BYTES = 128 * 1024;
 
-    /// The timeout of an append that waits for as long as this broker leads the partition.
+    /// The `timeoutMs` value for no timeout: the append waits for as long as this broker leads the
+    /// partition.
     static final int NO_TIMEOUT = -1;
 
     private static final BugLog bugs = new BugLog(LoggerFactory.getLogger(PartitionAppend.class));
@@ -38,7 +40,7 @@ abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
     private final @Nullable ByteBuf records;
     private final int timeoutMs;
 
-    // Owned by the writing thread, and then by the event loop.
+    // Written by the thread that performs the append, and afterwards read on the event loop.
     private BatchAppender.Result result = UNKNOWN;
     private long workNanos;
 
@@ -62,8 +64,8 @@ abstract class PartitionAppend implements WriteLane.Write, PartitionListener {
     /// Called on the event loop when the append has ended.
     abstract void onEnded(Partition target, BatchAppender.Result outcome, long nanos);
 
-    /// Submits the append. The records are retained until the write returns, which may be after the
-    /// request has ended.
+    /// Submits the append. The records buffer is retained until the write to the log returns, which
+    /// may be after the request has ended.
     final void submit() {
         if (records != null) {
             records.retain();

@@ -37,9 +37,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// Handles Produce. Each partition's batch is appended through the write lane of its log directory,
-/// and the response is sent once the requested acknowledgments have arrived. It never returns
-/// UNKNOWN_SERVER_ERROR, which makes standard producers write duplicates (KAFKA-14034).
+/// Handles Produce. Each partition's batch is appended through the
+/// [dev.odradek.base.disk.WriteLane] of its log directory, and the response is sent once the
+/// requested acknowledgments have arrived. The handler never returns UNKNOWN_SERVER_ERROR, because
+/// that error makes standard producers write duplicates (KAFKA-14034).
 public final class ProduceHandler implements RequestHandler<ProduceRequest, ProduceResponse> {
     /// The advertised versions. librdkafka before 2.8.1 assumes that a broker whose lowest version
     /// is above 2 does not support its compression codecs, so version 0 is advertised although it
@@ -89,10 +90,11 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
         return true;
     }
 
-    /// Returns REQUEST_TIMED_OUT, because it is unknown whether the batches were stored.
-    /// UNKNOWN_SERVER_ERROR makes an idempotent producer reuse its sequence numbers, which loses or
-    /// duplicates records (KAFKA-14034). After a timeout it resends the same batch, which is then
-    /// detected as a duplicate.
+    /// Returns the response to an unexpected failure: REQUEST_TIMED_OUT, because it is unknown
+    /// whether the batches were stored, or null for acks=0. UNKNOWN_SERVER_ERROR would make an
+    /// idempotent producer reuse its sequence numbers, which loses or duplicates records
+    /// (KAFKA-14034). After a timeout the producer resends the same batch, so a duplicate is
+    /// detected.
     @Override
     public @Nullable ProduceResponse failure(ProduceRequest request, short version) {
         return request.acks() == 0
@@ -115,8 +117,9 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
         }
     }
 
-    /// Appends after verification. On an unexpected exception it closes the connection so that the
-    /// client is not left waiting, as the dispatcher ensures for synchronous handler code.
+    /// Appends after the transaction has been verified. The dispatcher handles exceptions only from
+    /// synchronous handler code, so this method closes the connection itself on an unexpected
+    /// exception. Otherwise the client would be left waiting.
     private void appendVerified(
             RequestContext context,
             ProduceRequest request,
@@ -131,8 +134,8 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
     }
 
     /// @param rejected the error that rejects the whole request, or NONE
-    /// @param verified returns a partition's verification result: the guard for the append, or the
-    ///   error that prevents it
+    /// @param verified returns a partition's transaction verification result: the
+    ///   [VerificationGuard] for the append, or the error that prevents the append
     private void append(
             RequestContext context,
             ProduceRequest request,
@@ -181,8 +184,8 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
         }
     }
 
-    /// Returns the connection's rejected batches that are expected to be retried. Called on its
-    /// event loop.
+    /// Returns the connection's rejected batches that are expected to be retried. Called on the
+    /// connection's event loop.
     private RejectedBatches rejectedBatches(ConnectionState connection) {
         RejectedBatches before = rejectedBatches.get(connection);
         if (before != null) {
@@ -325,7 +328,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequest, Prod
     }
 
     /// Looks up a partition of a request. A topic ID that was unknown during authorization is still
-    /// treated as unknown.
+    /// treated as unknown, because the topic was never authorized.
     static PartitionLookup.Result find(
             PartitionLookup lookup, RequestContext context, TopicProduceData topic, int partition) {
         boolean byTopicId = context.apiVersion() >= FIRST_VERSION_BY_ID;

@@ -9,17 +9,17 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Preserves the order of one connection's batches for a partition where the log cannot. A log with
-/// no state for an idempotent producer accepts any first sequence number. If a new producer's first
-/// batch were rejected with a retriable error and the later batches on the connection accepted, the
-/// first would be out of sequence forever. The later batches are therefore rejected with the same
-/// error until the first is retried.
+/// Preserves the order of a new idempotent producer's batches on one connection, which the log
+/// cannot do: a log with no state for a producer accepts any first sequence number. If the
+/// producer's first batch were rejected with a retriable error and its later batches were accepted,
+/// every retry of the first would be out of sequence. The later batches are therefore rejected with
+/// the same error until the first is retried.
 ///
-/// An entry is removed when that batch is retried; when the log knows the producer, for example
-/// because the batch went to another leader; when the producer epoch changes; when the connection
-/// closes; or when more batches follow than could have been in flight before the client saw the
-/// error. Entries do not expire, because a paused broker may read the batches from its socket much
-/// later.
+/// An entry is removed when the rejected batch is retried; when the log knows the producer, for
+/// example because the batch went to another leader; when the producer epoch changes; when the
+/// connection closes; or when more batches follow than could have been in flight before the client
+/// saw the error. Entries do not expire, because a paused broker may read the batches from its
+/// socket much later.
 @OwnedBy("the connection's event loop")
 final class RejectedBatches {
     /// An idempotent producer has at most five requests in flight, including the rejected one. A
@@ -31,14 +31,14 @@ final class RejectedBatches {
     /// @param topic the topic name or ID, whichever the request uses
     private record Key(Object topic, int partition, long producerId) {}
 
-    /// @param laterBatches the number of later batches rejected since
+    /// @param laterBatches the number of later batches that were rejected because of this one
     private record Rejection(short epoch, int sequence, ErrorCode error, int laterBatches) {
         Rejection withLaterBatch() {
             return new Rejection(epoch, sequence, error, laterBatches + 1);
         }
     }
 
-    // The oldest entry is evicted when the limit is exceeded.
+    // The oldest entry is evicted when there are more than MAX_ENTRIES.
     private final Map<Key, Rejection> rejected = new LinkedHashMap<>();
 
     /// One incoming batch for a partition.

@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Verifies a transaction's first write to a partition with the transaction coordinator, so that no
-/// records are written to a completed or nonexistent transaction. No thread blocks on the response:
-/// the log issues a guard before the request, and accepts it with the append if the transaction has
+/// records are written to a completed or nonexistent transaction. No thread blocks on the
+/// coordinator's response. Instead, the log issues a verification guard before the request is sent,
+/// and the append later presents that guard. The log accepts the guard only if the transaction has
 /// not ended in the meantime.
 ///
 /// Source: Kafka 4.3.1 ReplicaManager.maybeSendPartitionsToTransactionCoordinator; KIP-890.
@@ -33,7 +34,7 @@ public final class TransactionVerifier {
     private static final VerificationStart NOT_NEEDED = new VerificationStart.NotNeeded();
     private static final long NANOS_PER_MS = 1_000_000;
 
-    /// Most transactions complete within a few milliseconds.
+    /// The first retry is quick because most transactions complete within a few milliseconds.
     private static final long INITIAL_BACKOFF_MS = 1;
 
     private final AddPartitionsToTxnSender coordinators;
@@ -52,8 +53,9 @@ public final class TransactionVerifier {
     ///
     /// @param firstSequences the first sequence number for each partition, or -1 where sequence
     ///   numbers do not apply
-    /// @param onVerified called once, on `loop`, with each partition's guard for the append or the
-    ///   error that prevents it; called immediately if no request to the coordinator is needed
+    /// @param onVerified called once, on `loop`, with each partition's verification guard or the
+    ///   error that prevents the append; called immediately if no request to the coordinator is
+    ///   needed
     public void verify(
             ClientTransaction transaction,
             Map<Partition, Integer> firstSequences,

@@ -61,8 +61,8 @@ final class TransactionalProduce {
 
     /// Verifies a request that has transactional batches. Called on the connection's event loop.
     ///
-    /// @param append called on that loop with each partition's guard for the append or the error
-    ///   that prevents it; must not throw
+    /// @param append called on that loop with each partition's verification guard or the error that
+    ///   prevents the append; must not throw
     void verify(
             RequestContext context,
             ProduceRequest request,

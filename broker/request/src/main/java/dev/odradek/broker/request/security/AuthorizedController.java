@@ -16,8 +16,8 @@ import io.netty.buffer.Unpooled;
 import java.util.function.Consumer;
 
 /// Authorizes the requests of this broker's clients before they reach the controller in this
-/// process. Requests forwarded to another node are authorized there, and this node's own requests
-/// are not authorized.
+/// process. Requests forwarded to another node are authorized there. This node's own requests
+/// bypass authorization.
 public record AuthorizedController(ControllerChannel controller, Authorization authorization)
         implements ControllerChannel {
     @Override

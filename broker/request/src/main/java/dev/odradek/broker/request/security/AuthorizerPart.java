@@ -34,14 +34,15 @@ import java.util.function.BooleanSupplier;
 
 /// The authorizer of a node: none, the standard one with the cluster's ACLs, or a custom class. As
 /// in Kafka, each role of the node has its own instance of a custom class, and a listener opens
-/// when that instance is ready for it.
+/// only when its role's instance is ready for that listener.
 public final class AuthorizerPart implements NodePart {
-    /// Fragments for startup messages: what startup waits for, and what that requires.
+    /// Message fragments for a startup that is waiting for the authorizer: `READY` names the
+    /// awaited state, and [#NEEDS] what that state requires.
     public static final String READY = "have its authorizer ready";
 
     public static final String NEEDS = "the futures of its start() to complete";
 
-    /// The minimum number of concurrent calls to a custom authorizer, per role.
+    /// The minimum number of worker threads for calls to a custom authorizer, per role.
     private static final int MIN_WORKERS = 16;
 
     private final BrokerConfig config;
@@ -52,8 +53,8 @@ public final class AuthorizerPart implements NodePart {
     private final Map<ListenerRole, AuthorizerPlugin> customAuthorizers =
             new EnumMap<>(ListenerRole.class);
 
-    /// One pool per role, so that calls that hang on broker listeners do not block votes and
-    /// heartbeats on controller listeners.
+    /// One pool per role, so that authorizer calls that hang on broker listeners do not block votes
+    /// and heartbeats on controller listeners.
     private final Map<ListenerRole, WorkerPool> workers = new EnumMap<>(ListenerRole.class);
 
     private final Authorization authorization;
@@ -116,7 +117,7 @@ public final class AuthorizerPart implements NodePart {
         return authorization;
     }
 
-    /// Wraps the controller in this process with authorization, for brokers and their clients.
+    /// Wraps the channel to the controller in this process so that it authorizes client requests.
     public ControllerChannel guard(ControllerChannel controller) {
         if (!authorization.isEnabled()) {
             return controller;

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /// Delays a client's topic mutations until the custom quota callback has returned the client's
-/// quota, and then forwards them to the controller in this process. The controller's own thread
-/// must not block on the callback.
+/// quota, and then forwards them to the controller in this process. The quota is looked up in
+/// advance because the controller's own thread must not block on the callback.
 public record QuotaController(ControllerChannel controller, ClientQuotas quotas)
         implements ControllerChannel {
     private static final BugLog bugs =

@@ -41,7 +41,8 @@ public final class QuotasPart implements NodePart {
         return quotas;
     }
 
-    /// Queries the callback, if there is one, before requests reach the controller in this process.
+    /// Wraps the channel to the controller in this process with a [QuotaController], if there is a
+    /// custom quota callback.
     public ControllerChannel guard(ControllerChannel controller) {
         return quotas.hasCallback() ? new QuotaController(controller, quotas) : controller;
     }

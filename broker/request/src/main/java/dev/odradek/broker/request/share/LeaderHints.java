@@ -21,7 +21,8 @@ final class LeaderHints {
         this.listener = listener;
     }
 
-    /// Returns whether a partition with this error includes its current leader.
+    /// Returns whether the response for a partition with this error includes the partition's
+    /// current leader.
     static boolean includesLeader(short errorCode) {
         return errorCode == ErrorCode.NOT_LEADER_OR_FOLLOWER.code()
                 || errorCode == ErrorCode.FENCED_LEADER_EPOCH.code();

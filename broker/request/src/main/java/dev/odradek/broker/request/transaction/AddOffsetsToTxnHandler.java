@@ -13,9 +13,9 @@ import dev.odradek.wire.message.AddOffsetsToTxnRequest;
 import dev.odradek.wire.message.AddOffsetsToTxnResponse;
 import dev.odradek.wire.message.Apis;
 
-/// Handles AddOffsetsToTxn, which adds a group's offsets partition to a transaction. The offsets
-/// topic must exist first: when the transaction ends, a partition unknown to this broker is treated
-/// as deleted, and the offsets would never be committed.
+/// Handles AddOffsetsToTxn, which adds a group's partition of the offsets topic to a transaction.
+/// The offsets topic must exist first. Otherwise the transaction coordinator would treat the
+/// partition as deleted when the transaction ends, and the offsets would never be committed.
 public final class AddOffsetsToTxnHandler
         implements RequestHandler<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse> {
     private final CoordinatorRuntime<?> transactions;

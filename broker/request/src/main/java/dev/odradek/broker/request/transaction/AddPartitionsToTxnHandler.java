@@ -16,8 +16,8 @@ import dev.odradek.wire.message.Apis;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Handles AddPartitionsToTxn, sent by a client for its own transaction or by a broker for many.
-/// The partitions of a transaction are added all together or not at all.
+/// Handles AddPartitionsToTxn, sent by a client for its own transaction or by a broker for many
+/// transactions. The partitions of a transaction are added all together or not at all.
 public final class AddPartitionsToTxnHandler
         implements RequestHandler<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse> {
     private final CoordinatorRuntime<?> transactions;

@@ -42,8 +42,9 @@ public final class ListTransactionsHandler
                                 () -> reply.send(merge(listed))));
     }
 
-    /// Merges the responses of the shards. If any shard is loading, the whole request fails. A
-    /// shard that has just moved is skipped, because its new coordinator lists its IDs.
+    /// Merges the responses of the coordinator shards, one per partition of the transaction state
+    /// topic. If any shard is loading, the whole request fails. A shard that has just moved to
+    /// another broker is skipped, because that broker lists its transactional IDs.
     private static ListTransactionsResponse merge(List<ListTransactionsResponse> listed) {
         var response = new ListTransactionsResponse();
         for (ListTransactionsResponse part : listed) {

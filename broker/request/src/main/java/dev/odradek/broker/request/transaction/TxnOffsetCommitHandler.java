@@ -33,7 +33,8 @@ import java.util.function.Consumer;
 /// transaction coordinator. Source: Kafka 4.3.1 KafkaApis; KIP-447, KIP-890.
 public final class TxnOffsetCommitHandler
         implements RequestHandler<TxnOffsetCommitRequest, TxnOffsetCommitResponse> {
-    /// Older producers treat COORDINATOR_LOAD_IN_PROGRESS as fatal (KAFKA-7296).
+    /// The first version that may receive COORDINATOR_LOAD_IN_PROGRESS. Older producers treat that
+    /// error as fatal (KAFKA-7296).
     private static final int LOADING_KNOWN_SINCE = 2;
 
     private final CoordinatorRuntime<?> groups;

@@ -51,7 +51,8 @@ public final class WriteTxnMarkersHandler
         return Apis.WRITE_TXN_MARKERS;
     }
 
-    /// Returns REQUEST_TIMED_OUT, which makes the coordinator resend the markers.
+    /// Returns the response to an unexpected failure: REQUEST_TIMED_OUT, which makes the
+    /// coordinator resend the markers.
     @Override
     public WriteTxnMarkersResponse failure(WriteTxnMarkersRequest request, short version) {
         return api().errorReply(request, version, ErrorCode.REQUEST_TIMED_OUT);
