@@ -6,7 +6,7 @@ import java.io.Closeable;
 ///
 /// A write-back error is reported once to each descriptor that was open when it occurred, and never
 /// to a descriptor opened after another process has seen the error. [#watch] therefore opens a
-/// descriptor and keeps it.
+/// descriptor and keeps it, so that no error is missed.
 public interface FileSystemFlush extends Closeable {
     /// The implementation for systems without a reliable call, where each file must be flushed
     /// individually.

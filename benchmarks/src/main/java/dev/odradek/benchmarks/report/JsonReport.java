@@ -31,7 +31,7 @@ import java.util.List;
 /// ```
 ///
 /// Fields with a question mark are omitted if they have no value. `shares` are ratios as defined by
-/// [Share], and `reached` is Odradek's median divided by stock Apache Kafka's.
+/// [PeerRatio], and `reached` is Odradek's median divided by stock Apache Kafka's.
 final class JsonReport {
     private static final int FORMAT = 1;
 

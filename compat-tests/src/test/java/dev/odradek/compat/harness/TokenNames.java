@@ -34,11 +34,11 @@ public final class TokenNames {
 
     /// Replaces the placeholders in a command with their values.
     public String expand(String command) {
-        String expand = command;
+        String expanded = command;
         for (Map.Entry<String, String> named : values.entrySet()) {
-            expand = expand.replace(named.getKey(), named.getValue());
+            expanded = expanded.replace(named.getKey(), named.getValue());
         }
-        return expand;
+        return expanded;
     }
 
     /// Replaces the values in a line of tool output with placeholders, and collapses whitespace.

@@ -15,12 +15,12 @@ public final class CleaningStats {
 
     CleaningStats() {}
 
-    /// Returns the bytes of the dirty part that were read to build the offset map.
+    /// Returns how many bytes of the log's dirty section were read to build the offset map.
     public long scannedBytes() {
         return scannedBytes;
     }
 
-    /// Returns the bytes read while rewriting segments.
+    /// Returns how many bytes were read while rewriting segments.
     public long readBytes() {
         return readBytes;
     }

@@ -148,9 +148,9 @@ final class AdaptiveWindow {
 
     private void change(long newLengthMs, long nowMs, Round round, String reason) {
         log.info(
-                "Changed the flush window (the time within which records reach the disk) of {}"
-                        + " from {} ms to {} ms {}. The last flush wrote {} bytes to {}"
-                        + " partitions in {} ms. Set odradek.flush.window.ms for a fixed window",
+                "Changed the background flush window of {} from {} ms to {} ms, {} (last flush:"
+                        + " {} bytes, {} partitions, {} ms). Set odradek.flush.window.ms for a"
+                        + " fixed window",
                 directory,
                 lengthMs,
                 newLengthMs,

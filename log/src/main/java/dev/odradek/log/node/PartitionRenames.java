@@ -73,10 +73,12 @@ final class PartitionRenames {
 
     private void renameByCopy(Path from, Path to, boolean keepContent) throws IOException {
         log.info(
-                "The file system cannot rename partition directory {}, so it is {}. This is"
-                        + " expected for directories in a container image (overlayfs)",
+                "The file system cannot rename partition directory {}, which is expected for"
+                        + " directories in a container image (overlayfs). {}",
                 from,
-                keepContent ? "copied to its new name" : "deleted without the usual delay");
+                keepContent
+                        ? "Copying it to the new name"
+                        : "It was being renamed for deletion, so it is deleted now");
         try {
             if (keepContent) {
                 var named = PartitionDirectoryName.parse(String.valueOf(from.getFileName()));

@@ -63,8 +63,8 @@ public final class LogManifest {
             disk.writeAtomically(logDirectory.resolve(FILE_NAME), encode(marker, content, logs));
         } catch (IOException e) {
             log.warn(
-                    "Failed to write the manifest of {}; the next startup will load every log"
-                            + " from its files: {}",
+                    "Failed to write the manifest of {}, a summary of its logs; the next startup"
+                            + " will take longer: {}",
                     logDirectory,
                     e.toString());
             delete(disk, logDirectory);
@@ -159,7 +159,10 @@ public final class LogManifest {
         }
         byte[] bytes = disk.read(file);
         if (!isIntact(bytes)) {
-            log.warn("Ignoring corrupt manifest {}; loading every log from its files", file);
+            log.warn(
+                    "Ignoring the corrupt manifest {}, a summary of the logs that speeds up"
+                            + " startup. No data is lost, but this startup takes longer",
+                    file);
             return Map.of();
         }
         var in = new DataInputStream(new ByteArrayInputStream(bytes));
@@ -170,8 +173,8 @@ public final class LogManifest {
                                 readBytes(in), CleanShutdownMarker.content(disk, logDirectory));
         if (!matchesMarker) {
             log.info(
-                    "Ignoring manifest {}, which belongs to a different shutdown; loading every"
-                            + " log from its files",
+                    "Ignoring the manifest {}, a summary of the logs that speeds up startup,"
+                            + " because it is from an earlier shutdown. This startup takes longer",
                     file);
             return Map.of();
         }

@@ -300,9 +300,9 @@ public final class LogRecovery {
                 long position = segment.sizeBytes();
                 if (producers.endOffset() < request.recoveryPoint()) {
                     log.error(
-                            "Segment {} is corrupt at byte {} ({}), offset {}, below the"
-                                    + " recovery point {}; truncating the log there, which"
-                                    + " loses flushed records",
+                            "Segment {} is corrupt at byte {} ({}). Truncating the log to offset"
+                                    + " {}, which is below the recovery point {}, so flushed"
+                                    + " records are lost",
                             segment.logFile(),
                             position,
                             stopReason,
@@ -310,8 +310,8 @@ public final class LogRecovery {
                             request.recoveryPoint());
                 } else {
                     log.info(
-                            "Truncating {} invalid bytes from segment {} at byte {} ({}),"
-                                    + " offset {}",
+                            "Truncating {} invalid bytes from segment {} at byte {} ({}); the log"
+                                    + " end offset is now {}",
                             invalidBytes,
                             segment.logFile(),
                             position,

@@ -380,7 +380,8 @@ public final class TopicControl {
         return ApiError.NONE;
     }
 
-    /// Returns a new partition on these replicas, or empty if none of them is active.
+    /// Returns a new partition that is assigned to these brokers, or empty if all of them are
+    /// fenced or in controlled shutdown.
     private static Optional<PartitionRegistration> newPartition(
             ClusterView view, List<Integer> replicas) {
         var isr = replicas.stream().filter(view::isActive).toList();

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// whether or not it is committed, and truncation removes entries. If the log has no voter set,
 /// `controller.quorum.voters` applies. Source: KIP-853.
 public final class VoterHistory {
-    /// The offset of entries from the bootstrap snapshot, which precede the first record.
+    /// The placeholder offset under which the bootstrap snapshot's voters and version are stored,
+    /// so that they sort before the first record.
     public static final long BOOTSTRAP_OFFSET = -1;
 
     private final VoterSet staticVoters;

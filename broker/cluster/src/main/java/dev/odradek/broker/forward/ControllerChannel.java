@@ -72,15 +72,15 @@ public interface ControllerChannel {
             private <R extends Message> Consumer<R> afterApplied(
                     Api<?, R> api, Consumer<R> onResponse) {
                 return response -> {
-                    CompletableFuture<Void> awaitingApplied = applied.get();
-                    if (awaitingApplied.isDone()) {
+                    CompletableFuture<Void> imageApplied = applied.get();
+                    if (imageApplied.isDone()) {
                         onResponse.accept(response);
                         return;
                     }
                     ScheduledTask timeout =
-                            timers.schedule(maxWaitMs, () -> awaitingApplied.complete(null));
+                            timers.schedule(maxWaitMs, () -> imageApplied.complete(null));
                     var unused =
-                            awaitingApplied
+                            imageApplied
                                     .handle((_, _) -> {
                                         timeout.cancel();
                                         onResponse.accept(response);

@@ -66,7 +66,7 @@ public final class LiveConfig implements MetadataPublisher.Subscriber {
         Map<String, String> forThis = image.configs().of(own);
         BrokerConfig next = current.withDynamic(forAll, forThis);
         for (String warning : next.dynamicWarnings()) {
-            warnOnce.warn("Problem with a dynamic broker config: " + warning);
+            warnOnce.warn("A dynamic broker config was not applied as set: " + warning);
         }
         current = next;
         for (Consumer<BrokerConfig> listener : listeners) {

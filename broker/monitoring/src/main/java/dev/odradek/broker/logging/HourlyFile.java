@@ -42,7 +42,7 @@ final class HourlyFile {
     private String hour = "";
     private Instant hourEnds = Instant.MIN;
 
-    /// @param zone the time zone that defines the hours
+    /// @param zone the time zone for the hourly rotation and the names of rotated files
     /// @param onRenameFailure receives the error if a rename fails; the file is then used for
     ///   another hour
     HourlyFile(Path path, ZoneId zone, Consumer<IOException> onRenameFailure) {

@@ -46,7 +46,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
     ///
     /// @param loops returns the task queue of an event loop
     /// @param assignments returns the tracker of the load that a new connection adds to its event
-    ///     loop
+    ///   loop
     /// @param requestRecorders returns the request metrics recorder of an event loop
     /// @param connectionCounter the sequence number for connection IDs
     record Shared(

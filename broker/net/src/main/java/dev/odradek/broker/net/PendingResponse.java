@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingResponse implements ResponseSlot {
     /// How a slot was completed.
     sealed interface Outcome {
-        record Responded(OutgoingResponse respond) implements Outcome {}
+        record Responded(OutgoingResponse response) implements Outcome {}
 
         record NoResponse() implements Outcome {}
 

@@ -39,18 +39,18 @@ final class OffsetWaiters {
         if (entries.isEmpty() || entries.peek().endOffset() > offset) {
             return List.of();
         }
-        List<CommitWaiter> removeReached = new ArrayList<>();
+        List<CommitWaiter> reached = new ArrayList<>();
         while (!entries.isEmpty() && entries.peek().endOffset() <= offset) {
-            removeReached.add(entries.poll().waiter());
+            reached.add(entries.poll().waiter());
         }
-        return removeReached;
+        return reached;
     }
 
     /// Removes and returns all waiters, for when this broker is no longer the leader.
     List<CommitWaiter> removeAll() {
-        List<CommitWaiter> removeAll = entries.stream().map(Entry::waiter).toList();
+        List<CommitWaiter> all = entries.stream().map(Entry::waiter).toList();
         entries.clear();
-        return removeAll;
+        return all;
     }
 
     /// Notifies the waiters. A failing callback affects neither the other waiters nor the appending

@@ -144,13 +144,13 @@ public final class ConfigProviders {
     }
 
     private static Map<String, String> withPrefix(String prefix, Map<String, String> values) {
-        Map<String, String> withPrefix = new TreeMap<>();
+        Map<String, String> matching = new TreeMap<>();
         values.forEach((name, value) -> {
             if (name.startsWith(prefix)) {
-                withPrefix.put(name.substring(prefix.length()), value);
+                matching.put(name.substring(prefix.length()), value);
             }
         });
-        return withPrefix;
+        return matching;
     }
 
     private static Pattern pattern(String setting, Map<String, String> values) {

@@ -221,14 +221,15 @@ public final class DescribeShareGroupOffsetsHandler
                 });
     }
 
-    /// @param readCount the number of records after the start offset whose delivery is complete
+    /// @param completedCount how many records after the start offset are already acknowledged or
+    ///   archived
     private static DescribeShareGroupOffsetsResponsePartition withLag(
             DescribeShareGroupOffsetsResponsePartition partition,
-            int readCount,
+            int completedCount,
             @Nullable OffsetQuery end) {
         return switch (end) {
             case OffsetQuery.Found found ->
-                    partition.lag(found.offset() - partition.startOffset() - readCount);
+                    partition.lag(found.offset() - partition.startOffset() - completedCount);
             case OffsetQuery.Failed(ErrorCode error) -> failed(partition, error);
             case null -> failed(partition, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
         };

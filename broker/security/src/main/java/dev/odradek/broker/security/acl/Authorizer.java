@@ -26,7 +26,7 @@ public interface Authorizer {
     /// @throws AuthorizerFailedException if the authorizer cannot decide
     boolean allowsAny(Client client, AclOperation operation, ResourceType resource);
 
-    /// A counter that increases whenever a result may have changed.
+    /// A counter that increases whenever an authorization decision may have changed.
     long changeCount();
 
     /// Whether calls may block. If so, event loops must not call this authorizer, and callers

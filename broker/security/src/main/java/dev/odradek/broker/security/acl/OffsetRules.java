@@ -146,9 +146,9 @@ final class OffsetRules {
     private static void applyChange(
             OffsetFetchResponse response, Map<String, Consumer<OffsetFetchResponseGroup>> changes) {
         for (OffsetFetchResponseGroup groupResponse : response.groups()) {
-            Consumer<OffsetFetchResponseGroup> applyChange = changes.get(groupResponse.groupId());
-            if (applyChange != null && groupResponse.errorCode() == ErrorCode.NONE.code()) {
-                applyChange.accept(groupResponse);
+            Consumer<OffsetFetchResponseGroup> change = changes.get(groupResponse.groupId());
+            if (change != null && groupResponse.errorCode() == ErrorCode.NONE.code()) {
+                change.accept(groupResponse);
             }
         }
     }

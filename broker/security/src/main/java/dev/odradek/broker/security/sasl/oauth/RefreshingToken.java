@@ -38,7 +38,8 @@ final class RefreshingToken {
 
     private record Token(String text, long expiresMs) {}
 
-    /// @param backoff from `sasl.login.retry.backoff.ms` and its maximum
+    /// @param backoff the delays between retries, from `sasl.login.retry.backoff.ms` and
+    ///   `sasl.login.retry.backoff.max.ms`
     /// @param queue runs the refreshes and the retries
     RefreshingToken(
             TokenSource source,
