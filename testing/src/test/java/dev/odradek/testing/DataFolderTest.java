@@ -28,10 +28,9 @@ class DataFolderTest {
     @EnabledOnOs(OS.LINUX)
     void secondDirectoryKeepsTheLockOfTheFirst() throws IOException {
         try (DataFolder first = DataFolder.create(parent);
-                var _ = DataFolder.create(parent)) {
-            Object inode = Files.getAttribute(first.path().resolve("in-use"), "unix:ino");
-
-            assertThat(Files.readString(Path.of("/proc/locks"))).contains(":" + inode + " ");
+                DataFolder second = DataFolder.create(parent)) {
+            assertThat(Files.readString(Path.of("/proc/locks")))
+                    .contains(lockedInode(first), lockedInode(second));
         }
     }
 
@@ -50,5 +49,9 @@ class DataFolderTest {
             assertThat(mine.path()).as("in use").exists();
             assertThat(unrelated).exists();
         }
+    }
+
+    private static String lockedInode(DataFolder folder) throws IOException {
+        return ":" + Files.getAttribute(folder.path().resolve("in-use"), "unix:ino") + " ";
     }
 }

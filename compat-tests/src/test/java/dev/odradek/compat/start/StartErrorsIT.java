@@ -254,7 +254,7 @@ class StartErrorsIT {
     }
 
     @Test
-    void startsAndWarnsOnceAboutUnknownAndUnimplementedSettings() {
+    void startsAndWarnsOnceAboutUnknownAndIneffectiveSettings() {
         var overrides =
                 List.of(
                         "log.retention.mss=5",
@@ -280,9 +280,7 @@ class StartErrorsIT {
                                             .contains("organisation.motto"),
                             line ->
                                     assertThat(line)
-                                            .contains(
-                                                    "Ignoring settings that are not implemented"
-                                                            + " yet: ")
+                                            .contains("Settings have no effect because ")
                                             .contains("background.threads"));
             assertThat(child.terminate(java.time.Duration.ofSeconds(30))).isEqualTo(143);
         }
